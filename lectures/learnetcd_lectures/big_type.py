@@ -36,7 +36,7 @@ def render_large(
     letters = font(ASCII) if ascii_only else font(BLOCKS)
     if any(ord(letter) not in letters.chars for letter in text):
         return []
-    lines: list[list[str]] = []
+    lines: list[list[str]] = []  # each line of large type takes several rows of the terminal
     for word in text.split():
         rows = render_word(letters, word)
         word_width = len(rows[0])
@@ -55,4 +55,5 @@ def render_word(letters: FigletFont, word: str) -> list[str]:
     """Render one word by joining its glyphs."""
     glyphs = [letters.chars[ord(letter)] for letter in word]
     rows = ["".join(row) for row in zip(*glyphs, strict=True)]
+    # A FIGlet font writes the spaces that belong to a glyph as a special "hard blank".
     return [row.replace(letters.hardBlank, " ") for row in rows]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 from importlib.resources import files
 from pathlib import Path
+from typing import NamedTuple
 
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.text import read_text
@@ -15,6 +16,15 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 SUFFIX = ".txt"
 
 
+class LectureSource(NamedTuple):
+    """A lecture that has not been parsed yet."""
+
+    name: str
+    text: str
+    folder: Path = Path()
+    """Where its own scene files are."""
+
+
 @cache
 def lecture_names() -> tuple[str, ...]:
     """The lectures that come with learnetcd."""
@@ -22,24 +32,27 @@ def lecture_names() -> tuple[str, ...]:
     return tuple(sorted(entry.name.removesuffix(SUFFIX) for entry in folder.iterdir()))
 
 
-def lecture_text(name: str) -> tuple[str, str, Path]:
-    """The name of a lecture, its text, and the folder of its own scenes."""
+def lecture_text(name: str) -> LectureSource:
+    """Read a lecture, given a built-in lecture's name, a chapter's number or a file's path."""
     if name in lecture_names():
         file = files("learnetcd_lectures") / "lectures" / f"{name}{SUFFIX}"
-        return name, file.read_text(encoding="utf-8"), Path()
+        return LectureSource(name, file.read_text(encoding="utf-8"))
     if name.isdigit():
-        return f"chapter-{name}", generate_lecture_text(chapter_by_number(int(name))), Path()
+        chapter = chapter_by_number(int(name))
+        return LectureSource(f"chapter-{name}", generate_lecture_text(chapter))
     path = Path(name)
     if path.suffix or path.is_file():
         try:
-            return path.stem, read_text(path, "lecture"), path.parent
+            return LectureSource(path.stem, read_text(path, "lecture"), path.parent)
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
-    hint = did_you_mean(name, lecture_names())
-    choices = f"Specify a chapter number, a file, or one of: {', '.join(lecture_names())}."
-    raise UserError(" ".join(filter(None, [f"Unknown lecture {name!r}.", hint, choices])))
+    message = f"Unknown lecture {name!r}."
+    if hint := did_you_mean(name, lecture_names()):
+        message += f" {hint}"
+    names = ", ".join(lecture_names())
+    raise UserError(f"{message} Specify a chapter number, a file, or one of: {names}.")
 
 
 def lectures() -> tuple[Lecture, ...]:
     """Return the built-in lectures."""
-    return tuple(parse(name, lecture_text(name)[1]) for name in lecture_names())
+    return tuple(parse(name, lecture_text(name).text) for name in lecture_names())

@@ -51,8 +51,11 @@ PREDICTIONS = {
 """Quizzes that a scene answers. A reader sees the scene first, but a class predicts it."""
 
 CLAIM = re.compile(r"\s*\{claim\}`[^`]+`")
+"""Matches a chapter's markup for a checked claim."""
 ASIDE = re.compile(r"\s*\([^()]{25,}\)")
+"""Matches a long remark in parentheses."""
 SENTENCE = re.compile(r"(?<=[.?!:])\s+(?=[A-Z\"`])")
+"""Matches the gap between two sentences."""
 READER_ONLY = re.compile(
     r"`learnetcd|`[^\w`]`|\b(press|type|pane|screen|terminal|notebook|this page|yourself|your own|"
     r"go on|go through|play with)\b",
@@ -101,7 +104,7 @@ def _select_blocks(blocks: list[Block]) -> list[Block]:
     """Select the first quizzes, and then every block that still fits in the time."""
     quizzes = [block for block in blocks if block.is_quiz][:QUIZZES]
     selected = list(quizzes)
-    remaining_s = MINUTES * 60 - 2 * CARD_S - QUIZ_S * len(quizzes)
+    remaining_s = MINUTES * 60 - 2 * CARD_S - QUIZ_S * len(quizzes)  # cards: title and summary
     for block in blocks:
         if block not in quizzes and block.seconds <= remaining_s:
             selected.append(block)
@@ -145,7 +148,9 @@ def extract_blocks(chapter: Chapter) -> Iterator[Block]:
 
 def adapt_for_speech(text: str) -> str:
     """Adapt the end of a text for speaking: its last paragraph, or more if that is short."""
-    text = lesson.format_for_terminal(ASIDE.sub("", CLAIM.sub("", text)))
+    text = CLAIM.sub("", text)
+    text = ASIDE.sub("", text)
+    text = lesson.format_for_terminal(text)
     speech = ""
     for paragraph in reversed(text.split("\n\n")):
         if not paragraph[:1].isalpha() and paragraph[:1] not in '"`':
@@ -168,14 +173,15 @@ def scene_lines(heading: str, introduction: str, name: str, scene: Scene) -> lis
         if line.symbol == "#":
             lines.append(f"# {line.text}")
         elif line.symbol == CAPTION:
-            lines.append(f"{CAPTION} {line.text.removeprefix('!').strip()}".rstrip())
+            caption = line.text.removeprefix("!").strip()  # "!" marks a scene's decisive beat
+            lines.append(f"{CAPTION} {caption}".rstrip())
         elif line.command is not None:
             lines.append(line.text)
     return lines
 
 
 def count_key_presses(scene: Scene) -> int:
-    """Count one press for each written beat, and one for each command outside them."""
+    """Count one press for each caption, and one for each command that no caption covers."""
     presses = 0
     commands = 0
     for line in scene.body:

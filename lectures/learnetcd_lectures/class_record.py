@@ -44,6 +44,7 @@ class ClassRecord:
     began: str
     """The date and the time."""
     place: int = 0
+    """The index of the part of the lecture that the class sees."""
     seconds: float = 0.0
     """The elapsed time when the record was written."""
     written: float = 0.0
@@ -67,12 +68,13 @@ class ClassRecord:
 
     @property
     def path(self) -> Path:
-        """Its file."""
-        stamp = "".join(letter for letter in self.began if letter.isdigit())
-        return records_folder() / f"{self.lecture}-{stamp[:8]}-{stamp[8:]}{RECORD}"
+        """The record's file, named LECTURE-YYYYMMDD-HHMMSS.json."""
+        digits = "".join(character for character in self.began if character.isdigit())
+        day, time_of_day = digits[:8], digits[8:]
+        return records_folder() / f"{self.lecture}-{day}-{time_of_day}{RECORD}"
 
     def write(self) -> None:
-        """Write the file atomically."""
+        """Set `written` to the current time, and write the file atomically."""
         self.written = time.time()
         self.path.parent.mkdir(parents=True, exist_ok=True)
         temporary = self.path.with_name(f"{self.path.name}.{os.getpid()}")
@@ -94,18 +96,17 @@ class ClassRecord:
             return record
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
-        except (ValueError, TypeError, KeyError, AttributeError):
+        except (ValueError, TypeError, KeyError, AttributeError):  # not JSON, or the wrong shape
             raise UserError(f"{path} is not a class record written by `learnetcd class`.") from None
 
     def check(self) -> None:
         """Raise `ValueError` if a field that was read from a file is invalid."""
         texts = (self.lecture, self.text, self.folder, self.began, self.page)
-        if not (
-            all(isinstance(text, str) for text in texts)
-            and all(isinstance(seconds, int | float) for seconds in (self.seconds, self.written))
-            and type(self.place) is int
-            and self.place >= 0
-        ):
+        times = (self.seconds, self.written)
+        has_texts = all(isinstance(text, str) for text in texts)
+        has_times = all(isinstance(seconds, int | float) for seconds in times)
+        has_place = type(self.place) is int and self.place >= 0  # isinstance would accept a bool
+        if not (has_texts and has_times and has_place):
             raise ValueError("a field has the wrong type")
 
 
@@ -115,10 +116,13 @@ def records_folder() -> Path:
 
 
 def record_paths(lecture: str = "", kind: str = RECORD) -> Iterator[Path]:
-    """The records of a lecture, or of all; the latest first."""
-    paths = records_folder().glob(f"*-*-*{kind}")
-    matching = [path for path in paths if not lecture or path.name.rsplit("-", 2)[0] == lecture]
-    return iter(sorted(matching, key=lambda path: path.name.rsplit("-", 2)[1:], reverse=True))
+    """The files with the extension `kind` of one lecture, or of all lectures; the latest first."""
+    start_times = {}
+    for path in records_folder().glob(f"*-*-*{kind}"):
+        name, day, time_and_suffix = path.name.rsplit("-", 2)  # the name may contain dashes
+        if not lecture or name == lecture:
+            start_times[path] = (day, time_and_suffix)
+    return iter(sorted(start_times, key=lambda path: start_times[path], reverse=True))
 
 
 def read_records(paths: Iterable[Path]) -> Iterator[ClassRecord]:

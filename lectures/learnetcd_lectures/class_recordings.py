@@ -19,13 +19,13 @@ from learnetcd_lectures.rehearsal import RehearsedLecture
 
 
 def revealed_votes(parts: Sequence[Part], record: ClassRecord) -> Iterator[ClassVote]:
-    """The questions among these parts whose answer the class has seen."""
-    line = ""
+    """Yield the vote on each question among these parts whose answer the class has seen."""
+    question_line = ""
     for part in parts:
         if isinstance(part, QuestionPart):
-            line = str(part.number)
+            question_line = str(part.number)
         elif isinstance(part, AnswerPart):
-            vote = record.votes.get(line)
+            vote = record.votes.get(question_line)
             if vote is not None and vote.right is not None:
                 yield vote
 
@@ -33,7 +33,9 @@ def revealed_votes(parts: Sequence[Part], record: ClassRecord) -> Iterator[Class
 def save_recordings(rehearsed: RehearsedLecture, record: ClassRecord) -> list[Path]:
     """Write the recordings, and return their files."""
     paths = []
-    for number, (scene, run) in enumerate(zip(rehearsed.scenes, rehearsed.runs, strict=False), 1):
+    # A lecture that opens no scene has one group of parts, but no run.
+    scenes_and_runs = zip(rehearsed.scenes, rehearsed.runs, strict=False)
+    for number, (scene, run) in enumerate(scenes_and_runs, start=1):
         votes = tuple(revealed_votes(rehearsed.parts[scene], record))
         if any(sum(vote.counts) for vote in votes):
             path = record.path.with_suffix(f".{number}{RECORDING}")

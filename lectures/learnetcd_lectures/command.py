@@ -60,7 +60,7 @@ def create_lecture_file(lecture: str | None, path: Path) -> None:
     if not path.suffix:  # it might be mistaken for the name of a lecture
         path = path.with_suffix(SUFFIX)
     if lecture:
-        _, text, _ = lecture_text(lecture)
+        text = lecture_text(lecture).text
     else:
         text = (files("learnetcd_lectures") / "template.txt").read_text(encoding="utf-8")
     try:
@@ -78,7 +78,9 @@ def refresh_quotes(lecture: str | None) -> None:
     if not lecture or lecture.isdigit() or lecture in lecture_names():
         raise UserError("--refresh needs a lecture file: `learnetcd class FILE --refresh`.")
     name, text, folder = lecture_text(lecture)
-    print(quotes.refresh(Path(lecture), rehearse(parse(name, text), folder).stale_quotes))
+    rehearsed = rehearse(parse(name, text), folder)
+    report = quotes.refresh(Path(lecture), rehearsed.stale_quotes)
+    print(report)
 
 
 def print_comparison(names: list[str]) -> None:
@@ -112,11 +114,7 @@ def give_lecture(args: argparse.Namespace) -> int:
     url = "" if args.url is None else public_url(args.url)
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
-    if rehearsed.stale_quotes:
-        command = f"learnetcd class {shlex.quote(args.lecture)}"
-        print(quotes.format_warning(rehearsed.stale_quotes, command), file=sys.stderr)
-    for giveaway in rehearsed.giveaways:
-        print(printable(f"Warning: lecture {name}, {giveaway}"), file=sys.stderr)
+    _print_warnings(rehearsed, command=f"learnetcd class {shlex.quote(args.lecture)}")
     record = None if args.anew else find_unfinished(name, text)
     if record is None:
         record = ClassRecord.new(name, text, folder)
@@ -133,23 +131,32 @@ def give_lecture(args: argparse.Namespace) -> int:
         save_class(rehearsed, record)
 
 
+def _print_warnings(rehearsed: RehearsedLecture, command: str) -> None:
+    """Warn about outdated quotes, and about questions that give away their answers."""
+    if rehearsed.stale_quotes:
+        print(quotes.format_warning(rehearsed.stale_quotes, command), file=sys.stderr)
+    for giveaway in rehearsed.giveaways:
+        print(printable(f"Warning: lecture {rehearsed.lecture.name}, {giveaway}"), file=sys.stderr)
+
+
 def serve(stack: ExitStack, room: Room, record: ClassRecord, args: argparse.Namespace) -> str:
     """Start the room server, and return its address on this machine."""
     from learnetcd_lectures.room_server import PORT, serve_room
 
     host = args.host or "127.0.0.1"
-    default_port = PORT if args.host or args.url else 0
+    default_port = PORT if args.host or args.url else 0  # 0 selects any free port
     port = args.port or default_port
     if not port:  # a resumed class prefers its earlier port, so that open pages reconnect
-        with suppress(UserError, ValueError):
-            return stack.enter_context(serve_room(room, host, urlsplit(record.page).port or 0))
+        with suppress(UserError, ValueError):  # that port is taken, or the saved URL is invalid
+            earlier_port = urlsplit(record.page).port or 0
+            return stack.enter_context(serve_room(room, host, earlier_port))
     return stack.enter_context(serve_room(room, host, port))
 
 
 def open_room(record: ClassRecord) -> Room:
     """Open this class's room, or an empty in-memory one if its file is corrupt or unwritable."""
     try:
-        record.write()
+        record.write()  # this creates the folder that the room's file needs
         return Room(record.path.with_suffix(".room"))
     except (OSError, UserError):
         return Room()

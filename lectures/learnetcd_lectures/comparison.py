@@ -35,7 +35,7 @@ def resolve_answer_files(name: str) -> list[Path]:
     path = Path(name)
     if path.is_file() and _has_answers(path):
         return [path]
-    lecture = lecture_text(name)[0] if name else ""
+    lecture = lecture_text(name).name if name else ""
     return [*record_paths(lecture), *record_paths(lecture, RECORDING)]
 
 
@@ -74,7 +74,7 @@ def read_votes(path: Path) -> Iterator[ClassVote]:
 
 def comparison_lines(votes: Sequence[ClassVote]) -> Iterator[str]:
     """Yield each question and its options, with one column per class and the latest last."""
-    classes = sorted({vote.began for vote in votes})
+    classes = sorted({vote.began for vote in votes})  # a class is identified by its start time
     headings = "".join(format_start_time(began).rjust(COLUMN) for began in classes)
     by_question: dict[tuple[str, ...], list[ClassVote]] = {}
     for vote in votes:
@@ -100,15 +100,16 @@ def _option_lines(votes: list[ClassVote], classes: list[str]) -> Iterator[str]:
 
 
 def format_vote_share(vote: ClassVote | None, index: int) -> str:
-    """`19   76%`; a dash for a class that did not answer."""
+    """Format an option's votes as in `19   76%`, or as a dash for a class that did not answer."""
     if vote is None or not sum(vote.counts):
         return "-"
     count = vote.counts[index]
-    return f"{count} {100 * count / sum(vote.counts):>4.0f}%"
+    percent = 100 * count / sum(vote.counts)
+    return f"{count} {percent:>4.0f}%"
 
 
 def format_start_time(began: str) -> str:
-    """`24 Dec 10:15`."""
+    """Format the start of a class as a column heading, such as `24 Dec 10:15`."""
     try:
         return f"{datetime.fromisoformat(began):%d %b %H:%M}"
     except ValueError:  # another program wrote it

@@ -12,21 +12,44 @@ from collections.abc import Iterator
 from learnetcd.session.views import ClusterView
 from learnetcd_lectures.lecture import AnswerPart
 
+# How much longer than the longest wrong option the correct one may be.
+LENGTH_FACTOR = 1.25
+EXTRA_CHARACTERS = 10
+
 
 def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -> Iterator[str]:
-    """Compare the options with the cluster during the vote, and when the answer is revealed."""
+    """Yield a warning for each way in which a question gives away its answer.
+
+    `vote` is the cluster while the class votes, and `reveal` is the cluster at the answer.
+    """
     if is_conspicuous(answer):
         yield "the correct option is much longer than the others. Shorten it."
-    timers = {m.id: m.timer.fires_in_ms for m in vote.members if m.timer and m.role != "leader"}
+    first_id = _first_to_time_out(vote)
+    # The number of members may have changed since the vote.
     for before, after in zip(vote.members, reveal.members, strict=False):
-        is_first = before.id == min(timers, key=timers.__getitem__, default=None)
         has_campaigned = after.term > before.term and after.vote == after.id
-        is_named = [before.name in re.findall(r"\w+", text) for text in answer.question.options]
-        if is_first and has_campaigned and is_named[answer.right] and sum(is_named) == 1:
+        if before.id == first_id and has_campaigned and _is_only_in_answer(before.name, answer):
             yield f"the stage shows that {before.name}'s timer runs out first. Ask what follows."
 
 
 def is_conspicuous(answer: AnswerPart) -> bool:
     """Whether the correct option stands out by its length."""
     lengths = [len(option) for option in answer.question.options]
-    return lengths.pop(answer.right) > 10 + 1.25 * max(lengths)
+    correct_length = lengths.pop(answer.right)
+    return correct_length > EXTRA_CHARACTERS + LENGTH_FACTOR * max(lengths)
+
+
+def _first_to_time_out(view: ClusterView) -> int | None:
+    """The ID of the member whose election timer fires first, if any is running."""
+    remaining_ms = {
+        member.id: member.timer.fires_in_ms
+        for member in view.members
+        if member.timer and member.role != "leader"
+    }
+    return min(remaining_ms, key=lambda member_id: remaining_ms[member_id], default=None)
+
+
+def _is_only_in_answer(word: str, answer: AnswerPart) -> bool:
+    """Whether the correct option contains a word, and no other option does."""
+    has_word = [word in re.findall(r"\w+", option) for option in answer.question.options]
+    return has_word[answer.right] and has_word.count(True) == 1

@@ -63,7 +63,13 @@ SCENE_KEYWORDS = ("picture", "question")
 PART_KEYWORDS = ("card", "scene", *SCENE_KEYWORDS, "ask", "why", "quiz")
 KEYWORD_LINE = re.compile(r"(\w+):(?: (.*))?")
 LOOSE_KEYWORD = re.compile(r"([A-Za-z]{2,}) *: *(.*)")
+"""Matches a keyword line before it is normalized, such as `Card :Summary`."""
 BULLET = re.compile(r"[•◦▪‣·●\u2013—] *|(?:[*+]|\d{1,2}[.)]|[A-Ha-h][.)]) +")
+"""Matches the list markers that stand for `-`: a symbol, or a label such as `1.` or `a)`."""
+V3_COMMAND = re.compile(r"(?:^|: )(?:v3|kubectl) ")
+"""Matches a command that uses the v3 API, with or without a client's name before it."""
+MEMBER_CONDITION = re.compile(r"[Ss]\d+[ .[]\S")
+"""Matches the start of a condition on a member, such as `S1 leads` or `S1.term`."""
 LINE_HINT = "Start a bullet point with `- `, and a note with `# `."
 DEFAULT_MINUTES = 10
 MAX_MINUTES = 600
@@ -127,7 +133,13 @@ class QuestionPart(Part):
         The lecture's own explanation replaces `explanation`.
         """
         reasons = tuple(option.explanation for option in self.options)
-        return AnswerPart(number, "", self.question, right, reasons[right] or explanation, reasons)
+        return AnswerPart(
+            number,
+            question=self.question,
+            right=right,
+            explanation=reasons[right] or explanation,
+            reasons=reasons,
+        )
 
 
 NO_QUESTION = Question("", ())
@@ -185,7 +197,8 @@ class ActionPart(ClusterPart):
     earlier: tuple[ActionPart, ...] = ()
     """The lines before this one that share its caption, and so are played by the same press."""
     until: conditions.Condition | None = None
-    """Ends the part before the end of its lines. The next action plays the rest."""
+    """Ends the part before the end of its lines. The next action plays the rest of this
+    *divided* line."""
     resume_step: int | None = None
     stop_step: int | None = None
     """Where a divided line ends, and where `until` first holds. The rehearsal finds both."""
@@ -255,6 +268,7 @@ class _Parser:
         keyword, value = split_keyword(line)
         symbol = line[0]
         text = line[1:].strip()
+        is_arrow_key = line.startswith("->") and is_key_line(line)
         if keyword in HEADER_KEYWORDS:
             self.header[keyword] = read_header(keyword, value, begun=bool(self.parts))
         elif keyword == "why":
@@ -266,7 +280,7 @@ class _Parser:
             self._beat_start = len(self.parts)
         elif symbol == "#":
             self._notes.append(line.lstrip("#").strip())
-        elif symbol == "-" and text and not (line.startswith("->") and is_key_line(line)):
+        elif symbol == "-" and text and not is_arrow_key:
             add_bullet_point(self.parts, number, text)
         elif symbol in scene_file.LINE_SYMBOLS and text:
             add_expected_result(self.parts, number, line)
@@ -295,12 +309,13 @@ def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
     for part in parts:
         if isinstance(part, ActionPart):
             lines += [action.line for action in part.actions]
-    sends_v3 = any(re.search(r"(?:^|: )(?:v3|kubectl) ", line) for line in lines)
+    sends_v3 = any(V3_COMMAND.search(line) for line in lines)
     for part in parts:
-        if isinstance(part, ScenePart) and not (sends_v3 and part.scene[:1].isdigit()):
-            yield replace(part, uses_v2=True)
-        else:
-            yield part
+        if isinstance(part, ScenePart):
+            is_from_chapter = part.scene[:1].isdigit()
+            if not (sends_v3 and is_from_chapter):
+                part = replace(part, uses_v2=True)
+        yield part
 
 
 def normalize_line(line: str) -> str:
@@ -309,7 +324,7 @@ def normalize_line(line: str) -> str:
     line = line.removeprefix("$ ").lstrip()  # a shell's prompt, although `$` is also a key
     if is_decoration(line):
         return ""
-    if all(map(key_of_label, without_comment(line).split())):
+    if all(map(key_of_label, without_comment(line).split())):  # only keys, with no arguments
         return without_comment(line)
     if is_key_line(line) or has_client_prefix(line):
         return line
@@ -388,7 +403,7 @@ def looks_like_condition(text: str) -> bool:
     try:
         conditions.parse(text)
     except UserError:
-        return re.match(r"[Ss]\d+[ .[]\S", text) is not None
+        return MEMBER_CONDITION.match(text) is not None
     return True
 
 
@@ -432,30 +447,43 @@ def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
 def group_actions_into_part(
     parts: list[Part], start: int, number: int, line: str, notes: list[str]
 ) -> None:
-    """Join the latest actions, starting at `start`, into one part if the line has a caption."""
+    """Join the latest actions, starting at `start`, into one part if the line has a caption.
+
+    That part also takes the pending speaker notes, which are removed from `notes`.
+    """
     (written,) = scene_file.parse_body_line(number, line)
     caption, _, until = parse_caption(written.text)
-    latest = next((part for part in reversed(parts) if isinstance(part, ClusterPart)), None)
-    if (
-        isinstance(latest, ActionPart)
-        and latest.until
-        and (len(parts) == start or latest is not parts[-1])
-    ):
+    if _continues_divided_line(parts, start):
         parts.append(ActionPart(number))  # the rest of a divided line
     if not (caption or until):
         return
-    actions: list[ActionPart] = []
-    while len(parts) > start and isinstance(action := parts[-1], ActionPart):
-        actions.insert(0, action)
-        parts.pop()
+    actions = _pop_actions(parts, start)
     if not actions:
         raise UserError("a caption must follow the keys or commands that it describes.")
     *earlier, last = actions
-    note = " ".join(filter(None, [*(action.speaker_note for action in actions), *notes]))
+    all_notes = [action.speaker_note for action in actions] + notes
+    note = " ".join(text for text in all_notes if text)
     notes.clear()
     parts.append(
         replace(last, speaker_note=note, caption=caption, until=until, earlier=tuple(earlier))
     )
+
+
+def _continues_divided_line(parts: list[Part], start: int) -> bool:
+    """Whether the last action stopped early, and the new caption has no action of its own."""
+    latest = next((part for part in reversed(parts) if isinstance(part, ClusterPart)), None)
+    if not isinstance(latest, ActionPart) or not latest.until:
+        return False
+    return len(parts) == start or latest is not parts[-1]
+
+
+def _pop_actions(parts: list[Part], start: int) -> list[ActionPart]:
+    """Remove and return the actions at the end of `parts`, going no further back than `start`."""
+    actions: list[ActionPart] = []
+    while len(parts) > start and isinstance(action := parts[-1], ActionPart):
+        actions.insert(0, action)
+        parts.pop()
+    return actions
 
 
 def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
@@ -469,7 +497,7 @@ def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
         hint = did_you_mean(keyword, (*PART_KEYWORDS, *HEADER_KEYWORDS))
         known = ", ".join(f"`{name}:`" for name in (*HEADER_KEYWORDS, *PART_KEYWORDS))
         message = f"unknown keyword `{keyword}:`. {hint} Keywords: {known}."
-        raise UserError(message.replace("  ", " "))
+        raise UserError(message.replace("  ", " "))  # an empty hint leaves two spaces
     if not value:
         raise UserError(f"`{keyword}:` has no value.")
     match keyword:
@@ -487,9 +515,9 @@ def check_action(line: str) -> None:
     """Reject a line that is neither keys nor a scene command."""
     if key_of_label(line.split(" ")[0]) is None:
         try:
-            next(scene_file.parse_body_line(0, line))
+            next(scene_file.parse_body_line(0, line))  # parse it only to see whether that fails
         except UserError as error:
-            fault = str(error).partition(" Choose from: ")[0]
+            fault, _, _ = str(error).partition(" Choose from: ")  # omit the list of all commands
             raise UserError(
                 f"{fault} Expected a scene command, or keys such as `.` or `2 K`. {LINE_HINT}"
             ) from None
@@ -504,7 +532,7 @@ def check_action(line: str) -> None:
 
 
 def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
-    """A quiz of a chapter, `3 who_is_needed`: its question, and its answer."""
+    """Yield the question and the answer of a chapter's quiz, given as in `3 who_is_needed`."""
     chapter_number, _, name = args.partition(" ")
     if not (chapter_number.isdecimal() and name):
         raise UserError(
@@ -516,12 +544,13 @@ def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
         raise unknown_name_error(f"quiz in chapter {chapter_number}", name, names)
     quiz = chapter.quiz(name)
     options = tuple(
-        Option(number, without_backticks(option.text), "", reason(option))
+        Option(number, without_backticks(option.text), condition="", explanation=reason(option))
         for option in shuffled_options(quiz)
     )
     question_part = QuestionPart(number, speaker_note, without_backticks(quiz.question), options)
     yield question_part
-    yield question_part.answer_part(number, right_option(quiz)[0])
+    right, _ = right_option(quiz)
+    yield question_part.answer_part(number, right)
 
 
 def reason(option: Right | Wrong) -> str:

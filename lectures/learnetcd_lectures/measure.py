@@ -52,44 +52,49 @@ def figures(students: subprocess.Popen[bytes]) -> Iterator[Figure]:
 
 
 def measure_steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Figure]:
-    """Show one step after the other."""
+    """Measure how long each step takes to reach all students, and its CPU time."""
     cluster = Session.open(seed=7)
-    waits = []
+    latencies_ms = []
     cpu_start = time.process_time()
     for _ in range(STEPS):
         cluster.forward(StepSize.MESSAGE)
-        news = len(room.public_events) + 1
+        expected_events = len(room.public_events) + 1
         began = time.monotonic()
         room.show(cluster)
-        waits.append(send_command(students, f"news {news}") - began)
-    cpu_s = (time.process_time() - cpu_start) / STEPS
-    longest = 1000 * max(waits)
+        finished = send_command(students, f"news {expected_events}")
+        latencies_ms.append(1000 * (finished - began))
+    cpu_ms = 1000 * (time.process_time() - cpu_start) / STEPS
+    longest = max(latencies_ms)
     yield Figure(
         f"Time for a step to reach {STUDENTS} students",
         f"{longest:.0f} ms",
-        f"the longest of {STEPS} steps; median {1000 * median(waits):.0f} ms",
+        f"the longest of {STEPS} steps; median {median(latencies_ms):.0f} ms",
         missed_goal=at_most(longest, MAX_MS, "ms"),
     )
-    yield Figure("CPU time per step", f"{1000 * cpu_s:.0f} ms", "on one core")
+    yield Figure("CPU time per step", f"{cpu_ms:.0f} ms", "on one core")
 
 
 def measure_vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
     """Have all students vote at the same moment."""
     room.ask(Question("Who leads?", ("S1", "S2")))
     began = time.monotonic()
-    elapsed_s = send_command(students, "vote 1") - began
+    finished = send_command(students, "vote 1")
+    elapsed_ms = 1000 * (finished - began)
     counted = sum(room.counts())
     missed_goal = "" if counted >= STUDENTS else "all"
     return Figure(
         "Votes counted when all are sent at once",
         f"{counted}",
-        f"of {STUDENTS}, within {1000 * elapsed_s:.0f} ms",
+        f"of {STUDENTS}, within {elapsed_ms:.0f} ms",
         missed_goal=missed_goal,
     )
 
 
 def send_command(students: subprocess.Popen[bytes], command: str) -> float:
-    """Send the students a command, and return the time at which the last one finished."""
+    """Send the students a command, and return the time at which the last one finished.
+
+    `learnetcd.bench.students` lists the commands.
+    """
     assert students.stdin is not None
     assert students.stdout is not None
     students.stdin.write(f"{command}\n".encode())

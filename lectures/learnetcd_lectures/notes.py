@@ -95,12 +95,10 @@ def note_lines(
     """Return the notes for the record's position in the lecture."""
     parts = rehearsed.parts
     position = min(record.place, len(parts) - 1)
-    elapsed_s = record.seconds
-    if record.is_open and position > 0:  # the clock is running
-        elapsed_s += now() - record.written
-    time_left = format_time_left(rehearsed.lecture.minutes * 60 - elapsed_s)
+    time_left = format_time_left(rehearsed.lecture.minutes * 60 - _elapsed_s(record, position, now))
+    part_number = position + 1
     head = Line(rehearsed.lecture.title, "title")
-    head.right(f"{time_left}   {position + 1} of {len(parts)}", width, "strong")
+    head.right(f"{time_left}   {part_number} of {len(parts)}", width, "strong")
     lines = [head, Line()]
     if not (record.is_open or record.is_over):
         lines += [
@@ -110,11 +108,18 @@ def note_lines(
     lines += upcoming_lines(parts, position, width, is_away=record.is_away)
     if record.page and position == 0:
         lines += format_labelled("page", f"the presenter page: {record.page}", "dim", width)
-        projector = record.page.replace("/notes/", "/stage#")
+        projector = record.page.replace("/notes/", "/stage#")  # both URLs end in the same secret
         lines += format_labelled("stage", f"for the projector: {projector}", "dim", width)
     if question_part := latest_question(parts, position):
         lines += [*vote_lines(question_part, parts, record, width), Line()]
     return [*lines, *(Line(row, "dim") for row in wrap(KEYS, width))]
+
+
+def _elapsed_s(record: ClassRecord, position: int, now: Callable[[], float]) -> float:
+    """How long the class has lasted. The clock runs after the title card, while it is presented."""
+    if record.is_open and position > 0:
+        return record.seconds + (now() - record.written)
+    return record.seconds
 
 
 def upcoming_lines(
@@ -142,7 +147,7 @@ def upcoming_lines(
 
 def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
     """The note to say before the next part, and the note after that one."""
-    # All other notes were shown one part earlier.
+    # A note is shown one part early. The first part has no predecessor, so it also shows its own.
     first = parts[0].speaker_note if position == 0 else ""
     next_note = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
     later = next((part.speaker_note for part in parts[position + 2 :] if part.speaker_note), "")
@@ -150,7 +155,7 @@ def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
 
 
 def format_time_left(seconds: float) -> str:
-    """`4:12 left`, or `0:30 over`."""
+    """Format the remaining time as `4:12 left` or, if it is negative, as `0:30 over`."""
     minutes, rest = divmod(abs(round(seconds)), 60)
     suffix = "left" if seconds >= 0 else "over"
     return f"{minutes}:{rest:02} {suffix}"

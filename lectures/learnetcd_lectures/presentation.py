@@ -81,7 +81,8 @@ class Presentation:
     @property
     def is_on_script(self) -> bool:
         """Whether the cluster is in the state that the lecture expects at this position."""
-        return self.digest() == (self.states[self.position] or self._state_before_scenes)
+        expected = self.states[self.position] or self._state_before_scenes
+        return self.digest() == expected
 
     @property
     def is_voting(self) -> bool:
@@ -107,13 +108,14 @@ class Presentation:
         position = self.position
         if isinstance(self.part, AnswerPart):
             position -= 1
+        # Unlike a prediction, a quiz has no conditions, and its answer follows immediately.
         match self.parts[position : position + 2]:
             case [QuestionPart(options=options), AnswerPart()] if not self.record.is_away:
                 return not any(option.condition for option in options)
         return False
 
     def digest(self) -> str:
-        """The state of the cluster."""
+        """A hash of the cluster's state, for comparison with the rehearsed `states`."""
         return self.controller.session.full().digest()
 
     # --- navigation -----------------------------------------------------------------------------
@@ -190,6 +192,10 @@ class Presentation:
             self.open_question = part
         elif isinstance(part, AnswerPart):
             self.reveal(part)
+        self._attach_votes(position)
+
+    def _attach_votes(self, position: int) -> None:
+        """Give the run its scene's revealed votes, so that a saved recording includes them."""
         start = self.rehearsed.scenes[self.rehearsed.scene_at(position)].start
         votes = revealed_votes(self.parts[start : position + 1], self.record)
         self.controller.session.full().set_class_votes(votes)
@@ -275,7 +281,8 @@ class Presentation:
         vote.why = part.explanation
         vote.answered_at = self.rehearsed.steps[self.position]
         if self.room.answer is None:
-            why = "\n".join(filter(None, [part.explanation, part.misconception(vote.counts)]))
+            sentences = (part.explanation, part.misconception(vote.counts))
+            why = "\n".join(sentence for sentence in sentences if sentence)
             self.room.reveal(part.right, why, part.reasons)
         self.open_question = None
 

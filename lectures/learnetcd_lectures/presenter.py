@@ -9,7 +9,7 @@
     backspace   from a detour, return to the lecture
 
 All other keys work as in the TUI, so the lecturer can leave the lecture at any moment to show
-something that the class asks about.
+something that the class asks about. That is a *detour*.
 """
 
 from __future__ import annotations
@@ -78,7 +78,12 @@ STRAY_KEYS = ("space", "enter", "advance", "why", "question_mark", "r", "end", "
 VOTING_NOTICE = "The vote is open. Press → to close it."
 
 COUNTS = Key(
-    "", "#", "counts", "ask", "type the counts", prompt="counts for A, B, C, such as 4 19 2"
+    keys="",
+    label="#",
+    action="counts",
+    group="ask",
+    help="type the counts",
+    prompt="counts for A, B, C, such as 4 19 2",
 )
 """The prompt for vote counts, which is not part of the key table."""
 
@@ -146,6 +151,7 @@ class Presenter(Application):
         self.ui.player = LecturePlayer(presentation, animates=animates)
         self.began = monotonic() - presentation.record.seconds
         self.address = address
+        """The URL of the students' pages; empty if they cannot connect."""
         self.projector = projector
         """The address of the projector page."""
         self.cover_key = ""
@@ -159,7 +165,7 @@ class Presenter(Application):
         presentation.show = self.apply_display_effects
 
     def is_question_shown(self) -> bool:
-        """A question appears next to the stage, so that the class can still see the cluster."""
+        """Whether a question is beside the stage, so that the class can still see the cluster."""
         if not isinstance(self.ui.overlay, Slide) or self.is_covered:
             return False
         return isinstance(self.presentation.part, QuestionPart) and not self.presentation.is_at_quiz
@@ -184,23 +190,23 @@ class Presenter(Application):
         """Handle the lecture's keys, and pass all others to the TUI."""
         ui = self.ui
         is_typing = ui.prompt.key is not None or ui.focus_state.jumping or ui.is_console_shown
-        is_free = ui.overlay is None and not is_typing
+        is_cluster_in_front = ui.overlay is None and not is_typing
         self.page_notice = ""
         if self.would_reveal_answer(pressed, is_typing):
             self.controller.notice = self.page_notice = VOTING_NOTICE
         elif pressed in PAGE_ACTIONS:
             self.handle_page_action(pressed)
-        elif is_free and pressed == "backspace":
+        elif is_cluster_in_front and pressed == "backspace":
             self.end_detour()
         elif pressed == "J" and self.projector and not is_typing:
             self.open_projector()
         elif pressed == "tab" and ui.side_pane and ui.is_stage_shown:
             self.presentation.switch_picture()
-        elif pressed in PAGE_KEYS and (is_typing or not isinstance(ui.overlay, Slide | None)):
+        elif pressed in PAGE_KEYS and (is_typing or self._has_tui_overlay):
             self.dismiss_overlay()
         elif isinstance(ui.overlay, Slide) and pressed not in PASS_THROUGH_KEYS:
             self.handle_slide_key(pressed, character)
-        elif is_free:
+        elif is_cluster_in_front:
             self._handle_cluster_key(pressed, character)
         else:
             self.forward_key(pressed, character)
@@ -226,15 +232,17 @@ class Presenter(Application):
 
     def would_reveal_answer(self, pressed: str, is_typing: bool) -> bool:
         """Whether a key that may have been pressed by accident would give away an open question."""
-        has_other_use = (
-            is_typing or self.is_covered or not isinstance(self.ui.overlay, Slide | None)
-        )
+        has_other_use = is_typing or self.is_covered or self._has_tui_overlay
         if has_other_use and pressed not in PAGE_ACTIONS:
             return False
-        steps_stage = (
-            self.ui.is_stage_shown and pressed in STEP_KEYS and pressed not in FORWARD_KEYS
-        )
+        bypasses_lecture = pressed in STEP_KEYS and pressed not in FORWARD_KEYS
+        steps_stage = self.ui.is_stage_shown and bypasses_lecture
         return (pressed in STRAY_KEYS or steps_stage) and self.presentation.is_voting
+
+    @property
+    def _has_tui_overlay(self) -> bool:
+        """Whether one of the TUI's own overlays, such as a list, is open instead of a slide."""
+        return self.ui.overlay is not None and not isinstance(self.ui.overlay, Slide)
 
     @property
     def is_covered(self) -> bool:
@@ -458,7 +466,7 @@ class Presenter(Application):
             self.update_projector()
 
     def save_record(self) -> None:
-        """Write the record, so that the notes stay in sync and a restart can resume."""
+        """Write the record, which the notes and a restart read, and update all web pages."""
         record = self.presentation.record
         if record.place == 0:
             self.began = monotonic()

@@ -27,6 +27,7 @@ from learnetcd_lectures.lecture import (
     Part,
     QuestionPart,
     ScenePart,
+    latest_question,
 )
 from learnetcd_lectures.notes import correct_option, format_time_left, notes_at
 from learnetcd_lectures.presentation import Presentation
@@ -40,10 +41,14 @@ COVER_KINDS = {"b": "blank", "Q": "address"}
 
 DETOUR_ADVICE = ("Next and Back step through it.", "Backspace returns to the lecture.")
 SIGNS = {"+": "✓ ", "-": "✕ "}
+"""The marks of an explanation's met and unmet conditions."""
 
 
 def build_screen(presentation: Presentation, address: str, cover_key: str = "") -> dict[str, Any]:
-    """A slide, the stage with a question, or the stage alone."""
+    """Describe what the projector shows: a slide, the stage with a question, or the stage alone.
+
+    `address` is the students' URL, if any. `cover_key` selects one of the `COVER_KINDS`.
+    """
     part = presentation.part
     screen: dict[str, Any] = {
         "kind": "stage",
@@ -85,8 +90,8 @@ def build_why(explanation: Explanation) -> dict[str, Any]:
 def explain_beat(beat: Beat) -> Explanation:
     """The reason for a beat, with its citation after the last line."""
     *others, last = (beat.why or beat.caption).split("\n")
-    lines = [(" ", line, "") for line in others]
-    return Explanation("Why?", (*lines, (" ", last, beat.citation)))
+    lines = [_plain_line(text) for text in others]
+    return Explanation("Why?", (*lines, _plain_line(last, beat.citation)))
 
 
 def explain_rejected_logs(text: str, reason: str) -> Explanation:
@@ -94,8 +99,13 @@ def explain_rejected_logs(text: str, reason: str) -> Explanation:
     lines = []
     for member, log in enumerate(parse_table(text).rows, 1):
         terms = " ".join(map(str, log)) if log else "empty"
-        lines.append((" ", f"S{member}: {terms}", ""))
-    return Explanation("Can these logs happen?", (*lines, (" ", reason, "")))
+        lines.append(_plain_line(f"S{member}: {terms}"))
+    return Explanation("Can these logs happen?", (*lines, _plain_line(reason)))
+
+
+def _plain_line(sentence: str, citation: str = "") -> tuple[str, str, str]:
+    """A line of an explanation that has none of the `SIGNS`."""
+    return (" ", sentence, citation)
 
 
 def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any]:
@@ -117,7 +127,8 @@ def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any
         "is_voting": presentation.spoilers.is_voting,
     }
     if presentation.open_question is not None or isinstance(presentation.part, AnswerPart):
-        question_part = next(part for part in parts[position::-1] if isinstance(part, QuestionPart))
+        question_part = latest_question(parts, position)
+        assert question_part is not None, "a question comes before its answer"
         notes["question"] = {
             "text": question_part.text,
             "options": question_part.question.options,
@@ -150,7 +161,7 @@ def preview_next_stage(presentation: Presentation) -> dict[str, Any] | None:
         if isinstance(rehearsed.parts[position], ClusterPart):
             stage = LectureStage(_run_at(presentation, position), rehearsed.spoilers(position))
             step = rehearsed.steps[position]
-            return build_recorded_script(stage, 0, step, step)
+            return build_recorded_script(stage, max_beats=0, first_step=step, last_step=step)
     return None
 
 

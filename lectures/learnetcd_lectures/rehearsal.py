@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from itertools import chain, pairwise
 from pathlib import Path
+from typing import NamedTuple
 
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import Key
@@ -76,6 +77,7 @@ class RehearsedLecture:
     storyboards: tuple[Storyboard, ...] = ()
     """For each part, how the stage presents its run."""
     giveaways: tuple[str, ...] = ()
+    """Warnings about questions that give away their answers."""
 
     @property
     def scenes(self) -> tuple[slice, ...]:
@@ -94,6 +96,8 @@ class RehearsedLecture:
         ahead = range(position, self.scenes[scene].stop)
         questions = [index for index in ahead if isinstance(self.parts[index], QuestionPart)]
         answers = [index for index in ahead if isinstance(self.parts[index], AnswerPart)]
+        # A meter counts votes or copies. Hide each kind that first reaches a majority between a
+        # question and its answer.
         meters: frozenset[str] = frozenset()
         for question in questions:
             answer = next((index for index in answers if index > question), question)
@@ -102,6 +106,7 @@ class RehearsedLecture:
         if is_voting:
             meters = METER_KINDS
         title = f"{self.lecture.title}, scene {scene + 1}"
+        # An answer that precedes the next question belongs to a vote that has already closed.
         is_answering = bool(answers and questions) and answers[0] < questions[0]
         return Spoilers(
             title,
@@ -176,6 +181,14 @@ def rehearse(lecture: Lecture, folder: Path = Path()) -> RehearsedLecture:
     return Rehearsal(lecture, folder).play()
 
 
+class _AtVote(NamedTuple):
+    """What the class sees while it votes."""
+
+    view: ClusterView
+    is_true: list[bool]
+    """For each option, whether its condition already holds."""
+
+
 class Rehearsal:
     """One run through a lecture."""
 
@@ -196,8 +209,7 @@ class Rehearsal:
         self.majorities: list[frozenset[str]] = []
         self.open_question: QuestionPart | None = None
         """The question that the run has not answered yet."""
-        self.at_vote: tuple[ClusterView, list[bool]] | None = None
-        """The cluster during the vote on that question, and which options were already true."""
+        self.at_vote: _AtVote | None = None
         self.giveaways: list[str] = []
         self.errors: list[tuple[int, str]] = []
         self.stale_quotes: list[quotes.StaleQuote] = []
@@ -221,6 +233,10 @@ class Rehearsal:
         self.close_question(self.lecture.parts[-1].number)
         if self.errors:
             raise InvalidLectureError(self.lecture.name, sorted(self.errors))
+        return self._finish()
+
+    def _finish(self) -> RehearsedLecture:
+        """Give each run its final storyboard, and collect the results."""
         storyboards = tuple(chain.from_iterable(map(assign_final_storyboards, self.storyboards)))
         for run, scene in zip(self.runs, self.storyboards[1:], strict=True):
             run.history.storyboard = scene[-1]
@@ -320,7 +336,7 @@ class Rehearsal:
         """Check a part's expected lines."""
         for line in part.expected:
             actual_lines = self.find_mismatch(line)
-            if actual_lines and line.symbol == "|":
+            if actual_lines and line.symbol == "|":  # a reworded quote is only a warning
                 current = quotes.closest_sentence(line.text, actual_lines)
                 self.stale_quotes.append(quotes.StaleQuote(line.number, line.text, current))
             elif actual_lines is not None:
@@ -335,12 +351,12 @@ class Rehearsal:
         controller = self.cluster
         view = controller.session.view()
         match line.symbol:
-            case ">":
+            case ">":  # a member's state
                 world = controller.session.full().history.timeline.world
                 return find_state_mismatch(world, line.text)
-            case "|":
+            case "|":  # a quote from the narration
                 return find_mismatch(line.text, [event.text for event in self.last_narration()])
-            case "!":
+            case "!":  # the verdict of the invariants
                 verdicts = [f"violated: {name}" for name in view.violated]
                 return find_verdict_mismatch(line.text, verdicts or ["safe"])
             case _:
@@ -352,7 +368,7 @@ class Rehearsal:
 
     def explain_last_command(self) -> str:
         """Return the last command's most informative sentence, preferring a landmark."""
-        if self.states[-1] == self.states[-2]:
+        if self.states[-1] == self.states[-2]:  # the command changed nothing
             return ""
         narrations = self.last_narration()
         notable = [narration for narration in narrations if narration.landmark]
@@ -365,7 +381,7 @@ class Rehearsal:
         return self.cluster.session.full().holds(condition)
 
     def check_conditions(self, part: QuestionPart) -> None:
-        """Name the options whose condition can't be read, and note what the class sees."""
+        """Record `at_vote`. An invalid condition is reported, and closes the question."""
         is_true = []
         for option in part.options:
             try:
@@ -375,7 +391,9 @@ class Rehearsal:
             except UserError as error:
                 self.errors.append((option.number, str(error)))
                 self.open_question = None
-        self.at_vote = (self.cluster.session.view(), is_true) if self.open_question else None
+        self.at_vote = None
+        if self.open_question:
+            self.at_vote = _AtVote(self.cluster.session.view(), is_true)
 
     # --- questions ------------------------------------------------------------------------------
 

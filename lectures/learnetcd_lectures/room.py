@@ -40,8 +40,8 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration
 from learnetcd.text import read_text
 from learnetcd.widgets.stage_script import build_script_since
+from learnetcd_lectures import room_picture
 from learnetcd_lectures.page_commands import PageCommand
-from learnetcd_lectures.room_picture import picture
 from learnetcd_lectures.spoilers import NO_SPOILERS, LectureStage, Spoilers
 
 MAX_BROWSERS = 5_000
@@ -72,6 +72,62 @@ class RevealedAnswer:
     right: int
     """The index of the correct option; 0 is A."""
     explanation: str
+
+
+@dataclass(frozen=True)
+class _ClusterUpdate:
+    """A state of the cluster that is waiting to be drawn."""
+
+    view: ClusterView
+    narrations: tuple[Narration, ...]
+    script: dict[str, Any]
+    spoilers: Spoilers
+    picture: str
+
+
+class _ClusterFeed:
+    """Holds the cluster's latest state until it is drawn.
+
+    A running cluster takes many steps per second, and most are never drawn.
+    """
+
+    def __init__(self) -> None:
+        self._stage: LectureStage | None = None
+        self._history: History | None = None
+        """The run that was shown last. Another one appears without the beats that led to it."""
+        self._view: ClusterView | None = None
+        self._appearance: object = None
+        """Everything besides the run that decides what the stage shows."""
+        self._pending: _ClusterUpdate | None = None
+
+    def capture(self, run: Session, spoilers: Spoilers, picture: str, shown_step: int) -> bool:
+        """Prepare an update for pages that are at `shown_step`; return whether there is news."""
+        if self._stage is None or self._stage.session is not run:
+            self._stage = LectureStage(run)
+        appearance = (spoilers, picture, run.history.storyboard)
+        view = run.view()
+        if view is self._view and appearance == self._appearance:
+            return False
+        self._appearance = appearance
+        self._stage.spoilers = spoilers
+        self._stage.chosen_picture = picture
+        self._view = view
+        first = min(shown_step + 1, view.step)  # after a step back: what led to this step
+        first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
+        narrations = run.narration(first, view.step)
+        since = shown_step if run.history is self._history else view.step
+        self._history = run.history
+        script = build_script_since(self._stage, since, MAX_BEATS)
+        self._pending = _ClusterUpdate(
+            view, narrations, script, spoilers, self._stage.chosen_picture
+        )
+        return True
+
+    def take(self) -> _ClusterUpdate | None:
+        """Remove and return the waiting update, if there is one."""
+        pending = self._pending
+        self._pending = None
+        return pending
 
 
 class Room:
@@ -105,26 +161,19 @@ class Room:
         """Called in the server's thread with a key that the lecturer pressed on a page."""
         self.on_command: Callable[[PageCommand], object] = lambda command: None
         """Likewise, with anything else that the lecturer did there."""
-        self._stage: LectureStage | None = None
-        self._history: History | None = None
-        """The run that was shown last. Another one appears without the beats that led to it."""
-        self._appearance: object = None
-        """Everything besides the run that decides what the stage shows."""
-        self._drawn_appearance = (NO_SPOILERS, "")
+
+        # The rest of the state that `_apply` derives from the log.
         self._line = 0
         """The last question's line in the lecture."""
         self._card: list[str] = []
-        self._script: dict[str, Any] = {}
         self._manual_counts: tuple[int, ...] = ()
         self._panes: dict[str, str] = {}
         self._step = 0
         """The step that the pages show."""
-        self._view: ClusterView | None = None
-        """The cluster's current state."""
-        self._undrawn: tuple[ClusterView, tuple[Narration, ...]] | None = None
-        """The current state and its narration, if the pages still show an earlier one. A running
-        cluster takes many steps per second, and most are never drawn.
-        """
+
+        self._feed = _ClusterFeed()
+        self._drawn_appearance = (NO_SPOILERS, "")
+        """The spoilers and the picture with which the pages show the cluster."""
         self.save_warning = ""
         """A warning about what a restart would lose, or "" while all facts are in the file."""
         self._file = file
@@ -140,23 +189,8 @@ class Room:
     @locked
     def show(self, run: Session, spoilers: Spoilers = NO_SPOILERS, picture: str = "") -> None:
         """Show the cluster's current state. The presenter view calls this after each step."""
-        if self._stage is None or self._stage.session is not run:
-            self._stage = LectureStage(run)
-        appearance = (spoilers, picture, run.history.storyboard)
-        view = run.view()
-        if view is self._view and appearance == self._appearance:
-            return
-        self._appearance = appearance
-        self._stage.spoilers = spoilers
-        self._stage.chosen_picture = picture
-        self._view = view
-        first = min(self._step + 1, view.step)  # after a step back: what led to this step
-        first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
-        self._undrawn = (view, run.narration(first, view.step))
-        since = self._step if run.history is self._history else view.step
-        self._history = run.history
-        self._script = build_script_since(self._stage, since, MAX_BEATS)
-        self.on_change()
+        if self._feed.capture(run, spoilers, picture, self._step):
+            self.on_change()
 
     @locked
     def ask(self, question: Question, line: int = 0, *, is_quiz: bool = False) -> None:
@@ -183,8 +217,9 @@ class Room:
     @locked
     def show_card(self, lines: list[str]) -> None:
         """Cover the cluster with a title and its points, or uncover it if there are no lines."""
-        if lines != self._card:
-            self.draw()  # a new picture removes the card
+        if lines == self._card:
+            return
+        self.draw()  # a new picture removes the card, so draw it first and compare again
         if lines != self._card:
             self._append(card=lines)
 
@@ -249,21 +284,21 @@ class Room:
     @locked
     def draw(self) -> None:
         """Publish the cluster's current state if it has changed."""
-        if self._undrawn is None or self._stage is None:
+        latest = self._feed.take()
+        if latest is None:
             return
-        view, narrations = self._undrawn
-        self._undrawn = None
-        spoilers = self._stage.spoilers
-        update = picture(replace(view, scene=spoilers.title or view.scene), narrations)
+        spoilers = latest.spoilers
+        view = replace(latest.view, scene=spoilers.title or latest.view.scene)
+        update = room_picture.picture(view, latest.narrations)
         panes = {
             name: html for name, html in update["panes"].items() if self._panes.get(name) != html
         }
-        appearance = (spoilers, self._stage.chosen_picture)
+        appearance = (spoilers, latest.picture)
         if panes or view.step != self._step or appearance != self._drawn_appearance:
             self._drawn_appearance = appearance
             update |= {
                 "panes": panes,
-                "stage": self._script,
+                "stage": latest.script,
                 "is_voting": spoilers.is_voting,
                 "is_detour": spoilers.is_detour,
             }

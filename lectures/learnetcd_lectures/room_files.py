@@ -56,13 +56,15 @@ STAGE = "../../learnetcd/widgets/stage/stage.js"
 CONTENT_TYPES = {"html": "text/html", "js": "text/javascript", "css": "text/css"}
 
 COOKIE = re.compile("(?:^|; ?)learnetcd-room=([A-Za-z0-9_-]{22})(?:;|$)")
+"""Finds the browser's ID in a Cookie header. Its 16 random bytes are 22 characters of base64."""
 
 
 @cache
 def file_response(name: str) -> HttpResponse:
-    """A file of the page."""
-    kind = ("Content-Type", f"{CONTENT_TYPES[name.partition('.')[2]]}; charset=utf-8")
-    headers = (kind, ("Content-Encoding", "gzip"), *SECURITY_HEADERS)
+    """Return the response that serves one of the pages' files."""
+    _, _, extension = name.partition(".")
+    content_type = f"{CONTENT_TYPES[extension]}; charset=utf-8"
+    headers = (("Content-Type", content_type), ("Content-Encoding", "gzip"), *SECURITY_HEADERS)
     return HttpResponse(200, headers, gzip.compress(file_text(name).encode()))
 
 
@@ -87,8 +89,8 @@ def new_cookie() -> tuple[str, str]:
 
     Without a path, the cookie applies to the page's own folder, whatever prefix a proxy adds.
     """
-    name = token_urlsafe(16)
-    return "Set-Cookie", f"learnetcd-room={name}; HttpOnly; SameSite=Lax; Max-Age=86400"
+    new_id = token_urlsafe(16)
+    return "Set-Cookie", f"learnetcd-room={new_id}; HttpOnly; SameSite=Lax; Max-Age=86400"
 
 
 def error_response(status: int, message: str) -> HttpResponse:

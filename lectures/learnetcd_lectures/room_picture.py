@@ -20,7 +20,7 @@ MAX_SENTENCES = 5
 
 
 def picture(view: ClusterView, narrations: Sequence[Narration]) -> dict[str, Any]:
-    """A cluster, and what has just happened in it."""
+    """Render a cluster and its latest events as panes. `said` is the text for screen readers."""
     notable = [narration for narration in narrations if not narration.aside]
     if not notable:
         notable = list(narrations)

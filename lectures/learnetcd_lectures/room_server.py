@@ -101,6 +101,7 @@ KEYS = {
 """The only presenter keys that a page can press."""
 
 GZIP_HEAD = bytes.fromhex("1f8b08000000000000ff")
+"""The header that opens a gzip stream: deflate, with no file name or time (RFC 1952 §2.3)."""
 
 EVENT_HEADERS = (
     ("Content-Type", "text/event-stream"),
@@ -124,7 +125,8 @@ def serve_room(room: Room, host: str = "127.0.0.1", port: int = PORT) -> Iterato
     server = RoomServer(room, listener)
     thread = ClusterThread(server)
     try:
-        yield http_url(WILDCARDS.get(host, host), listener.getsockname()[1])
+        _, bound_port, *_ = listener.getsockname()
+        yield http_url(WILDCARDS.get(host, host), bound_port)
     finally:
         with suppress(UserError):  # the thread may have failed
             thread.call(server.announce_end)
@@ -185,10 +187,8 @@ class RoomServer:
     def _broadcast(self) -> None:
         """Send all pages what they do not have yet."""
         self._room.draw()
-        new = [
-            compress_chunk(format_event("message", line))
-            for line in self._room.public_events[len(self._chunks) :]
-        ]
+        new_events = self._room.public_events[len(self._chunks) :]
+        new = [compress_chunk(format_event("message", line)) for line in new_events]
         self._chunks += new
         before = self._lecturer_events
         self._lecturer_events = self._build_lecturer_events()
@@ -234,7 +234,8 @@ class RoomServer:
         first = self._first_missing_event(query)
         is_lecturer = self._matches_secret(query.get("secret", ""))
         state = "".join(self._lecturer_events) if is_lecturer else ""
-        state += format_event("own", json.dumps(self._room.votes.get(browser, {})))
+        own_votes = self._room.votes.get(browser, {})
+        state += format_event("own", json.dumps(own_votes))
         if "once" in query:
             missed = self._room.public_events[first:]
             body = "".join(format_event("message", line) for line in missed) + state
@@ -284,6 +285,7 @@ class RoomServer:
             case "PUT", [*_, "votes", number]:
                 return self._vote(browser, number, request.body)
             case "GET", [*folders, name] if folders[-1:] != ["notes"] and PREFIX.fullmatch(name):
+                # Add the slash that a proxy's prefix lacks. After "notes", it is a wrong secret.
                 return HttpResponse(302, (("Location", f"{name}/"), *SECURITY_HEADERS))
         return error_response(404, "Page not found.")
 
@@ -335,5 +337,6 @@ def format_event(kind: str, line: str) -> str:
 
 def compress_chunk(events: str) -> bytes:
     """Compress events so that they can be appended to any stream."""
+    # Negative `wbits` omits the header. A sync flush ends on a byte boundary, with the stream open.
     deflate = zlib.compressobj(wbits=-zlib.MAX_WBITS)
     return deflate.compress(events.encode()) + deflate.flush(zlib.Z_SYNC_FLUSH)

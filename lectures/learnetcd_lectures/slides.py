@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from string import ascii_uppercase
+from typing import NamedTuple
 
 from learnetcd_lectures.big_type import render_large
 from learnetcd_lectures.lecture import AnswerPart, Card, Part, QuestionPart
@@ -35,6 +36,15 @@ NO_PHONES_ADVICE = (
 )
 
 
+class _Row(NamedTuple):
+    """A slide's heading, a bullet point or an option."""
+
+    style: str = ""
+    symbol: str = ""
+    """The bullet or the letter before the text."""
+    text: str = ""
+
+
 @dataclass(slots=True)
 class Slide:
     """One slide. Keys are handled by the application."""
@@ -55,9 +65,10 @@ class Slide:
 
     def draw(self, width: int, height: int) -> list[Line]:
         """The whole screen."""
-        lines = self.draw_body(width - 2 * MARGIN, height - 1)[: height - 1]
+        body_height = height - 1  # the last row is the footer
+        lines = self.draw_body(width - 2 * MARGIN, body_height)[:body_height]
         rows = [Line(" " * MARGIN).append(line) for line in lines]
-        rows += [Line()] * (height - 1 - len(rows))
+        rows += [Line()] * (body_height - len(rows))
         return [*rows, Line(" " * MARGIN).add(self.footer(), "dim")]
 
 
@@ -99,12 +110,12 @@ def build_slide(
     """The slide of a part; None for a part that the cluster itself shows."""
     match part:
         case Card(title=title, points=points):
-            rows = [("strong", "", title)]
-            rows += [("", "- ", point) for point in points]
+            rows = [_Row(style="strong", text=title)]
+            rows += [_Row(symbol="- ", text=point) for point in points]
         case QuestionPart():
-            lettered = zip(ascii_uppercase, part.question.options, strict=False)
-            rows = [("strong", "", part.text)]
-            rows += [("key", f"{letter}  ", text) for letter, text in lettered]
+            rows = [_Row(style="strong", text=part.text)]
+            for index, option in enumerate(part.question.options):
+                rows.append(_Row(style="key", symbol=f"{ascii_uppercase[index]}  ", text=option))
         case AnswerPart():
             return Slide(
                 lambda width, height: draw_answer(part, counts, width, height, ascii_only), footer
@@ -170,7 +181,8 @@ def _draw_option(
         bar = "█" * round((width - BAR_MARGIN) * count / max(counts))
         if bar:
             bar += " "
-        share = f"{count} ({100 * count / total:.0f}%)"
+        percent = 100 * count / total
+        share = f"{count} ({percent:.0f}%)"
         lines.append(Line(" " * OPTION_INDENT + bar, style).add(share, style))
     return lines
 
@@ -181,7 +193,10 @@ def style_rows(rows: Iterable[str], style: str) -> list[Line]:
 
 
 def center_blocks(blocks: Sequence[list[Line]], height: int, *, force: bool = False) -> list[Line]:
-    """Center blocks vertically with blank lines between them; return [] if they do not fit."""
+    """Center blocks vertically with blank lines between them; return [] if they do not fit.
+
+    With `force`, blocks that do not fit are returned anyway, without the blank lines.
+    """
     blocks = [block for block in blocks if block]
     needed = sum(map(len, blocks)) + len(blocks) - 1
     if needed > height and not force:

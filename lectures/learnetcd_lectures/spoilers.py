@@ -20,7 +20,7 @@ from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Client, Frame, Stage, StageView
+from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
 from learnetcd.stage.labels import Label
 from learnetcd.stage.pictures.picture import describe_rows
@@ -39,9 +39,10 @@ class Spoilers:
     meters: frozenset[str] = frozenset()
     """The kinds of meters."""
     conflicts: bool = False
+    """Whether to hide the crosses on entries that will be overwritten."""
     is_voting: bool = False
     warnings: bool = False
-    """What a board shows in red."""
+    """Whether to hide what is red on a board, which is any picture other than Raft's."""
     is_detour: bool = False
     """The lecturer has left the script, so only the title is withheld."""
 
@@ -74,10 +75,7 @@ class Spoilers:
     def _remove_from_frame(self, frame: Frame) -> Frame:
         members = frame.members
         if self.conflicts:
-            members = tuple(
-                replace(member, log=tuple(replace(tile, conflicts=False) for tile in member.log))
-                for member in members
-            )
+            members = tuple(map(_member_without_conflicts, members))
         if self.is_voting or self.conflicts or self.meters:
             members = tuple(replace(member, notes=()) for member in members)
         meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
@@ -108,6 +106,11 @@ def _recolor(item: _Colored, tone: Tone) -> _Colored:
     return replace(item, tone=tone) if item.tone == "bad" else item
 
 
+def _member_without_conflicts(member: Member) -> Member:
+    log = tuple(replace(tile, conflicts=False) for tile in member.log)
+    return replace(member, log=log)
+
+
 def _client_without_warning(client: Client) -> Client:
     if client.state == "stale":
         return replace(client, state="ok")
@@ -119,8 +122,9 @@ def _row_without_warnings(row: Row, is_voting: bool) -> Row:
         tone = "plain" if card.tone == "bad" else card.tone
         lines = tuple(line for line in card.lines if line.tone != "bad")
         row = replace(row, card=replace(card, lines=lines, tone=tone))
-    # A cross or a red note reports a failed request, which the class must see as it happens. It
-    # goes with the other notes, because a transaction's branches reveal that its comparison failed.
+    # A cross or a red note reports a failed request. The class must see that as it happens, so it
+    # is hidden only during a vote. The row's other notes are then hidden too, because a
+    # transaction's branches reveal that its comparison failed.
     is_spoiler = any(
         note.tone == "bad" or "✕" in note.text or isinstance(note, Label) for note in row.notes
     )

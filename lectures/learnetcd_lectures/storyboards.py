@@ -3,6 +3,9 @@
 A lecture opens a scene, but then runs its own commands, and it may rewind. So each part has a
 storyboard of its own, which extends the previous one. The scene's picture, names and captions
 apply wherever the lecture runs like the scene and has none of its own.
+
+`Storyboard.for_run` finds out how far that is: it cuts a storyboard off at the first decision in
+which a run differs from it.
 """
 
 from __future__ import annotations
@@ -27,13 +30,13 @@ class StoryboardWriter:
     def __init__(self, run: Session, part: ScenePart) -> None:
         """Start at the opening of a scene."""
         self._run = run
-        self._scene = run.history.storyboard
+        self._scene_storyboard = run.history.storyboard
         self._decisions = self._played_decisions()
-        self._names = dict(self._scene.for_run(self._decisions).client_names)
+        self._client_names = dict(self._scene_storyboard.for_run(self._decisions).client_names)
         self.storyboard = Storyboard(
-            part.picture or self._scene.picture,
-            part.caption or self._scene.question,
-            client_names=dict(self._names),
+            part.picture or self._scene_storyboard.picture,
+            part.caption or self._scene_storyboard.question,
+            client_names=dict(self._client_names),
             decisions=self._decisions,
         )
 
@@ -59,18 +62,20 @@ class StoryboardWriter:
         before = self._decisions
         self._decisions = self._played_decisions()
         shared = Storyboard(decisions=before).for_run(self._decisions).decisions
+        new_decisions = self._decisions[len(shared) :]  # the line may have rewound the run first
         client = "" if line.is_keys else scene_commands.parse(line.line).client
-        in_scene = self._scene.for_run(self._decisions).client_names
-        for decision in self._decisions[len(shared) :]:
+        in_scene = self._scene_storyboard.for_run(self._decisions).client_names
+        for decision in new_decisions:
             if isinstance(decision, Submit):
-                self._names[decision.request_id] = client or in_scene.get(decision.request_id, "")
+                request_id = decision.request_id
+                self._client_names[request_id] = client or in_scene.get(request_id, "")
 
     def add_part(self, part: ActionPart) -> None:
-        """End a part whose lines have all been added."""
+        """Caption the steps of a finished part, with its own caption or else with the scene's."""
         kept = self.storyboard.for_run(self._decisions)
         first = len(kept.decisions) + 1
         last = len(self._decisions)
-        in_scene = self._scene.for_run(self._decisions).captions
+        in_scene = self._scene_storyboard.for_run(self._decisions).captions
         if not part.caption:
             captions = [caption for caption in in_scene if caption.first >= first]
         elif first <= last:
@@ -84,7 +89,7 @@ class StoryboardWriter:
         self.storyboard = replace(
             kept,
             captions=(*kept.captions, *captions),
-            client_names={id_: name for id_, name in self._names.items() if name},
+            client_names={id_: name for id_, name in self._client_names.items() if name},
             decisions=self._decisions,
         )
 
