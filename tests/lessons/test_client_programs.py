@@ -8,6 +8,7 @@ from collections.abc import Callable
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd_lessons.chapters.keys_revisions_and_transactions.exercises import TRANSFER
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario, Hints
 from learnetcd_lessons.checks.run import Run
@@ -262,3 +263,9 @@ def test_a_client_supports_v3():
     assert client.v3_get("z") is None
     with pytest.raises(UserError, match="not a valid operation"):
         client.v3_txn("mod(x)=3", "set x=3")
+
+
+@pytest.mark.parametrize("balance", ["10-7", "-", "3.0"])
+def test_a_balance_that_is_not_an_integer_gets_feedback(balance: str):
+    mistake, _ = first_mistake(TRANSFER, lambda client, me: client.v3_put("ann", balance))
+    assert "other than an integer" in mistake

@@ -125,8 +125,7 @@ def _balance_history(run: Run) -> list[tuple[int, int]] | None:
         ann, ben = (keys.get(name, revision) for name in ACCOUNTS)
         if ann is None or ben is None:
             return None
-        without_signs = (ann.value + ben.value).replace(b"-", b"")
-        if not without_signs.isdigit():
+        if not all(account.value.removeprefix(b"-").isdigit() for account in (ann, ben)):
             return None
         balances.append((int(ann.value), int(ben.value)))
     return balances
