@@ -53,8 +53,8 @@ ENDINGS = (
     ("^(.{2,})ie[sd]$", r"\1y"),  # entries: entry
     ("^(.{2,}[^su])s$", r"\1"),  # logs: log
     ("^(.{4,})at(?:e|ed|ing|ion)$", r"\1"),  # replication: replic
-    ("^(.{3,}?)(?:ing|ed|ion|e)$", r"\1"),  # stopped: stopp
-    (r"^(.+([b-df-hj-np-tv-z]))\2$", r"\1"),  # stopp: stop
+    ("^(.{3,}?)(?:ing|ed|ion|e)$", r"\1"),  # logged: logg
+    (r"^(.+([b-df-hj-np-tv-z]))\2$", r"\1"),  # logg: log
 )
 """Patterns and their replacements, all applied in this order."""
 

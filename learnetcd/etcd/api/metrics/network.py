@@ -15,7 +15,7 @@ from learnetcd.etcd.api.meters import CallCounts, PeerCounts
 from learnetcd.etcd.api.metrics.exposition import Labelled, Metric, Reading
 
 CODE_NAMES = {code: code.name.title().replace("_", "") for code in Code} | {Code.OK: "OK"}
-"""The status codes as Go spells them, such as `DeadlineExceeded`."""
+"""The status codes as Go spells them, such as "DeadlineExceeded"."""
 
 
 def methods(call: Call) -> Iterator[tuple[str, CallCounts]]:
