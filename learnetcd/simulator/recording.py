@@ -344,7 +344,8 @@ def _verified_lines(text: str) -> list[str]:
             raise _locate_corruption(block, first_number=block_start + 1)
         if match["keyword"] == "end":
             if position + 1 < len(lines):
-                raise _line_error(position + 2, f"found {lines[-1]!r} after the end marker")
+                extra = lines[position + 1]
+                raise _line_error(position + 2, f"found {extra!r} after the end marker")
             return lines
         block_start = position
     return lines

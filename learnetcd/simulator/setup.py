@@ -291,12 +291,12 @@ def are_valid_ids(members: Iterable[int]) -> bool:
 def with_settings(config: Config, text: str) -> Config:
     """Change some settings, given as in `tick_ms=50 pre_vote=on`."""
     pairs = (word.partition("=") for word in text.split())
-    changes: dict[str, Any] = {
-        name: _convert_setting(name, _parse_setting(value)) for name, _, value in pairs
-    }
-    if "election_ticks" in changes:
-        changes.setdefault("max_election_ticks", 0)  # the old maximum may be below the new minimum
     try:
+        changes: dict[str, Any] = {
+            name: _convert_setting(name, _parse_setting(value)) for name, _, value in pairs
+        }
+        if "election_ticks" in changes:
+            changes.setdefault("max_election_ticks", 0)  # it may be below the new minimum
         return replace(config, **changes)
     except ValueError as error:
         raise UserError(f"Invalid settings: {error}.") from None

@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.core.raft.config import PROFILES, UNLIMITED, ReadOption
 from learnetcd.errors import UserError
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import Setup, with_settings
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
 
 FULL = Setup(
@@ -65,3 +65,8 @@ def test_member_settings_override_cluster_settings_and_the_profile():
 def test_an_invalid_setup_line_is_rejected(line, expected):
     with pytest.raises(UserError, match=expected):
         Setup.parse([line])
+
+
+def test_an_unknown_read_option_of_a_restarted_member_is_a_user_error():
+    with pytest.raises(UserError, match="Invalid settings"):
+        with_settings(Setup().config(1), "read_option=tea")
