@@ -1,6 +1,6 @@
 """The view of a member's v3 store: key history, leases, watchers and the last transaction.
 
-    revision 5, kept from 3
+    revision 5, compacted at 3
     x = 3                  version 3 at 4
       = 2                  version 2 at 3        version 1 was compacted
     lock                   deleted at 5
@@ -29,7 +29,7 @@ from learnetcd.core.member.api_v3.v3_descriptions import (
 from learnetcd.core.member.leases import now_ns
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.accounts import Accounts
-from learnetcd.core.mvcc.key_space import KeySpace
+from learnetcd.core.mvcc.key_space import KeySpace, Record
 from learnetcd.core.mvcc.rules import format_bytes
 from learnetcd.core.mvcc.watch import Watcher
 from learnetcd.core.wire.rpcpb.lease import Lease
@@ -48,41 +48,48 @@ MAX_VERSIONS = 20
 
 def store_view(member: Member, count: int) -> V3StoreView:
     """Build the view of the store, with up to `count` keys, leases and watchers."""
-    v3 = member.v3
-    keys = member.v3.store.keys
-    leases = (lease for _, lease in v3.store.leases.by_id)
-    branch = "" if v3.last_branch is None else v3.last_branch.branch
-    comparisons = () if v3.last_branch is None else v3.last_branch.comparisons
-    # The latest change and its watchers are always included, however large the store is.
-    latest = list(islice(keys.changes(keys.revision), count))
-    names = [record.kv.key for record in latest]
-    names += [key for key, _ in islice(keys.newest, count)]
-    shown = list(dict.fromkeys(names))[:count]  # without duplicates
-    notified: set[int] = set()
-    for record in latest:
-        notified.update(v3.watchers.notified_watchers(record))
+    store = member.v3.store
+    keys = store.keys
+    # However large the store is, the view shows what just changed and who was notified.
+    latest_changes = list(islice(keys.changes(keys.revision), count))
+    taken = member.v3.last_branch
+    branch = "" if taken is None else taken.branch
+    comparisons = () if taken is None else taken.comparisons
     return V3StoreView(
         revision=keys.revision,
-        compacted=max(0, keys.compact_revision),
-        keys=tuple(key_view(keys, key) for key in sorted(shown)),
-        leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
-        watchers=_watcher_views(member, notified, count),
+        compacted=max(0, keys.compact_revision),  # negative until the first compaction
+        keys=tuple(key_view(keys, key) for key in _select_keys(keys, latest_changes, count)),
+        leases=tuple(lease_view(member, lease) for _, lease in islice(store.leases.by_id, count)),
+        watchers=_watcher_views(member, latest_changes, count),
         branch=branch,
         comparisons=comparisons,
-        accounts=tuple(islice(describe_accounts(v3.store.accounts), count)),
+        accounts=tuple(islice(describe_accounts(store.accounts), count)),
     )
 
 
-def _watcher_views(member: Member, notified: set[int], count: int) -> tuple[V3WatcherView, ...]:
-    """Build the views of up to `count` watchers, starting with those that were just notified."""
+def _select_keys(keys: KeySpace, changes: list[Record], count: int) -> list[bytes]:
+    """Select up to `count` keys, preferring those in `changes`, and sort them."""
+    changed_keys = [record.kv.key for record in changes]
+    first_keys = [key for key, _ in islice(keys.newest, count)]
+    distinct_keys = list(dict.fromkeys(changed_keys + first_keys))
+    return sorted(distinct_keys[:count])
 
-    def rank(progress: tuple[Watcher, int]) -> int:
+
+def _watcher_views(member: Member, changes: list[Record], count: int) -> tuple[V3WatcherView, ...]:
+    """Build the views of up to `count` watchers, starting with those notified of `changes`."""
+    watchers = member.v3.watchers
+    notified: set[int] = set()
+    for record in changes:
+        notified.update(watchers.notified_watchers(record))
+
+    def notified_first(progress: tuple[Watcher, int]) -> int:
         watcher, _ = progress
         return 0 if watcher.id in notified else 1
 
+    selected = nsmallest(count, watchers.all_progress(), key=notified_first)
     return tuple(
-        watcher_view(watcher, last_revision, watcher.id in notified)
-        for watcher, last_revision in nsmallest(count, member.v3.watchers.all_progress(), key=rank)
+        watcher_view(watcher, last_revision, is_notified=watcher.id in notified)
+        for watcher, last_revision in selected
     )
 
 
@@ -98,16 +105,23 @@ def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
         versions.append(
             VersionView(record.revision.main, text, record.kv.version, is_object=bool(name))
         )
-        if not object_name:
+        if not object_name:  # a deleted object has a name only in its earlier versions
             object_name = name
-    newest, oldest = newest_first[0], newest_first[-1]
     return V3KeyView(
         key=format_bytes(key),
         versions=tuple(versions[:MAX_VERSIONS]),
-        lease=newest.kv.lease,
-        is_cut=len(versions) <= MAX_VERSIONS and oldest.kv.version > 1,
+        lease=newest_first[0].kv.lease,
+        is_cut=_are_older_versions_compacted(newest_first),
         object_name=object_name,
     )
+
+
+def _are_older_versions_compacted(newest_first: list[Record]) -> bool:
+    """Whether a compaction has removed the versions before the oldest one shown."""
+    if len(newest_first) > MAX_VERSIONS:
+        return False  # the store still has an older version, which only the view omits
+    oldest = newest_first[-1]
+    return oldest.kv.version > 1  # a key starts at version 1
 
 
 @lru_cache(maxsize=2048)  # every redraw asks for the same versions
@@ -121,9 +135,11 @@ def describe_version(key: bytes, value: bytes, before: bytes) -> tuple[str, str]
 def lease_view(member: Member, lease: Lease) -> LeaseView:
     """Build the view of a lease, with its remaining TTL if this member tracks it."""
     clock = member.v3.lease_clock
-    leases = member.v3.store.leases
-    left = None if clock is None else max(0, clock.remaining_seconds(lease.ID, now_ns(member)))
-    return LeaseView(lease.ID, lease.TTL, left, tuple(map(format_bytes, leases.keys_of(lease.ID))))
+    remaining_s = None
+    if clock is not None:
+        remaining_s = max(0, clock.remaining_seconds(lease.ID, now_ns(member)))
+    attached_keys = member.v3.store.leases.keys_of(lease.ID)
+    return LeaseView(lease.ID, lease.TTL, remaining_s, tuple(map(format_bytes, attached_keys)))
 
 
 def describe_accounts(accounts: Accounts) -> Iterator[str]:

@@ -47,7 +47,7 @@ class FilteredSession(LiveSession):
 
     client_name = "The client"
     client_timeout_s = 0
-    """How long the client waits for a write, if that is known."""
+    """How long the client waits for a write, or 0 if that is unknown."""
 
     def __init__(self, *args: Any, stop_at: Sequence[str], **options: Any) -> None:  # noqa: ANN401
         """Start the members, with `LiveSession`'s arguments. Passes begin with `make_ready`."""
@@ -62,7 +62,7 @@ class FilteredSession(LiveSession):
         """When each stopped write that has no response yet was first seen."""
         self._now_s = 0.0
         """The time of the latest tick."""
-        self._moved_s = 0.0
+        self._user_stepped_s = 0.0
         """When a tick last found that the user had taken a step."""
         self._seen_step = 0
         """The step at which the latest tick ended."""
@@ -91,14 +91,14 @@ class FilteredSession(LiveSession):
 
     def _next_stopped_write(self, requests: list[WaitingRequest]) -> list[WaitingRequest]:
         """The user's steps admit only stopped writes, one at a time."""
-        if self._is_stepping():
+        if self._has_pending_user_request():
             return []
         for member, submitted in requests:
             if self._is_stopped_write(submitted.request):
                 return [(member, submitted)]
         return []
 
-    def _is_stepping(self) -> bool:
+    def _has_pending_user_request(self) -> bool:
         """Whether a request that the user admitted or sent is waiting for its response."""
         return not self._in_pass.issuperset(self._world.clients.pending)
 
@@ -108,8 +108,9 @@ class FilteredSession(LiveSession):
         with self.lock:
             if not self._arrived_s or not self.client_timeout_s:
                 return ""
-            left_s = self.client_timeout_s - (self._now_s - min(self._arrived_s.values()))
-        return f"{self.client_name} gives up in {max(0, ceil(left_s))} s."
+            waited_s = self._now_s - min(self._arrived_s.values())
+        remaining_s = max(0, ceil(self.client_timeout_s - waited_s))
+        return f"{self.client_name} gives up in {remaining_s} s."
 
     @locked
     def view(self) -> ClusterView:
@@ -127,8 +128,9 @@ class FilteredSession(LiveSession):
         """Return the run so far as a simulated session, at the user's last step."""
         past = super().past()
         past.history.setup_steps = self.history.setup_steps
-        if self._background.last == self._timeline.step and self._background.after:
-            past.seek(self._background.after)
+        last_user_step = self._background.after
+        if last_user_step and self._is_last_step_background():
+            past.seek(last_user_step)
         return past
 
     # -- background requests ----------------------------------------------------------------------
@@ -148,29 +150,29 @@ class FilteredSession(LiveSession):
         """Update the countdown, and run a pass if one is due. The next action reports any error."""
         if self._is_closed:
             return
-        countdown = self.countdown
+        countdown_before = self.countdown
         self._now_s = now_s
+        if self._timeline.step != self._seen_step:
+            self._user_stepped_s = now_s
         try:
-            if self._timeline.step != self._seen_step:
-                self._moved_s = now_s
             self._stepper.catch_up()
             self._record_arrivals()
             self._in_pass.intersection_update(self._world.clients.pending)  # drop answered ones
-            if self._can_serve_background():
-                self._serve_background_requests()
+            if self._can_run_pass():
+                self._run_pass()
             self._seen_step = self._timeline.step
             self._check_client()
         except UserError as error:
             self._stepper.pending_error = str(error)
-        if self.countdown != countdown:
-            self._note_update()
+        if self.countdown != countdown_before:
+            self._note_news()
 
     def _check_client(self) -> None:
         """Raise `UserError` if the client has failed. A subclass that runs one overrides this."""
 
     def _record_arrivals(self) -> None:
         """Note when each new stopped write arrived, and forget those that have ended."""
-        stopped = [
+        waiting = [
             submitted.request_id
             for _, submitted in self._stepper.waiting_requests
             if self._is_stopped_write(submitted.request)
@@ -181,20 +183,21 @@ class FilteredSession(LiveSession):
             if request_id in self._arrived_s
         ]
         self._arrived_s = {
-            number: self._arrived_s.get(number, self._now_s) for number in admitted + stopped
+            request_id: self._arrived_s.get(request_id, self._now_s)
+            for request_id in admitted + waiting
         }
 
-    def _can_serve_background(self) -> bool:
+    def _can_run_pass(self) -> bool:
         world = self._world
-        if self._is_stepping():
+        if self._has_pending_user_request():
             return False
-        if self._background.last == self._timeline.step:
+        if self._is_last_step_background():
             return True  # the user has done nothing since the last pass
         if not world_queries.has_leader(world):
             return False  # the election is the user's to step
-        return world_queries.is_quiet(world) or self._now_s - self._moved_s >= GRACE_S
+        return world_queries.is_quiet(world) or self._now_s - self._user_stepped_s >= GRACE_S
 
-    def _serve_background_requests(self) -> None:
+    def _run_pass(self) -> None:
         """Admit the waiting background requests, and run until the cluster is idle again."""
         waiting = [
             (member, submitted)
@@ -207,61 +210,86 @@ class FilteredSession(LiveSession):
             for member, submitted in waiting[:MAX_ADMITTED]:
                 self._in_pass.add(submitted.request_id)
                 self._stepper.execute(Submit(member, submitted.request_id, submitted.request))
-            for _ in range(MAX_PASS_STEPS):
-                world = self._world
-                if not self._can_finish_request() and world_queries.is_quiet(world):
-                    break
-                decision = world.next_decision()
-                if decision is None:
-                    break
-                self._stepper.execute(decision)
+            self._run_until_idle()
             self._stepper.waiting_requests = self._thread.call(self._cluster.waiting_requests)
 
-    def _catch_up_scope(self) -> AbstractContextManager[None]:
-        """A client that disconnects after a pass is part of the background too."""
-        is_after_pass = self._timeline.step == self._background.last
-        return self._in_background() if is_after_pass else nullcontext()
-
-    @contextmanager
-    def _in_background(self) -> Iterator[None]:
-        """Record that the steps in this block are not the user's."""
-        start = self._timeline.step
-        was_saved = not self.unsaved
-        yield
-        if self._timeline.step == start:
-            return
-        self.history.mark_free_run(start + 1, self._timeline.step)
-        is_continued = start == self._background.last or not self.stop_at
-        after = self._background.after if is_continued else start
-        self._background = BackgroundActivity(after, self._timeline.step)
-        if not after:  # the user has not taken a step yet
-            self.history.setup_steps = self._timeline.step
-        self._note_update()
-        if was_saved:  # background requests alone are not worth a prompt to save the run
-            self._cursor.saved = self._cursor.branch_lengths()
+    def _run_until_idle(self) -> None:
+        for _ in range(MAX_PASS_STEPS):
+            if not self._can_finish_request() and world_queries.is_quiet(self._world):
+                return
+            decision = self._world.next_decision()
+            if decision is None:
+                return
+            self._stepper.execute(decision)
 
     def _can_finish_request(self) -> bool:
         """Whether running on will end a pending request. A paused member never times one out."""
         world = self._world
-        members = {world.clients[number].member for number in world.clients.pending}
+        members = {world.clients[request_id].member for request_id in world.clients.pending}
         return any(
             not world.paused(member) and not world.machine(member).held for member in members
         )
 
+    # -- background steps -------------------------------------------------------------------------
+
+    def _catch_up_scope(self) -> AbstractContextManager[None]:
+        """A client that disconnects after a pass is part of the background too."""
+        return self._in_background() if self._is_last_step_background() else nullcontext()
+
+    def _is_last_step_background(self) -> bool:
+        return self._background.last == self._timeline.step
+
+    @contextmanager
+    def _in_background(self) -> Iterator[None]:
+        """Record that the steps in this block are not the user's."""
+        step_before = self._timeline.step
+        was_saved = not self.unsaved
+        yield
+        if self._timeline.step == step_before:
+            return
+        self._record_background_steps(step_before)
+        self._note_news()
+        if was_saved:  # background requests alone are not worth a prompt to save the run
+            self._mark_as_saved()
+
+    def _record_background_steps(self, step_before: int) -> None:
+        """Extend the latest background activity, or start a new one if the user has stepped."""
+        last_step = self._timeline.step
+        self.history.mark_free_run(step_before + 1, last_step)
+        last_user_step = self._background.after
+        if self.stop_at and step_before != self._background.last:
+            last_user_step = step_before
+        self._background = BackgroundActivity(after=last_user_step, last=last_step)
+        if not last_user_step:  # everything before the user's first step only sets the scene
+            self.history.setup_steps = last_step
+
 
 def may_write_prefix(request: Request, prefix: str) -> bool:
     """Whether a request may write a key with this prefix. A v2 key's leading slash is optional."""
-    if isinstance(request, KeyRequest):
-        key = request.path.lstrip("/")
-        prefix = prefix.lstrip("/")
-        if request.method is Method.GET:
+    match request:
+        case KeyRequest():
+            return _may_write_v2_prefix(request, prefix.lstrip("/"))
+        case V3Request():
+            return _may_write_v3_prefix(request, text_to_bytes(prefix))
+        case _:
             return False
-        # A DELETE or POST on a directory also writes the keys below it.
-        is_ancestor = prefix.startswith(f"{key}/")
-        return key.startswith(prefix) or (is_ancestor and request.method is not Method.PUT)
-    if not isinstance(request, V3Request):
+
+
+def _may_write_v2_prefix(request: KeyRequest, prefix: str) -> bool:
+    if request.method is Method.GET:
         return False
-    start = text_to_bytes(prefix)
-    under = key_range(start, end_of_prefix(start))
+    key = request.path.lstrip("/")
+    if key.startswith(prefix):
+        return True
+    # A DELETE or POST on a directory also writes the keys below it.
+    is_ancestor = prefix.startswith(f"{key}/")
+    return is_ancestor and request.method is not Method.PUT
+
+
+def _may_write_v3_prefix(request: V3Request, prefix: bytes) -> bool:
+    prefixed = key_range(prefix, end_of_prefix(prefix))
     # Two ranges overlap if one of them starts inside the other.
-    return any(keys.low in under or under.low in keys for keys in written_ranges(request.message))
+    return any(
+        written.low in prefixed or prefixed.low in written
+        for written in written_ranges(request.message)
+    )

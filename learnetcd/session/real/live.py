@@ -26,11 +26,13 @@ Left out: disabled rules (real servers don't support them), profile changes and 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import NoReturn
 
 from learnetcd.core.member.inputs import RequestSubmitted
+from learnetcd.core.raft.entry import StoredState
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.server.options.raft_config import build_raft_config
@@ -83,8 +85,6 @@ class LiveSession(Session):
 
         `api` is as for `Session.open`.
         """
-        if scene and not api:
-            api = scene.setup.api
         self._scene = scene
         """The initial scene (see `real_scene`)."""
         self._temp_folder: TemporaryFolder | None = None
@@ -93,11 +93,14 @@ class LiveSession(Session):
             folder = self._temp_folder.path
         self.folder = Path(folder)
         self._seen_waiting_ids: list[int] = []
+        """The requests that were waiting at the latest poll."""
         self._seen_proxy: ProxyView | None = None
-        self._has_updates = False
+        """The proxy's state at the latest poll, if it was running."""
+        self._has_unread_news = False
         """Whether anything has arrived since the last `take_news`."""
         self._is_view_stale = False
         """Whether anything has arrived since the last `view`."""
+
         try:
             settings = load_or_create_settings(
                 self.folder, size, profile, default_ports=default_ports
@@ -111,26 +114,24 @@ class LiveSession(Session):
         self.proxy_url = self._proxy_settings.listen_client_urls[0] if self._proxy_settings else ""
         """The proxy's URL, or an empty string if there is no proxy."""
         self._cluster = HeldCluster(settings, seed=seed, wall_ms=wall_ms)
+        stored = {member: self._cluster.stored(member) for member in self._cluster.slots}
+        self._cluster.skip_used_request_ids(stored.values())
+
+        if scene and not api:
+            api = scene.setup.api
         # By default, programs use v2, while a user's keys and clicks use v3 (see `Session.open`).
         setup = Setup(seed=seed, profile=profile, api=api or V2, wall_ms=wall_ms)
-        setup = self._load_members(setup, settings[0])
+        setup = _with_real_members(setup, stored, settings[0])
         if scene is not None:
             setup = setup.with_delays_of(scene.setup)
         super().__init__(self._start_history(setup, api or V3))
+
         self._thread = ClusterThread(self._cluster)
         first_url = self.proxy_url or self.client_urls[0]
         self._details = LiveDetails(self._thread, self._cluster, self.client_urls, first_url)
         self._stepper: LiveStepper = LiveStepper(self._cursor, self._cluster, self._thread)
         self._start_members()
-        self._cursor.saved = self._cursor.branch_lengths()
-
-    def _load_members(self, setup: Setup, settings: Settings) -> Setup:
-        """Add the members' disks and settings to `setup`, and skip their used request IDs."""
-        stored = {member: self._cluster.stored(member) for member in self._cluster.slots}
-        self._cluster.skip_used_request_ids(stored.values())
-        knobs = changed_settings(build_raft_config(settings), setup.profile)
-        disks = tuple(InitialDisk.from_stored(member, state) for member, state in stored.items())
-        return replace(setup, members=tuple(stored), knobs=knobs, beginnings=disks)
+        self._mark_as_saved()
 
     def _start_members(self) -> None:
         """Start the real members, and close the session if that fails."""
@@ -158,20 +159,28 @@ class LiveSession(Session):
     @locked
     def make_ready(self) -> None:
         """Run until there is a leader, and all members and the proxy accept clients."""
-        slots = self._cluster.slots.values()
-        for _ in range(MAX_STARTUP_STEPS):
-            if all(slot.is_ready for slot in slots):
-                break
-            if (decision := self._stepper.next_decision()) is not None:
-                self._stepper.execute(decision)
-            self._thread.call(self._cluster.settle)
+        self._run_until_members_are_ready()
         if self._scene is not None:
             for command in self._scene.start:
                 self.act(command.line)
         if self._proxy_settings is not None:
             self._thread.call(self._cluster.start_proxy, self._proxy_settings)
         self.history.record_stop(StepSize.CHANGE)
-        self._cursor.before = None
+        self._cursor.before = None  # so that the first view highlights no changes
+        self._mark_as_saved()
+
+    def _run_until_members_are_ready(self) -> None:
+        slots = self._cluster.slots.values()
+        for _ in range(MAX_STARTUP_STEPS):
+            if all(slot.is_ready for slot in slots):
+                return
+            decision = self._stepper.next_decision()
+            if decision is not None:
+                self._stepper.execute(decision)
+            self._thread.call(self._cluster.settle)
+
+    def _mark_as_saved(self) -> None:
+        """Do not count the steps so far as unsaved work."""
         self._cursor.saved = self._cursor.branch_lengths()
 
     def close(self) -> None:
@@ -180,7 +189,8 @@ class LiveSession(Session):
         self._remove_temp_folder()
 
     def _remove_temp_folder(self) -> None:
-        folder, self._temp_folder = self._temp_folder, None
+        folder = self._temp_folder
+        self._temp_folder = None
         if folder is not None:
             folder.release_and_remove()
 
@@ -272,18 +282,17 @@ class LiveSession(Session):
     def view(self) -> ClusterView:
         """Return the current cluster view, including the requests waiting at the gates."""
         try:
-            self._poll_updates()
+            self._poll_for_news()
         except UserError as error:
             # `view` never fails, so the next action raises the error.
             self._stepper.pending_error = str(error)
         self._is_view_stale = False
-        view = replace(super().view(), proxy=self._seen_proxy)
-        if not self._stepper.waiting_requests:
-            return view
+        view = super().view()
         waiting = tuple(
-            self._details.waiting_client_view(*item) for item in self._stepper.waiting_requests
+            self._details.waiting_client_view(member, submitted)
+            for member, submitted in self._stepper.waiting_requests
         )
-        return replace(view, clients=view.clients + waiting)
+        return replace(view, clients=view.clients + waiting, proxy=self._seen_proxy)
 
     def _build_current_view(self) -> ClusterView:
         """Build the view of the simulated copy, and add details from the real members."""
@@ -305,34 +314,37 @@ class LiveSession(Session):
         Raises any error that has occurred since the last action.
         """
         self._stepper.raise_pending_error()
-        self._poll_updates()
+        self._poll_for_news()
         return self._is_view_stale
 
     @locked
     def take_news(self) -> bool:
         """Like `has_news`, but relative to the previous call, regardless of calls to `view`."""
         self._stepper.raise_pending_error()
-        self._poll_updates()
-        has_news, self._has_updates = self._has_updates, False
+        self._poll_for_news()
+        has_news = self._has_unread_news
+        self._has_unread_news = False
         return has_news
 
-    def _poll_updates(self) -> None:
-        """Catch up. Updates found by `view` stay pending, since the UI doesn't draw every view."""
-        here = self._timeline.step
+    def _poll_for_news(self) -> None:
+        """Catch up with the members, and note whether anything has changed since the last poll."""
+        step_before = self._timeline.step
         self._stepper.catch_up()
-        waiting_ids = [request.request_id for _, request in self._stepper.waiting_requests]
-        proxy = self._proxy()
-        has_proxy_moved = self._seen_proxy not in (None, proxy)
-        if self._timeline.step != here or waiting_ids != self._seen_waiting_ids or has_proxy_moved:
-            self._note_update()
+        waiting_ids = [submitted.request_id for _, submitted in self._stepper.waiting_requests]
+        proxy = self._proxy_view()
+        has_new_steps = self._timeline.step != step_before
+        has_proxy_changed = self._seen_proxy is not None and proxy != self._seen_proxy
+        if has_new_steps or has_proxy_changed or waiting_ids != self._seen_waiting_ids:
+            self._note_news()
         self._seen_waiting_ids = waiting_ids
         self._seen_proxy = proxy
 
-    def _note_update(self) -> None:
-        self._has_updates = True
+    def _note_news(self) -> None:
+        # `take_news` has its own flag, because the UI does not draw every view that it requests.
+        self._has_unread_news = True
         self._is_view_stale = True
 
-    def _proxy(self) -> ProxyView | None:
+    def _proxy_view(self) -> ProxyView | None:
         if self._cluster.proxy is None:
             return None
         try:
@@ -346,6 +358,15 @@ class LiveSession(Session):
         servers = (slot.server for slot in self._cluster.slots.values())
         running = [server.driver.member for server in servers if server is not None]
         return members_digest(running, recent=None)
+
+
+def _with_real_members(
+    setup: Setup, stored: Mapping[int, StoredState], settings: Settings
+) -> Setup:
+    """Return a setup whose members start with these disk contents and settings."""
+    knobs = changed_settings(build_raft_config(settings), setup.profile)
+    disks = tuple(InitialDisk.from_stored(member, state) for member, state in stored.items())
+    return replace(setup, members=tuple(stored), knobs=knobs, beginnings=disks)
 
 
 def _port_of(url: str) -> str:
