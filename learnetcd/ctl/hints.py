@@ -1,4 +1,4 @@
-"""Hints for users who type a v3 command while `ctl` uses the v2 API.
+"""What `ctl` tells users who type a verb or a flag that it does not have in v2 mode.
 
     $ learnetcd ctl snapshot save x.db
     No help topic for 'snapshot'
@@ -12,8 +12,9 @@ rejects such a flag if that could change the result, and otherwise ignores it wi
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from itertools import chain, pairwise
+from collections.abc import Iterator, Sequence
+from itertools import chain
+from typing import NamedTuple
 
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, print_error
@@ -25,18 +26,22 @@ USE_V3 = "belongs to the v3 API: use `learnetcd etcdctl` or set ETCDCTL_API=3"
 V2_EQUIVALENTS = {"put": "set", "del": "rm", "endpoint": "cluster-health"}
 """The v3 verbs that have a v2 equivalent."""
 FLAG = re.compile(r"--?(?P<name>[A-Za-z][\w-]*)(?:=(?P<value>.*))?", re.DOTALL)
+"""`-name`, `--name` or `--name=value`."""
 HARMLESS_FLAGS = {
+    # Output
     "output",
     "o",
     "write-out",
     "w",
     "debug",
     "explain",
+    # Connections
     "no-sync",
     "timeout",
     "total-timeout",
     "command-timeout",
     "dial-timeout",
+    # Credentials, in their v2 and v3 spellings
     "ca-file",
     "cert-file",
     "key-file",
@@ -53,7 +58,23 @@ HARMLESS_FOR_VERB = {
     "ls": ("keys-only",),
     "mkdir": ("p",),
 }
+"""More such flags, each for one verb. For example, `mkdir` creates parents even without `-p`."""
 ENDPOINT_FLAGS = ("endpoints", "endpoint", "peers", "C")
+"""Flags that are safe to ignore only if they name the member that the command uses anyway."""
+
+
+class _StrayFlag(NamedTuple):
+    """An argument that looks like a flag."""
+
+    position: int
+    spelling: str
+    """The name as it was typed, with its dashes."""
+    name: str
+    value: str
+    """The text after `=`, or else the next argument, if any."""
+
+
+# --- what to type instead -------------------------------------------------------------------------
 
 
 def verb_hint(name: str) -> str:
@@ -71,7 +92,10 @@ def verb_hint(name: str) -> str:
 
 
 def flag_hint(verb: str, name: str) -> str:
-    """Return a line about a flag that a v2 verb does not have, or ""."""
+    """Return a line about a flag that a v2 verb does not have, or "".
+
+    `verb` is empty if the flag comes before any verb.
+    """
     from learnetcd.ctl.v3.programs import ETCDCTL  # lazy import: only mistakes need it
 
     flag = with_dashes(name)
@@ -85,24 +109,7 @@ def flag_hint(verb: str, name: str) -> str:
     return ""
 
 
-def find_ignored_flag(verb: Verb, arguments: Sequence[str]) -> str:
-    """Return the name of a flag that the verb would silently drop, or "".
-
-    A value may look like a flag, as in `set /k -v`, provided that no argument is left over.
-    """
-    if "..." in verb.arguments or verb.name == "completion":
-        return ""
-    if len(arguments) <= count_arguments(verb):
-        return ""
-    for argument in arguments:
-        if match := FLAG.fullmatch(argument):
-            return match["name"]
-    return ""
-
-
-def count_arguments(verb: Verb) -> int:
-    """Return how many arguments a verb uses. `updatedir` lists a value, but takes none."""
-    return 1 if verb.name == "updatedir" else len(verb.arguments.split())
+# --- flags among the arguments --------------------------------------------------------------------
 
 
 def check_ignored_flags(verb: Verb, arguments: Sequence[str], in_use: Sequence[Endpoint]) -> None:
@@ -110,25 +117,55 @@ def check_ignored_flags(verb: Verb, arguments: Sequence[str], in_use: Sequence[E
     if not find_ignored_flag(verb, arguments):
         return
     warnings = ""
-    for position, (word, following) in enumerate(pairwise([*arguments, ""])):
-        match = FLAG.fullmatch(word)
-        if not match:
-            continue
-        name = match["name"]
-        value = following if match["value"] is None else match["value"]
-        hint = flag_hint(verb.name, name)
-        is_taken_as_argument = position < count_arguments(verb)
-        if is_taken_as_argument or not _is_safe_to_ignore(verb, name, value, in_use):
-            raise CommandEnded(BAD_USAGE, f"flag provided but not defined: -{name}\n{hint}")
-        spelling, _, _ = word.partition("=")
-        warnings += f"Warning: {spelling} is ignored. {hint}".rstrip() + "\n"
+    for flag in _stray_flags(arguments):
+        hint = flag_hint(verb.name, flag.name)
+        if not _is_safe_to_ignore(verb, flag, in_use):
+            raise CommandEnded(BAD_USAGE, f"flag provided but not defined: -{flag.name}\n{hint}")
+        warnings += f"Warning: {flag.spelling} is ignored. {hint}".rstrip() + "\n"
     print_error(warnings)
 
 
-def _is_safe_to_ignore(verb: Verb, flag: str, value: str, in_use: Sequence[Endpoint]) -> bool:
-    if flag in ENDPOINT_FLAGS:
-        return names_same_member(value, in_use)
-    return flag in HARMLESS_FLAGS or flag in HARMLESS_FOR_VERB.get(verb.name, ())
+def find_ignored_flag(verb: Verb, arguments: Sequence[str]) -> str:
+    """Return the name of a flag that the verb would silently drop, or "".
+
+    A value may look like a flag, as in `set /k -v`, provided that no argument is left over.
+    """
+    if _takes_command_line(verb) or len(arguments) <= count_arguments(verb):
+        return ""
+    first = next(_stray_flags(arguments), None)
+    return "" if first is None else first.name
+
+
+def _takes_command_line(verb: Verb) -> bool:
+    """Whether a verb is given a command to run or to complete, which has flags of its own."""
+    is_variadic = "..." in verb.arguments  # as in `<key> <command> [args...]`
+    return is_variadic or verb.name == "completion"
+
+
+def _stray_flags(arguments: Sequence[str]) -> Iterator[_StrayFlag]:
+    for position, argument in enumerate(arguments):
+        match = FLAG.fullmatch(argument)
+        if not match:
+            continue
+        spelling, equals, value = argument.partition("=")
+        if not equals and position + 1 < len(arguments):
+            value = arguments[position + 1]
+        yield _StrayFlag(position, spelling, match["name"], value)
+
+
+def _is_safe_to_ignore(verb: Verb, flag: _StrayFlag, in_use: Sequence[Endpoint]) -> bool:
+    if flag.position < count_arguments(verb):
+        return False  # `set /k --debug v` would write the value `--debug`
+    if flag.name in ENDPOINT_FLAGS:
+        return names_same_member(flag.value, in_use)
+    return flag.name in HARMLESS_FLAGS or flag.name in HARMLESS_FOR_VERB.get(verb.name, ())
+
+
+def count_arguments(verb: Verb) -> int:
+    """Return how many arguments a verb uses."""
+    if verb.name == "updatedir":
+        return 1  # its help also lists a value, but it takes none
+    return len(verb.arguments.split())
 
 
 def names_same_member(urls: str, in_use: Sequence[Endpoint]) -> bool:

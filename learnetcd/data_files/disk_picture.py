@@ -8,7 +8,7 @@ committed  ========================|
 
 Each step shows an *item*, which is a plain integer so that a long log fits in a compact array.
 Items 0, 1, 2 ... are the positions of entries. Items -1, -2 ... are the WAL's first, second ...
-damage, whose place in `wal.damage` is therefore `~item`.
+damage.
 """
 
 from __future__ import annotations
@@ -18,7 +18,9 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import groupby
+from typing import NamedTuple
 
+from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.data_files.contents import DataFiles
 from learnetcd.data_files.entries import (
@@ -31,10 +33,19 @@ from learnetcd.data_files.findings import Damage
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
+from learnetcd.data_files.wal_index import WalIndex
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text, Tile
 from learnetcd.text import shorten
 
 LABEL_WIDTH = 10
+
+
+class _Extent(NamedTuple):
+    """A row that covers the log up to an index."""
+
+    name: str
+    group: str
+    last_index: int
 
 
 class DiskPicture:
@@ -47,24 +58,24 @@ class DiskPicture:
         self._files = files
         self._wal = files.wal
         self._redaction = redaction
-        steps = array("q", range(len(self._wal)))
-        # Insert from the end, so that the earlier positions stay valid.
-        for number, (position, _) in reversed(list(enumerate(self._wal.damage))):
-            steps.insert(position, ~number)
-        self.steps: Sequence[int] = steps
+        self.steps = _list_items(files.wal)
         """The item of each step."""
 
+    # --- finding steps ----------------------------------------------------------------------------
+
     def first_damaged_step(self) -> int:
-        """The step of the first item in the WAL's damage."""
-        return self.steps.index(~0)
+        """The step that shows the WAL's first damage."""
+        return self.steps.index(_damage_item(0))
 
     def number_of(self, item: int) -> int:
         """The log index of an item of `steps`. Damage has that of the first entry that it hides."""
         if _is_entry(item):
             return self._wal.indexes[item]
-        position, _ = self._wal.damage[~item]
-        position = min(position, len(self._wal))
-        return self._wal.indexes[position - 1] + 1 if position else 0
+        position, _ = self._wal.damage[_damage_ordinal(item)]
+        entries_before = min(position, len(self._wal))  # the log may have been truncated since
+        if entries_before == 0:
+            return 0  # the index is unknown, but this keeps the steps in order
+        return self._wal.indexes[entries_before - 1] + 1
 
     def landmarks(self) -> list[int]:
         """The steps that have a new term, a membership change, a snapshot or damage."""
@@ -72,9 +83,11 @@ class DiskPicture:
         indexes = [wal.indexes[term.positions[0]] for term in wal.list_terms() if term.positions]
         indexes += [entry.index for entry in wal.membership_changes]
         indexes += [marker.index for marker in wal.markers]
-        indexes += [self.number_of(~number) for number in range(len(wal.damage))]
+        indexes += [self.number_of(_damage_item(ordinal)) for ordinal in range(len(wal.damage))]
         steps = {bisect_left(self.steps, index, key=self.number_of) for index in indexes}
         return sorted(step for step in steps if step < len(self.steps))
+
+    # --- describing -------------------------------------------------------------------------------
 
     def caption(self, item: int) -> str:
         """One sentence about an item."""
@@ -86,69 +99,82 @@ class DiskPicture:
 
     def note(self, item: int) -> str:
         """What else the files say about an item."""
-        wal = self._wal
         if not _is_entry(item):
             return f"What to do: {self._damage(item).advice}"
-        index = wal.indexes[item]
-        term = wal.terms[item]
-        notes = []
-        if item > 0 and wal.terms[item - 1] != term:
-            vote = describe_vote(self._files, wal.votes.get(term, 0))
-            notes.append(f"This is the log's first entry of term {term:,}; this member {vote}.")
-        if item > 0 and wal.indexes[item - 1] != index - 1:
-            notes.append(f"The entries after {wal.indexes[item - 1]:,} are not in these files.")
-        if any(overwrite.first == index for overwrite in wal.overwrites):
-            notes.append("It replaced an uncommitted entry.")
-        if any(marker.index == index for marker in wal.markers):
-            notes.append("The WAL records a snapshot at this index.")
-        if index > self._files.known_commit_index:
-            notes.append("These files do not say whether it was committed.")
-        return " ".join(notes)
+        return " ".join(self._entry_notes(item))
 
     def details(self, item: int) -> Iterator[str]:
         """An item's location, and the values that it asks to write."""
-        if _is_entry(item) and (entry := self._wal.entry(item)):
-            path, offset = self._wal.location(item)
-            size = format_size(len(entry.data or b""))
-            yield f"{size} at byte {offset:,} of {path.name}"
-            for key, value in requested_writes(decode_request(entry)):
-                if value is not None:
-                    yield ""
-                    yield format_key(self._redaction.key(key))
-                    yield from value_lines(self._redaction.value(key, value))
+        if not _is_entry(item):
+            return
+        entry = self._wal.entry(item)
+        if entry is None:
+            return  # a running etcd has deleted its file
+        path, offset = self._wal.location(item)
+        size = format_size(len(entry.data or b""))
+        yield f"{size} at byte {offset:,} of {path.name}"
+        for key, value in requested_writes(decode_request(entry)):
+            if value is not None:
+                yield ""
+                yield format_key(self._redaction.key(key))
+                yield from value_lines(self._redaction.value(key, value))
+
+    def _entry_notes(self, position: int) -> Iterator[str]:
+        wal = self._wal
+        index = wal.indexes[position]
+        term = wal.terms[position]
+        if position > 0 and wal.terms[position - 1] != term:
+            vote = describe_vote(self._files, wal.votes.get(term, NO_MEMBER))
+            yield f"This is the log's first entry of term {term:,}; this member {vote}."
+        if position > 0 and wal.indexes[position - 1] != index - 1:
+            yield f"The entries after {wal.indexes[position - 1]:,} are not in these files."
+        if any(overwrite.first == index for overwrite in wal.overwrites):
+            yield "It replaced an uncommitted entry."
+        if any(marker.index == index for marker in wal.markers):
+            yield "The WAL records a snapshot at this index."
+        if index > self._files.known_commit_index:
+            yield "These files do not say whether it was committed."
+
+    def _describe(self, position: int) -> Description:
+        return describe_entry(self._wal.entry(position), self._files.name_of, self._redaction)
+
+    def _damage(self, item: int) -> Damage:
+        _, damage = self._wal.damage[_damage_ordinal(item)]
+        return damage
+
+    # --- drawing ----------------------------------------------------------------------------------
 
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, with a frame around one column."""
         rows = [Row("term", "term", group="WAL"), Row("entries", "entries", group="WAL")]
         tiles = [self._entry_tile(column, item) for column, item in enumerate(items)]
         tiles += self._term_tiles(items)
-        for name, group, index in self._extents():
-            text = f"up to {index:,}"
-            if columns := self._columns_up_to(index, items):
+        for name, group, last_index in self._extents():
+            text = f"up to {last_index:,}"
+            if columns := self._columns_up_to(last_index, items):
                 rows.append(Row(name, name, group=group))
-                tiles.append(Tile(f"{name} tile", name, 0, columns[-1], text))
-            else:
+                tiles.append(Tile(f"{name} tile", name, first=0, last=columns[-1], text=text))
+            else:  # it covers none of these steps
                 rows.append(Row(name, name, group=group, notes=(Text(text, "muted"),)))
         return Board(
-            self.unit,
-            tuple(self._column_label(item) for item in items),
-            tuple(rows),
-            tuple(tiles),
-            (Line("log", "entries", 0, len(items) - 1, "muted"),),
+            axis=self.unit,
+            columns=tuple(self._column_label(item) for item in items),
+            rows=tuple(rows),
+            tiles=tuple(tiles),
+            lines=(Line("log", "entries", first=0, last=len(items) - 1, tone="muted"),),
             bands=(
                 ColumnBand("selected", selected, selected, "tinted"),
                 ColumnBand("frame", selected, selected, "framed"),
             ),
         )
 
-    def _extents(self) -> Iterator[tuple[str, str, int]]:
-        """The name, group and last index of each row that covers a prefix of the log."""
+    def _extents(self) -> Iterator[_Extent]:
         files = self._files
-        yield "committed", "WAL", files.known_commit_index
+        yield _Extent("committed", group="WAL", last_index=files.known_commit_index)
         if files.snapshots:
-            yield "snapshot", "snap", files.snapshots[0].index
+            yield _Extent("snapshot", group="snap", last_index=files.snapshots[0].index)
         if files.database and files.database.has_header:
-            yield "db", "snap", files.applied_index
+            yield _Extent("db", group="snap", last_index=files.applied_index)
 
     def _columns_up_to(self, index: int, items: Sequence[int]) -> list[int]:
         indexes = self._wal.indexes
@@ -162,9 +188,10 @@ class DiskPicture:
         return str(self._wal.indexes[item]) if _is_entry(item) else "?"
 
     def _term_tiles(self, items: Sequence[int]) -> Iterator[Tile]:
+        """One tile for each run of entries with the same term. Damage leaves a gap."""
         first = 0
-        for term, group in groupby(items, self._term):
-            last = first + len(list(group)) - 1
+        for term, run in groupby(items, self._term):
+            last = first + len(list(run)) - 1
             if term is not None:
                 yield Tile(f"term {first}", "term", first, last, f"term {term}", "plain")
             first = last + 1
@@ -172,18 +199,12 @@ class DiskPicture:
     def _term(self, item: int) -> int | None:
         return self._wal.terms[item] if _is_entry(item) else None
 
-    def _damage(self, item: int) -> Damage:
-        _, damage = self._wal.damage[~item]
-        return damage
-
-    def _describe(self, item: int) -> Description:
-        return describe_entry(self._wal.entry(item), self._files.name_of, self._redaction)
-
     def _entry_tile(self, column: int, item: int) -> Tile:
+        """The tile in the entries row: dashed for damage, and filled for a committed entry."""
         tile = partial(Tile, f"entry {item}", "entries", column, column)
         if not _is_entry(item):
             kind = self._damage(item).kind
-            label = "corrupt" if kind == "corruption" else kind.split()[0]
+            label = "corrupt" if kind == "corruption" else kind.split()[0]  # one short word
             return tile(label, "bad", "dashed")
         label = shorten(self._describe(item).label, LABEL_WIDTH)
         if self._wal.indexes[item] > self._files.known_commit_index:
@@ -191,6 +212,29 @@ class DiskPicture:
         return tile(label, "good", "filled")
 
 
+# --- items ----------------------------------------------------------------------------------------
+
+
+def _list_items(wal: WalIndex) -> Sequence[int]:
+    """The items of all entries, and among them those of the damage, each where it was found."""
+    items = array("q", range(len(wal)))
+    # Insert from the end, so that the earlier positions stay valid.
+    for ordinal in reversed(range(len(wal.damage))):
+        position, _ = wal.damage[ordinal]
+        items.insert(position, _damage_item(ordinal))
+    return items
+
+
 def _is_entry(item: int) -> bool:
     """Whether an item stands for an entry, as opposed to damage."""
     return item >= 0
+
+
+def _damage_item(ordinal: int) -> int:
+    """The item that stands for `wal.damage[ordinal]`."""
+    return -1 - ordinal
+
+
+def _damage_ordinal(item: int) -> int:
+    """The inverse of `_damage_item`."""
+    return -1 - item

@@ -37,7 +37,9 @@ from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import InvalidUrlError
+from learnetcd.ctl.exchange import NO_CERTIFICATES
 from learnetcd.ctl.host import host
+from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.commands import keys, watch_command
 from learnetcd.ctl.v3.failures import bad_arguments_error, error
 from learnetcd.ctl.v3.gateway import send_request
@@ -51,84 +53,7 @@ READ_BATCH_SIZE = 1000
 MAX_TXN_OPERATIONS = 128
 """The server's default limit on operations per transaction."""
 REPORT_S = 30
-
-
-def make_mirror(call: Call) -> None:
-    """Copy all keys, then each change, until Ctrl+C."""
-    prefix = text_to_bytes(call.text("prefix"))
-    dest_prefix = text_to_bytes(call.text("dest-prefix"))
-    drops_prefix = call.bool_flag("no-dest-prefix")
-    if dest_prefix and drops_prefix:
-        problem = "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time"
-        raise bad_arguments_error(f"{problem}, choose one")
-    batch_size = int(call.flags.get("max-txn-ops", MAX_TXN_OPERATIONS))
-    if batch_size < 1:
-        raise bad_arguments_error(f"--max-txn-ops must be positive, not {batch_size}")
-    if not dest_prefix and not drops_prefix:
-        dest_prefix = prefix
-    mirror = Mirror(destination_client(call), prefix, dest_prefix, batch_size=batch_size)
-    has_ended = threading.Event()
-    threading.Thread(target=mirror.report_progress, args=(has_ended,), daemon=True).start()
-    try:
-        copy_and_follow(call, mirror)
-    finally:
-        has_ended.set()
-
-
-def copy_and_follow(call: Call, mirror: Mirror) -> None:
-    """Copy the keys, unless `--rev` is above 1, and then each change."""
-    everything = RangeRequest(
-        mirror.prefix or keys.FIRST_KEY, keys.end_of_prefix(mirror.prefix), limit=READ_BATCH_SIZE
-    )
-    start_revision = call.number("rev")
-    if start_revision <= 1:
-        copied_revision = copy(call.client, everything, mirror)
-        start_revision = copied_revision + 1
-    request = WatchCreateRequest(everything.key, everything.range_end, start_revision)
-    for response in watch_command.watch_responses(call, request):
-        if response.canceled:
-            raise error(watch_command.cancel_reason(response))
-        for _, events in groupby(response.events, _revision_of):
-            mirror.apply_events(list(events))
-
-
-def _revision_of(event: Event) -> int:
-    return event.kv.mod_revision if event.kv else 0
-
-
-def destination_client(call: Call) -> EndpointClient:
-    """Return a client for the other cluster."""
-    ca, cert, key = (call.text(f"dest-{name}") for name in ("cacert", "cert", "key"))
-    files = check_certificates(Certificates(ca, cert, key))
-    is_secure = bool(ca or cert or key) or not call.flags.get("dest-insecure-transport", True)
-    try:
-        dest_endpoint = parse_endpoint(call.arguments[0], is_secure=is_secure)
-    except InvalidUrlError as failure:
-        raise bad_arguments_error(str(failure)) from None
-    user = call.text("dest-user")
-    if call.text("dest-password") and not user:
-        raise bad_arguments_error("--dest-password requires --dest-user")
-    settings = replace(call.settings, endpoints=(dest_endpoint,), certificates=files, username=user)
-    client = host().connect(settings)
-    if user:
-        flags = prompt_for_missing_password({"user": user, "password": call.text("dest-password")})
-        log_in(replace(call, settings=settings, flags=flags, client=client))
-    return client
-
-
-def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
-    """Copy all keys at a single revision, and return that revision."""
-    revision = 0
-    while True:
-        response = send_request(client, "kv/range", request, RangeResponse)
-        if not revision:
-            revision = (response.header or ResponseHeader()).revision
-        for kv in response.kvs:
-            mirror.apply_events([Event(EventType.PUT, kv)])
-        if not response.more:
-            return revision
-        next_key = response.kvs[-1].key + b"\0"  # the lowest key after the last one read
-        request = replace(request, key=next_key, revision=revision)
+"""The interval between progress reports."""
 
 
 @dataclass(slots=True)
@@ -136,6 +61,7 @@ class Mirror:
     """Applies the source cluster's events to the destination cluster."""
 
     client: EndpointClient
+    """The client for the destination cluster."""
     prefix: bytes
     """The key prefix in the source cluster."""
     dest_prefix: bytes
@@ -143,6 +69,7 @@ class Mirror:
     changes: int = 0
     """The number of changes applied so far."""
     batch_size: int = MAX_TXN_OPERATIONS
+    """The most operations to send in one transaction."""
 
     def apply_events(self, events: Sequence[Event]) -> None:
         """Apply the events of one revision."""
@@ -164,3 +91,107 @@ class Mirror:
         """Periodically print the number of changes applied."""
         while not has_ended.wait(REPORT_S):
             print_lines([str(self.changes)])
+
+
+def make_mirror(call: Call) -> None:
+    """Copy all keys, then each change, until Ctrl+C."""
+    mirror = _mirror_from_flags(call)
+    has_ended = threading.Event()
+    threading.Thread(target=mirror.report_progress, args=(has_ended,), daemon=True).start()
+    try:
+        copy_and_follow(call, mirror)
+    finally:
+        has_ended.set()
+
+
+# --- reading the source ---------------------------------------------------------------------------
+
+
+def copy_and_follow(call: Call, mirror: Mirror) -> None:
+    """Copy the keys, unless `--rev` is above 1, and then each change."""
+    everything = RangeRequest(
+        mirror.prefix or keys.FIRST_KEY, keys.end_of_prefix(mirror.prefix), limit=READ_BATCH_SIZE
+    )
+    start_revision = call.number("rev")
+    if start_revision <= 1:
+        copied_revision = copy(call.client, everything, mirror)
+        start_revision = copied_revision + 1
+    request = WatchCreateRequest(everything.key, everything.range_end, start_revision)
+    for response in watch_command.watch_responses(call, request):
+        if response.canceled:
+            raise error(watch_command.cancel_reason(response))
+        for _, events in groupby(response.events, _revision_of):
+            mirror.apply_events(list(events))
+
+
+def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
+    """Copy all keys at a single revision, and return that revision."""
+    response = send_request(client, "kv/range", request, RangeResponse)
+    revision = (response.header or ResponseHeader()).revision
+    while True:
+        for kv in response.kvs:
+            mirror.apply_events([Event(EventType.PUT, kv)])
+        if not response.more:
+            return revision
+        next_key = response.kvs[-1].key + b"\0"  # the lowest key after the last one read
+        next_request = replace(request, key=next_key, revision=revision)
+        response = send_request(client, "kv/range", next_request, RangeResponse)
+
+
+def _revision_of(event: Event) -> int:
+    return (event.kv or KeyValue()).mod_revision
+
+
+# --- setting up the destination -------------------------------------------------------------------
+
+
+def _mirror_from_flags(call: Call) -> Mirror:
+    prefix = text_to_bytes(call.text("prefix"))
+    dest_prefix = text_to_bytes(_destination_prefix(call))
+    batch_size = int(call.flags.get("max-txn-ops", MAX_TXN_OPERATIONS))
+    if batch_size < 1:
+        raise bad_arguments_error(f"--max-txn-ops must be positive, not {batch_size}")
+    return Mirror(destination_client(call), prefix, dest_prefix, batch_size=batch_size)
+
+
+def _destination_prefix(call: Call) -> str:
+    """Return what replaces `--prefix` in the destination. By default, keys keep their names."""
+    dest_prefix = call.text("dest-prefix")
+    if call.bool_flag("no-dest-prefix"):
+        if dest_prefix:
+            problem = "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time"
+            raise bad_arguments_error(f"{problem}, choose one")
+        return ""
+    return dest_prefix or call.text("prefix")
+
+
+def destination_client(call: Call) -> EndpointClient:
+    """Return a client for the destination cluster, logged in if `--dest-user` is given."""
+    settings = _destination_settings(call)
+    password = call.text("dest-password")
+    if password and not settings.username:
+        raise bad_arguments_error("--dest-password requires --dest-user")
+    client = host().connect(settings)
+    if settings.username:
+        # Log in as if `--user` and `--password` had been given. The client keeps the token.
+        flags = prompt_for_missing_password({"user": settings.username, "password": password})
+        log_in(replace(call, settings=settings, flags=flags, client=client))
+    return client
+
+
+def _destination_settings(call: Call) -> Settings:
+    """Return the command's settings, with the destination's endpoint, certificates and user."""
+    certificates = Certificates(
+        ca_file=call.text("dest-cacert"),
+        cert_file=call.text("dest-cert"),
+        key_file=call.text("dest-key"),
+    )
+    check_certificates(certificates)
+    allows_plain_http = call.flags.get("dest-insecure-transport", True)  # on by default
+    is_secure = certificates != NO_CERTIFICATES or not allows_plain_http
+    try:
+        endpoint = parse_endpoint(call.arguments[0], is_secure=is_secure)
+    except InvalidUrlError as failure:
+        raise bad_arguments_error(str(failure)) from None
+    user = call.text("dest-user")
+    return replace(call.settings, endpoints=(endpoint,), certificates=certificates, username=user)
