@@ -66,11 +66,13 @@ PAGE_KEYS = ("pagedown", "pageup")
 ARROWS = ("left", "right")
 """On the stage, these follow the lecture too."""
 
-COVER_KEYS = ("b", "Q")
+BLANK_KEY = "b"
+ADDRESS_KEY = "Q"
+COVER_KEYS = (BLANK_KEY, ADDRESS_KEY)
 """Keys that cover everything with a slide."""
 
 PAGE_ACTIONS = ("switch", "advance", "why", "close", "return")
-"""What the lecturer's pages send for the keys whose meaning in the terminal depends on its view."""
+"""What a web page sends instead of a key whose meaning depends on the terminal's view."""
 
 STRAY_KEYS = ("space", "enter", "advance", "why", "question_mark", "r", "end", "Y")
 """Keys that do nothing while the class votes, because they would reveal the answer."""
@@ -93,11 +95,11 @@ MAX_COUNT_DIGITS = 9
 
 
 class _Preview(NamedTuple):
-    """What the next key press will show."""
+    """What the next key press will show, and the place in the lecture for which it was built."""
 
-    place: tuple[int, bool] | None = None
-    """The position for which it was built, and whether the lecturer was on a detour."""
-    screen: object = None
+    position: int
+    is_away: bool
+    screen: object
 
 
 class LecturePlayer(Player):
@@ -150,18 +152,19 @@ class Presenter(Application):
         self.ui.is_slide_beside_stage = self.is_question_shown
         self.ui.player = LecturePlayer(presentation, animates=animates)
         self.began = monotonic() - presentation.record.seconds
+        """The time on the monotonic clock from which the class's duration is counted."""
         self.address = address
         """The URL of the students' pages; empty if they cannot connect."""
         self.projector = projector
         """The address of the projector page."""
         self.cover_key = ""
         """The key of the slide that most recently covered the lecture."""
-        self.preview = _Preview()
+        self.preview: _Preview | None = None
         self.has_warned = False
         """Whether the lecturer knows that the record cannot be written."""
         self.show_slide()
         if address:
-            self.show_cover("Q")
+            self.show_cover(ADDRESS_KEY)
         presentation.show = self.apply_display_effects
 
     def is_question_shown(self) -> bool:
@@ -193,7 +196,8 @@ class Presenter(Application):
         is_cluster_in_front = ui.overlay is None and not is_typing
         self.page_notice = ""
         if self.would_reveal_answer(pressed, is_typing):
-            self.controller.notice = self.page_notice = VOTING_NOTICE
+            self.controller.notice = VOTING_NOTICE
+            self.page_notice = VOTING_NOTICE
         elif pressed in PAGE_ACTIONS:
             self.handle_page_action(pressed)
         elif is_cluster_in_front and pressed == "backspace":
@@ -300,17 +304,12 @@ class Presenter(Application):
 
     def submit_counts(self, text: str) -> None:
         """Record the counts of hands that the lecturer has typed."""
-        numbers = text.replace(",", " ").split()
-        if all(number.isdecimal() and len(number) <= MAX_COUNT_DIGITS for number in numbers):
-            try:
-                self.presentation.enter_counts([int(number) for number in numbers])
-                self.controller.notice = ""
-            except UserError as error:
-                self.controller.notice = str(error)
+        try:
+            self.presentation.enter_counts(_parse_counts(text))
+        except UserError as error:
+            self.controller.notice = str(error)
         else:
-            self.controller.notice = (
-                f"Type a number for each option, such as 4 19 2; found {' '.join(numbers)!r}."
-            )
+            self.controller.notice = ""
 
     def open_projector(self) -> None:
         """Open the projector page in this machine's browser."""
@@ -323,7 +322,7 @@ class Presenter(Application):
     def show_cover(self, pressed: str) -> None:
         """Cover everything with a blank slide or with the address of the students' pages."""
         self.cover_key = pressed
-        if pressed == "b":
+        if pressed == BLANK_KEY:
             self.ui.overlay = blank_slide()
         elif self.address:
             self.ui.overlay = invitation_slide(self.address, lambda: self.ui.light)
@@ -365,6 +364,13 @@ class Presenter(Application):
         self.close_panes()
         controller.explanation = None
         controller.explained_target = None
+        self._execute_command(command)
+        if controller.explanation:
+            self.ui.focus_state.focus_pane("explain")
+        self.dismiss_overlay()
+
+    def _execute_command(self, command: PageCommand) -> None:
+        controller = self.controller
         if command.target:
             self.bridge.execute(
                 {"do": command.action, "target": command.target, "words": command.words}
@@ -377,9 +383,6 @@ class Presenter(Application):
             controller.notice = ""
         elif command.action == "show_loss" and not controller.was_rejected:
             controller.do("next_beat")  # recording the run alone does not begin a detour
-        if controller.explanation:
-            self.ui.focus_state.focus_pane("explain")
-        self.dismiss_overlay()
 
     def explanation(self) -> Explanation | None:
         """The answer to "Why?" that is open, in the terminal and on the pages."""
@@ -429,11 +432,12 @@ class Presenter(Application):
         """The last line of a slide: what is typed, a notice, or how many have answered."""
         if self.ui.prompt.key is COUNTS:
             return f"{COUNTS.prompt} → {self.ui.prompt.editor.with_cursor}"
-        notice = self.controller.notice
-        if not notice and self.projector and self.presentation.position == 0:
+        if self.controller.notice:
+            return self.controller.notice
+        if self.projector and self.presentation.position == 0:
             return PROJECTOR_HINT
-        if notice or not isinstance(self.presentation.part, QuestionPart):
-            return notice
+        if not isinstance(self.presentation.part, QuestionPart):
+            return ""
         answers = sum(self.presentation.room.counts())
         return count(answers, "answer") if answers else ""
 
@@ -473,32 +477,53 @@ class Presenter(Application):
         record.seconds = monotonic() - self.began
         record.is_away = not self.presentation.is_on_script
         self.presentation.publish()
+        self._write_record()
+        self.publish_notes()
+        self.update_projector()
+
+    def _write_record(self) -> None:
+        """Write the record's file. If that fails, warn once and let the class continue."""
         try:
-            record.write()
+            self.presentation.record.write()
         except OSError as error:
             if not self.has_warned:
                 self.controller.notice = f"This class is not being saved: {error.strerror}."
             self.has_warned = True
-        self.publish_notes()
-        self.update_projector()
 
     def update_projector(self) -> None:
         """Show the current slide on the projector page too."""
         presentation = self.presentation
-        place = (presentation.position, presentation.record.is_away)
-        if self.preview.place != place:
-            self.preview = _Preview(place, preview_next_screen(presentation))
+        next_screen = self._cached_next_screen()
         cover_key = self.cover_key if self.is_covered else ""
         screen = build_screen(presentation, self.address, cover_key)
         screen["notice"] = self.page_notice
         if not self.is_covered and (explanation := self.explanation()):
             screen |= {"kind": "stage", "why": build_why(explanation)}
         switch = self.controller.stage.view().switch
-        screen["next"] = self.preview.screen
+        screen["next"] = next_screen
         screen["switch"] = switch.label if switch else ""
         presentation.room.set_screen(screen)
+
+    def _cached_next_screen(self) -> object:
+        """Preview the next key press, only once for each move, since it may replay a scene."""
+        position = self.presentation.position
+        is_away = self.presentation.record.is_away
+        preview = self.preview
+        if preview is None or preview.position != position or preview.is_away != is_away:
+            preview = _Preview(position, is_away, preview_next_screen(self.presentation))
+            self.preview = preview
+        return preview.screen
 
     def publish_notes(self) -> None:
         """Show the notes on the lecturer's own page, too."""
         elapsed = monotonic() - self.began if self.presentation.position else 0
         self.presentation.room.set_notes(speaker_notes(self.presentation, elapsed))
+
+
+def _parse_counts(text: str) -> list[int]:
+    """Parse numbers that are separated by spaces or commas, or raise `UserError`."""
+    words = text.replace(",", " ").split()
+    if not all(word.isdecimal() and len(word) <= MAX_COUNT_DIGITS for word in words):
+        typed = " ".join(words)
+        raise UserError(f"Type a number for each option, such as 4 19 2; found {typed!r}.")
+    return [int(word) for word in words]

@@ -23,7 +23,7 @@ from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration
 from learnetcd.simulator.language import library, quotes
-from learnetcd.simulator.language.scene_file import SceneLine
+from learnetcd.simulator.language.scene_file import Scene, SceneLine
 from learnetcd.simulator.language.scene_runner import (
     find_mismatch,
     find_state_mismatch,
@@ -96,15 +96,8 @@ class RehearsedLecture:
         ahead = range(position, self.scenes[scene].stop)
         questions = [index for index in ahead if isinstance(self.parts[index], QuestionPart)]
         answers = [index for index in ahead if isinstance(self.parts[index], AnswerPart)]
-        # A meter counts votes or copies. Hide each kind that first reaches a majority between a
-        # question and its answer.
-        meters: frozenset[str] = frozenset()
-        for question in questions:
-            answer = next((index for index in answers if index > question), question)
-            meters |= self.majorities[answer] - self.majorities[question]
         is_voting = position in questions
-        if is_voting:
-            meters = METER_KINDS
+        meters = METER_KINDS if is_voting else self._decisive_meters(questions, answers)
         title = f"{self.lecture.title}, scene {scene + 1}"
         # An answer that precedes the next question belongs to a vote that has already closed.
         is_answering = bool(answers and questions) and answers[0] < questions[0]
@@ -116,6 +109,30 @@ class RehearsedLecture:
             warnings=bool(questions) and not is_answering,
         )
 
+    def _decisive_meters(self, questions: list[int], answers: list[int]) -> frozenset[str]:
+        """The kinds of meters that first reach a majority between a question and its answer.
+
+        A meter counts votes or copies. Both lists hold positions in `parts`.
+        """
+        meters: frozenset[str] = frozenset()
+        for question in questions:
+            answer = next((index for index in answers if index > question), question)
+            meters |= self.majorities[answer] - self.majorities[question]
+        return meters
+
+
+class _AtVote(NamedTuple):
+    """What the class sees while it votes."""
+
+    view: ClusterView
+    is_true: list[bool]
+    """For each option, whether its condition already holds."""
+
+
+def rehearse(lecture: Lecture, folder: Path = Path()) -> RehearsedLecture:
+    """Run a lecture to its end; raise an `InvalidLectureError` that names any lines that fail."""
+    return Rehearsal(lecture, folder).play()
+
 
 def open_scene(name: str, folder: Path, *, uses_v2: bool = False) -> Session:
     """Open a scene from the library, a chapter (`13 first-start`), or the lecture's folder."""
@@ -125,16 +142,24 @@ def open_scene(name: str, folder: Path, *, uses_v2: bool = False) -> Session:
     elif name in library.scene_names() or "." not in name:
         bundled = library.load_scene(name)
     else:
-        try:
-            return open_scene_session(library.load_scene(str(folder / name)))
-        except OSError as error:
-            raise UserError(f"{folder / name} cannot be read: {error.strerror}.") from None
+        return _open_scene_file(folder / name)
     if uses_v2:
-        on_v2 = replace(bundled, setup=replace(bundled.setup, api=V2))
-        _, errors = start_scene(on_v2)  # its `start` commands may need v3
-        if not errors:
-            return open_scene_session(on_v2)
+        bundled = _on_v2_if_possible(bundled)
     return open_scene_session(bundled)
+
+
+def _open_scene_file(path: Path) -> Session:
+    try:
+        return open_scene_session(library.load_scene(str(path)))
+    except OSError as error:
+        raise UserError(f"{path} cannot be read: {error.strerror}.") from None
+
+
+def _on_v2_if_possible(scene: Scene) -> Scene:
+    """Return the scene with the v2 API, unless its `start` commands need v3."""
+    on_v2 = replace(scene, setup=replace(scene.setup, api=V2))
+    _, errors = start_scene(on_v2)
+    return scene if errors else on_v2
 
 
 def ignore_display_effects(key: Key) -> None:
@@ -145,12 +170,21 @@ def press(
     controller: Controller, line: str, show: Callable[[Key], None] = ignore_display_effects
 ) -> None:
     """Execute a lecture line of keys or a command. `show` handles display-only effects."""
-    if not ActionPart(0, line=line).is_keys:
-        before = controller.session.view()
-        controller.notice = ""
-        controller.session.full().act(line)
-        controller.highlight_new_sentences(before)
-        return
+    action = ActionPart(number=0, line=line)  # the line number does not matter here
+    if action.is_keys:
+        _press_keys(controller, line, show)
+    else:
+        _run_command(controller, line)
+
+
+def _run_command(controller: Controller, line: str) -> None:
+    before = controller.session.view()
+    controller.notice = ""
+    controller.session.full().act(line)
+    controller.highlight_new_sentences(before)
+
+
+def _press_keys(controller: Controller, line: str, show: Callable[[Key], None]) -> None:
     for key, args in parse_keys(line):
         if key.action == "run":
             controller.session.advance(SPACE_MS)
@@ -174,19 +208,6 @@ def perform(
             press(controller, action.line, show)
     if part.stop_step is not None:
         controller.session.seek(part.stop_step)
-
-
-def rehearse(lecture: Lecture, folder: Path = Path()) -> RehearsedLecture:
-    """Run a lecture to its end; raise an `InvalidLectureError` that names any lines that fail."""
-    return Rehearsal(lecture, folder).play()
-
-
-class _AtVote(NamedTuple):
-    """What the class sees while it votes."""
-
-    view: ClusterView
-    is_true: list[bool]
-    """For each option, whether its condition already holds."""
 
 
 class Rehearsal:
@@ -238,8 +259,8 @@ class Rehearsal:
     def _finish(self) -> RehearsedLecture:
         """Give each run its final storyboard, and collect the results."""
         storyboards = tuple(chain.from_iterable(map(assign_final_storyboards, self.storyboards)))
-        for run, scene in zip(self.runs, self.storyboards[1:], strict=True):
-            run.history.storyboard = scene[-1]
+        for run, scene_storyboards in zip(self.runs, self.storyboards[1:], strict=True):
+            run.history.storyboard = scene_storyboards[-1]
         return RehearsedLecture(
             self.lecture,
             parts=tuple(self.parts),
@@ -260,15 +281,16 @@ class Rehearsal:
             case ScenePart():
                 self._begin_scene(part)
                 self.check_expected(part)
+                self.add(part)
             case ActionPart():
-                part = self.play_actions(part)
-        self.add(part)
-        match part:
+                self.add(self.play_actions(part))
+                self.resolve_question(part.caption)
             case QuestionPart(options=options) if any(option.condition for option in options):
+                self.add(part)
                 self.open_question = part
                 self.check_conditions(part)
-            case ActionPart(caption=caption):
-                self.resolve_question(caption)
+            case _:  # the run decides nothing about a card, a quiz or its answer
+                self.add(part)
 
     def _begin_scene(self, part: ScenePart) -> None:
         run = open_scene(part.scene, self.folder, uses_v2=part.uses_v2)
@@ -332,6 +354,8 @@ class Rehearsal:
             reached |= {meter.kind for meter in meters if meter.reached}
         return reached
 
+    # --- expected lines -------------------------------------------------------------------------
+
     def check_expected(self, part: ClusterPart) -> None:
         """Check a part's expected lines."""
         for line in part.expected:
@@ -366,19 +390,11 @@ class Rehearsal:
         """Return the sentences that describe the last command."""
         return self.cluster.narration(self.cluster.since + 1, self.cluster.session.view().step)
 
-    def explain_last_command(self) -> str:
-        """Return the last command's most informative sentence, preferring a landmark."""
-        if self.states[-1] == self.states[-2]:  # the command changed nothing
-            return ""
-        narrations = self.last_narration()
-        notable = [narration for narration in narrations if narration.landmark]
-        if not notable:
-            notable = [narration for narration in narrations if not narration.aside]
-        return notable[-1].text if notable else ""
-
     def holds(self, condition: str) -> bool:
         """Whether a condition is true now."""
         return self.cluster.session.full().holds(condition)
+
+    # --- questions ------------------------------------------------------------------------------
 
     def check_conditions(self, part: QuestionPart) -> None:
         """Record `at_vote`. An invalid condition is reported, and closes the question."""
@@ -395,8 +411,6 @@ class Rehearsal:
         if self.open_question:
             self.at_vote = _AtVote(self.cluster.session.view(), is_true)
 
-    # --- questions ------------------------------------------------------------------------------
-
     def resolve_question(self, caption: str) -> None:
         """Answer the open question if one of its options has become true."""
         if self.open_question is None:
@@ -412,6 +426,16 @@ class Rehearsal:
         if right:
             self.add_answer(right[0], caption or self.explain_last_command())
 
+    def explain_last_command(self) -> str:
+        """Return the last command's most informative sentence, preferring a landmark."""
+        if self.states[-1] == self.states[-2]:  # the command changed nothing
+            return ""
+        narrations = self.last_narration()
+        notable = [narration for narration in narrations if narration.landmark]
+        if not notable:
+            notable = [narration for narration in narrations if not narration.aside]
+        return notable[-1].text if notable else ""
+
     def close_question(self, number: int) -> None:
         """End the open question. An option without a condition is correct if no other is."""
         if self.open_question is None:
@@ -420,7 +444,7 @@ class Rehearsal:
             index for index, option in enumerate(self.open_question.options) if not option.condition
         ]
         if len(defaults) == 1:
-            self.add_answer(defaults[0], "")
+            self.add_answer(defaults[0], explanation="")
             return
         message = (
             f"no option's condition holds by line {number}. Add more steps after the question, or "

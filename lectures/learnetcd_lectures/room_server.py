@@ -15,9 +15,9 @@ r"""The room server, which serves the students' pages from a separate thread.
 Updates are sent as *server-sent events*: an endless response with a `data: {...}` line for each
 event. A page that loses the connection reconnects and reports how many events it already has.
 
-Each piece is compressed once for all students. A client normally cannot join a compressed stream
-midway, because each part refers to earlier ones. Here every piece is self-contained, so any
-sequence of pieces forms a valid stream.
+Each event is compressed once for all students. A client normally cannot join a compressed stream
+midway, because each chunk refers to earlier ones. Here every chunk is self-contained, so any
+sequence of chunks forms a valid stream.
 
 **A proxy needs no configuration.** The pages use only relative links, and a route is the *end* of
 a path, so a prefix works whether or not the proxy removes it. A header tells nginx not to buffer
@@ -78,7 +78,7 @@ MAX_PAGES = 2_000
 """How many pages may follow at once."""
 
 MAX_UNSENT = 50
-"""The most pieces that may be queued for a slow browser."""
+"""The most writes that may be queued for a slow browser."""
 
 PAUSE_S = 0.2
 """The minimum interval between updates, so that a running cluster leaves time to handle votes."""
@@ -187,19 +187,25 @@ class RoomServer:
     def _broadcast(self) -> None:
         """Send all pages what they do not have yet."""
         self._room.draw()
-        new_events = self._room.public_events[len(self._chunks) :]
-        new = [compress_chunk(format_event("message", line)) for line in new_events]
-        self._chunks += new
-        before = self._lecturer_events
-        self._lecturer_events = self._build_lecturer_events()
-        changed = "".join(text for text in self._lecturer_events if text not in before)
-        for page, is_lecturer in list(self._pages.items()):
+        public_chunks = self._compress_new_events()
+        self._chunks += public_chunks
+        latest = self._build_lecturer_events()
+        lecturer_news = "".join(event for event in latest if event not in self._lecturer_events)
+        self._lecturer_events = latest
+
+        for page, is_lecturer in list(self._pages.items()):  # closing a page removes it
             if page.unsent > MAX_UNSENT:
                 page.close()  # if the browser is still there, it reconnects and catches up
-            elif new:
-                page.write(b"".join(new))
-            if is_lecturer and changed:
-                page.write(compress_chunk(changed))
+                continue
+            if public_chunks:
+                page.write(b"".join(public_chunks))
+            if is_lecturer and lecturer_news:
+                page.write(compress_chunk(lecturer_news))
+
+    def _compress_new_events(self) -> list[bytes]:
+        """Return a chunk for each public event that has none yet."""
+        new_events = self._room.public_events[len(self._chunks) :]
+        return [compress_chunk(format_event("message", event)) for event in new_events]
 
     def _build_lecturer_events(self) -> list[str]:
         room = self._room
@@ -211,11 +217,11 @@ class RoomServer:
 
     async def _send_heartbeats(self) -> None:
         """Send periodic heartbeats to every page."""
-        beat = compress_chunk(format_event("beat", "1"))
+        heartbeat = compress_chunk(format_event("beat", "1"))
         while True:
             await trio.sleep(HEARTBEAT_S)
             for page in list(self._pages):
-                page.write(beat)
+                page.write(heartbeat)
 
     async def announce_end(self) -> None:
         """Notify all pages that the class is over."""
@@ -227,23 +233,36 @@ class RoomServer:
                 await page.drain()
 
     def _subscribe(self, request: HttpRequest, browser: str) -> HttpResponse | Stream:
-        """Send a page the updates that it has missed, and then all future ones."""
+        """Send a page the updates that it has missed, and all future ones unless it polls."""
         if len(self._pages) >= MAX_PAGES:
             return error_response(503, f"The limit of {MAX_PAGES:,} open pages has been reached.")
         query = {name: values[0] for name, values in parse_qs(request.query).items()}
         first = self._first_missing_event(query)
         is_lecturer = self._matches_secret(query.get("secret", ""))
-        state = "".join(self._lecturer_events) if is_lecturer else ""
-        own_votes = self._room.votes.get(browser, {})
-        state += format_event("own", json.dumps(own_votes))
+        private_events = self._private_events(browser, is_lecturer)
         if "once" in query:
-            missed = self._room.public_events[first:]
-            body = "".join(format_event("message", line) for line in missed) + state
-            return HttpResponse(200, EVENT_HEADERS, gzip.compress(body.encode(), compresslevel=1))
+            return self._poll_response(first, private_events)
+        return self._stream_response(first, private_events, is_lecturer)
+
+    def _private_events(self, browser: str, is_lecturer: bool) -> str:
+        """Return the lecturer's events, if the page may see them, and the browser's own votes."""
+        own_votes = format_event("own", json.dumps(self._room.votes.get(browser, {})))
+        if is_lecturer:
+            return "".join(self._lecturer_events) + own_votes
+        return own_votes
+
+    def _poll_response(self, first: int, private_events: str) -> HttpResponse:
+        """Send the public events starting at `first`, then the private ones, and end."""
+        missed = self._room.public_events[first:]
+        body = "".join(format_event("message", event) for event in missed) + private_events
+        return HttpResponse(200, EVENT_HEADERS, gzip.compress(body.encode(), compresslevel=1))
+
+    def _stream_response(self, first: int, private_events: str, is_lecturer: bool) -> Stream:
+        """Begin like `_poll_response`, but stay open for the broadcasts."""
 
         def add_subscriber(page: Responder) -> None:
             self._pages[page] = is_lecturer
-            page.write(b"".join([GZIP_HEAD, *self._chunks[first:], compress_chunk(state)]))
+            page.write(b"".join([GZIP_HEAD, *self._chunks[first:], compress_chunk(private_events)]))
 
         def remove_subscriber(page: Responder) -> None:
             del self._pages[page]
@@ -314,7 +333,9 @@ class RoomServer:
         if not re.fullmatch("[0-9]{1,9}", number) or not re.fullmatch(b"[0-9]{1,2}", body):
             return error_response(400, "Expected the number of an option.")
         rejection = self._room.vote(browser, int(number), int(body))
-        return error_response(409, rejection) if rejection else HttpResponse(204, SECURITY_HEADERS)
+        if rejection:
+            return error_response(409, rejection)
+        return HttpResponse(204, SECURITY_HEADERS)
 
 
 def call_in_server_thread(token: trio.lowlevel.TrioToken, task: Callable[[], None]) -> None:

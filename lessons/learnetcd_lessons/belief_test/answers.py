@@ -22,11 +22,8 @@ from learnetcd_lessons.grading.folder import write
 FILE = "test.json"
 DONT_KNOW = BeliefOption(text="", holds="")
 """The answer *I don't know*. It is never correct, and indicates no misconception."""
-
-
-def answer_text(answer: BeliefOption) -> str:
-    """Return an answer's text."""
-    return answer.text or "I don't know"
+STORED_DONT_KNOW = ""
+"""What the file has for that answer, instead of a position."""
 
 
 @dataclass(slots=True)
@@ -45,12 +42,12 @@ class Answers:
             return Answers(folder)
         try:
             data = json.loads(read_text(path, "answer file"))
-            given = {form: dict(answers) for form, answers in data.items()}
+            by_form = {form: dict(answers) for form, answers in data.items()}
         except (ValueError, TypeError, AttributeError):
             raise UserError(
                 f"{path} is not a valid answer file. Move it away to start over."
             ) from None
-        return Answers(folder, given)
+        return Answers(folder, by_form)
 
     def save(self) -> None:
         """Write the file atomically."""
@@ -58,37 +55,61 @@ class Answers:
 
     def record(self, form: str, number: int, answer: BeliefOption) -> None:
         """Record an answer and save the file, keeping the answers given elsewhere meanwhile."""
-        for name, given in Answers.read(self.folder).by_form.items():
-            self.by_form.setdefault(name, {}).update(given)
-        options = BeliefTestForm(form).round(number).options
-        saved: int | str = options.index(answer) + 1 if answer in options else ""
-        self.by_form.setdefault(form, {})[QUESTIONS[number - 1].name] = saved
+        self._merge_saved_answers()
+        stored = _encode_answer(form, number, answer)
+        self.by_form.setdefault(form, {})[_question_name(number)] = stored
         self.save()
+
+    def _merge_saved_answers(self) -> None:
+        for form, answers in Answers.read(self.folder).by_form.items():
+            self.by_form.setdefault(form, {}).update(answers)
 
     def get(self, form: str, number: int) -> BeliefOption | None:
         """Return the answer to a question, `DONT_KNOW`, or None if there is no valid answer."""
-        name = QUESTIONS[number - 1].name
-        options = BeliefTestForm(form).round(number).options
-        saved = self.by_form.get(form, {}).get(name)
-        if saved == "":
-            return DONT_KNOW
-        for position, option in enumerate(options, 1):
-            if saved == position:
-                return option
-        # There are no texts for a question that the first edition did not have.
-        for text, option in zip(option_texts(name, form), options, strict=False):
-            if saved == text:
-                return option
-        return None
+        stored = self.by_form.get(form, {}).get(_question_name(number))
+        return _decode_answer(form, number, stored)
 
     def unanswered(self, form: str) -> list[int]:
         """Return the numbers of the questions without an answer."""
-        return [n for n in range(1, len(QUESTIONS) + 1) if self.get(form, n) is None]
+        numbers = range(1, len(QUESTIONS) + 1)
+        return [number for number in numbers if self.get(form, number) is None]
 
     def pending_test_form(self) -> str:
-        """Return the form in progress, or else the first one, or "" if there is nothing to do."""
+        """Return the form in progress, or else "before" if it has not been taken, or else ""."""
         incomplete = [form for form in FORMS if self.unanswered(form)]
         in_progress = [form for form in incomplete if self.by_form.get(form)]
         if in_progress:
             return in_progress[0]
         return "before" if "before" in incomplete else ""
+
+
+def answer_text(answer: BeliefOption) -> str:
+    """Return an answer's text."""
+    return answer.text or "I don't know"
+
+
+def _encode_answer(form: str, number: int, answer: BeliefOption) -> int | str:
+    """Return what the file stores for an answer. Positions start at 1."""
+    options = BeliefTestForm(form).round(number).options
+    if answer not in options:
+        return STORED_DONT_KNOW
+    return options.index(answer) + 1
+
+
+def _decode_answer(form: str, number: int, stored: object) -> BeliefOption | None:
+    """Return the answer that a value from the file stands for, if any."""
+    options = BeliefTestForm(form).round(number).options
+    if stored == STORED_DONT_KNOW:
+        return DONT_KNOW
+    for position, option in enumerate(options, 1):
+        if stored == position:
+            return option
+    first_edition_texts = option_texts(_question_name(number), form)  # none for a newer question
+    for text, option in zip(first_edition_texts, options, strict=False):
+        if stored == text:
+            return option
+    return None
+
+
+def _question_name(number: int) -> str:
+    return QUESTIONS[number - 1].name

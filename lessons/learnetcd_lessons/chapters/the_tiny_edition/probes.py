@@ -90,19 +90,29 @@ def _describe_wrong_outcome(poller_log: Terms, peer_log: Terms, would_win: bool)
 
 
 def find_missing_optimization(raft_class: type[Raft]) -> str:
-    """Return the name of a safe method of the stub whose effect has been lost, or ""."""
-    # A repeated vote changes nothing, so the stub does not save it again.
-    voter = restart_member(raft_class, "m1", log=(1,))
-    for _ in range(2):
-        voter.unsaved.clear()
-        voter.step(Message("m2", "m1", TERM + 1, RequestVote(1, 1)))
-    if voter.unsaved:
+    """Name a method of the stub whose safe optimization the learner has removed, or return ""."""
+    if _saves_repeated_vote(raft_class):
         return "save"
+    if not _commits_fully_replicated_entry(raft_class):
+        return "advance_commit"
+    return ""
 
-    # The stub commits an entry of an earlier term once every member has it.
+
+def _saves_repeated_vote(raft_class: type[Raft]) -> bool:
+    """Whether a member saves the same vote twice, although the second changes nothing."""
+    voter = restart_member(raft_class, "m1", log=(1,))
+    request = Message("m2", "m1", TERM + 1, RequestVote(last_index=1, last_term=1))
+    voter.step(request)
+    voter.unsaved.clear()  # the first vote has reached the disk
+    voter.step(request)
+    return bool(voter.unsaved)
+
+
+def _commits_fully_replicated_entry(raft_class: type[Raft]) -> bool:
+    """Whether a leader commits an entry of an earlier term once every member has it."""
     leader = restart_member(raft_class, "m1", log=(1,))
     leader.start_election()
     leader.step(Message("m2", "m1", leader.term, RequestVoteReply(granted=True)))
     for peer in leader.peers:
         leader.step(Message(peer, "m1", leader.term, AppendEntriesReply(success=True, index=1)))
-    return "" if leader.commit_index else "advance_commit"
+    return leader.commit_index > 0
