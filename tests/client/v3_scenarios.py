@@ -29,6 +29,10 @@ async def check_every_v3_operation(etcd: Client) -> None:
     removed = await etcd.delete("/n/", prefix=True, previous=True)
     assert (removed.count, len(removed)) == (3, 3)
     assert (await etcd.delete("/n/", prefix=True)).count == 0
+    await etcd.put("/x\0", "the next key")
+    for key, after, expected in (("/x", "/a", ["/x"]), ("/x", "/x", []), ("/a", "/x", [])):
+        assert [pair.key for pair in await etcd.get(key, after=after)] == expected
+    await etcd.delete("/x\0")
 
 
 async def check_transaction(etcd: Client) -> None:

@@ -64,14 +64,17 @@ def get(
     """Read a key, or all keys with a prefix.
 
     `after`: skip keys up to and including this one, to fetch the next page after a `limit`.
+    It always skips the lower keys, so it pages only through the default order.
     `revision`: read the keys as of this revision, or the latest if 0.
     `serializable`: read from one member's local store, which may be stale.
     """
     if order_by not in ORDERS:
         raise unknown_name_error("order", order_by, ORDERS)
     low, end = key_range(key, prefix)
-    if after:
-        low = max(low, to_bytes(after) + b"\0")  # the first possible key after it
+    if after and to_bytes(after) >= low:
+        low = to_bytes(after) + b"\0"  # the first possible key after it
+        if not prefix:
+            end = low  # the only key is skipped, so ask for an empty range
     sort_order = SortOrder.DESCEND if descending else SortOrder.NONE
     return RangeRequest(
         low,
