@@ -4,7 +4,9 @@
     templates/start.html    the page, with each act's heading and button
     stage/story.js          plays the acts (in `learnetcd.widgets`)
 
-The last act runs in a process whose source lacks one line of the voting rule.
+An *act* is what one click plays. It has a *beat* for each caption, and a beat animates the change
+from one *frame*, or picture of the cluster, to the next. The last act runs in a process whose
+source lacks one line of the voting rule.
 
 Left out of the picture: terms, timers, no-op entries, heartbeats, and steps without a caption.
 """
@@ -35,6 +37,10 @@ from learnetcd_lessons.terminal.pages import played
 STORY = Path(__file__).with_name("start_story.txt").read_text(encoding="utf-8")
 *BEGINNING, ENDING, ENDING_WITHOUT_LINE = STORY.split("---\n")
 MESSAGE_KINDS = ("request", "response", "entry", "ack", "vote-request", "ballot", "crossed-ballot")
+"""The messages that the picture shows: those of writes and of elections."""
+
+_MAX_WRITES = 2
+"""How many writes each member's log has room for in the picture."""
 
 CHILD = """\
 import pickle, sys
@@ -66,9 +72,9 @@ def deleted_line() -> str:
 def acts() -> list[list[Beat]]:
     """Run the story, and return the beats of the opening and of each click."""
     parts = [*BEGINNING, ENDING]
-    (opening,) = last_act(parts[:1])
+    (first_beat,) = last_act(parts[:1])
     clicks = [last_act(parts[:end]) for end in range(2, len(parts) + 1)]
-    first_act = [replace(opening, subjects=())]
+    first_act = [replace(first_beat, subjects=())]
     return [first_act, *clicks, _ending_without_line()]
 
 
@@ -108,7 +114,7 @@ def last_act(parts: list[str]) -> list[Beat]:
 
 
 def simplify(beat: Beat, opening: Frame) -> Beat:
-    """Reduce a beat to writes and votes."""
+    """Reduce a beat to writes and votes. `opening` is the first frame of its act."""
     ready = simplify_frame(beat.ready, opening)
     after = simplify_frame(beat.after, opening)
     flights = list(_simplify_flights(beat, after))
@@ -140,40 +146,31 @@ def _simplify_flights(beat: Beat, after: Frame) -> Iterator[Flight]:
 def nouns(frame: Frame) -> dict[str, Noun]:
     """Return the words that name something in the picture. A member includes its value."""
     by_word: dict[str, Noun] = {}
-
-    def add(word: str, look: Look, *elements: str) -> None:
+    for word, look, element in _references(frame):
         earlier = by_word[word].elements if word in by_word else ()
-        by_word[word] = Noun(word, look, earlier + elements)
+        by_word[word] = Noun(word, look, (*earlier, element))
+    return by_word
 
-    add("shop", "plain", f"client-{frame.clients[-1].id}")
+
+def _references(frame: Frame) -> Iterator[tuple[str, Look, str]]:
+    """Yield a word, its style and an element's ID, once for each element that the word names."""
+    yield "shop", "plain", f"client-{frame.clients[-1].id}"
     for member in frame.members:
         tile = member.log[-1]
         tile_id = f"entry-{member.id}-{tile.index}"
+        look: Look = STATUS_LOOKS.get(member.status, "member")
         for word in (member.name, member.role):
-            add(word, STATUS_LOOKS.get(member.status, "member"), f"member-{member.id}", tile_id)
+            yield word, look, f"member-{member.id}"
+            yield word, look, tile_id
         _, _, value = tile.text.partition("=")
         _, _, lost_value = tile.was.partition("=")
-        add(value, "committed", tile_id)
-        add(lost_value, "fault", tile_id)
-    return by_word
+        yield value, "committed", tile_id
+        yield lost_value, "fault", tile_id
 
 
 def simplify_frame(frame: Frame, opening: Frame) -> Frame:
     """Reduce a frame to roles and writes, and mark each write that was lost since `opening`."""
-
-    def simplify_member(member: Member, earlier: Member) -> Member:
-        # A tile is the picture of a log entry. That of a write reads `key=value`.
-        earlier_writes = [tile for tile in earlier.log if "=" in tile.text]
-        writes = [tile for tile in member.log if "=" in tile.text]
-        lost_write = earlier_writes[-1].text if len(earlier_writes) > len(writes) else ""
-        log = [
-            replace(tile, index=index, state="committed", was=lost_write)
-            for index, tile in enumerate(writes, 1)
-        ]
-        member = replace(member, was_term=0, was_leader=False)
-        return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=())
-
-    members = tuple(map(simplify_member, frame.members, opening.members))
+    members = tuple(map(_simplify_member, frame.members, opening.members))
     return replace(
         frame,
         members=members,
@@ -183,6 +180,21 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
         meters=(),
         shows_terms=False,
         first_index=1,
-        last_index=2,
+        last_index=_MAX_WRITES,
         diverges_at=0,
+    )
+
+
+def _simplify_member(member: Member, earlier: Member) -> Member:
+    """Keep a member's role and writes. Note the latest write of `earlier` if it is gone."""
+    # A tile is the picture of a log entry. That of a write reads `key=value`.
+    earlier_writes = [tile for tile in earlier.log if "=" in tile.text]
+    writes = [tile for tile in member.log if "=" in tile.text]
+    lost_write = earlier_writes[-1].text if len(earlier_writes) > len(writes) else ""
+    log = tuple(
+        replace(tile, index=index, state="committed", was=lost_write)
+        for index, tile in enumerate(writes, 1)
+    )
+    return replace(
+        member, log=log, was_term=0, was_leader=False, timer=None, timer_ms=None, notes=()
     )

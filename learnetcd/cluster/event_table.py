@@ -25,6 +25,8 @@ from learnetcd.cluster.observer import ObservedStep
 from learnetcd.cluster.request import Request, status_of
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.member import Member as CoreMember
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.tracing import (
     TraceEvent,
     clients,
@@ -49,30 +51,13 @@ Fields: TypeAlias = dict[str, Any]
 trace event unless the fields name another."""
 
 
-def events_of(runner: Runner, step: ObservedStep, types: EventTypes) -> list[Event]:
-    """Return a step's events of these types, in order."""
-    causes, rows, effects = _select_derivations(types)
-    wanted = [(member, traced) for member, traced in step.traced if type(traced) in rows]
-    if not (causes or wanted or effects):
-        return []
-    builder = EventBuilder(runner, step)
-    derived: list[Event] = []
-    for derive in causes:
-        derived += derive(builder)
-    for member, traced in wanted:
-        derived += builder.convert(member, traced, rows[type(traced)])
-    for derive in effects:
-        derived += derive(builder)
-    return [event for event in derived if type(event) in types]
-
-
 class EventBuilder:
     """What the functions below need to build the events of one step."""
 
     def __init__(self, runner: Runner, step: ObservedStep) -> None:
         self.runner = runner
         self.step = step
-        self.member_id = 0
+        self.member_id = NO_MEMBER
         """The member whose trace event is being converted."""
         self.revision = step.revision_before
         """The last revision whose changes have been reported."""
@@ -107,9 +92,58 @@ class EventBuilder:
         return Request(self.runner, self.step.world.clients[request_id])
 
 
-# --- from trace events ----------------------------------------------------------------------------
-
 Converter: TypeAlias = Callable[[EventBuilder, Any], Iterator[Fields]]
+"""Yields the fields of each public event that one trace event becomes."""
+
+Derivation: TypeAlias = Callable[[EventBuilder], Iterator[Event]]
+"""Yields events that come from the step's decision or from the world."""
+
+
+class Row(NamedTuple):
+    """How one type of trace event becomes public events."""
+
+    trace_type: type[TraceEvent]
+    event_type: type[Event]
+    convert: Converter
+
+
+class _Selection(NamedTuple):
+    """The parts of `CAUSES`, `TABLE` and `EFFECTS` that can yield certain types of event."""
+
+    causes: list[Derivation]
+    rows: dict[type[TraceEvent], list[Row]]
+    effects: list[Derivation]
+
+
+def events_of(runner: Runner, step: ObservedStep, types: EventTypes) -> list[Event]:
+    """Return a step's events of these types, in order."""
+    causes, rows, effects = _select(types)
+    wanted = [(member, traced) for member, traced in step.traced if type(traced) in rows]
+    if not (causes or wanted or effects):
+        return []
+    builder = EventBuilder(runner, step)
+    derived: list[Event] = []
+    for derive in causes:
+        derived += derive(builder)
+    for member, traced in wanted:
+        derived += builder.convert(member, traced, rows[type(traced)])
+    for derive in effects:
+        derived += derive(builder)
+    return [event for event in derived if type(event) in types]
+
+
+@lru_cache(maxsize=64)
+def _select(types: EventTypes) -> _Selection:
+    rows: dict[type[TraceEvent], list[Row]] = {}
+    for row in TABLE:
+        if row.event_type in types:
+            rows.setdefault(row.trace_type, []).append(row)
+    causes = [derive for derive, yielded in CAUSES.items() if yielded & types]
+    effects = [derive for derive, yielded in EFFECTS.items() if yielded & types]
+    return _Selection(causes, rows, effects)
+
+
+# --- from trace events ----------------------------------------------------------------------------
 
 
 def copy(*same: str, **renamed: str) -> Converter:
@@ -137,10 +171,6 @@ def _public_value(builder: EventBuilder, name: str, value: Any) -> object:  # no
             return tuple(map(bytes_to_text, value))
         case _:
             return value
-
-
-def _entry_fields(entry: Entry) -> Fields:
-    return {"index": entry.index, "term": entry.term, "entry": entry}
 
 
 def each_entry(
@@ -180,15 +210,16 @@ def applied_entry(builder: EventBuilder, traced: storage.EntryApplied) -> Iterat
     yield from map(_entry_fields, builder.entries(traced.index, traced.index))
 
 
+def _entry_fields(entry: Entry) -> Fields:
+    return {"index": entry.index, "term": entry.term, "entry": entry}
+
+
 def each_changed_key(builder: EventBuilder, traced: storage.EntryApplied) -> Iterator[Fields]:
-    """Make one event for each key that an applied entry has put or deleted."""
-    store = builder.core.v3.store
-    if builder.step.store_before is not None and isinstance(traced.command, V3Request):
-        # A later entry of this step may have compacted the changes, so make them again.
-        store = builder.step.store_before
-        if traced.index > store.consistent_index:
-            command = V3Command(request_id=0, request=traced.command)
-            store.apply(command.raft_request, traced.index)
+    """Make one event for each key that an applied entry has put or deleted.
+
+    This advances `builder.revision`, so it must see a step's entries in order.
+    """
+    store = _replay_if_batched(builder, traced)
     if not isinstance(traced.result, Response) or traced.result.header is None:
         return
     revision = traced.result.header.revision
@@ -201,6 +232,21 @@ def each_changed_key(builder: EventBuilder, traced: storage.EntryApplied) -> Ite
         sentence = f"{{member}} {action} at revision {{revision}}."
         origin = Origin(sentence, "learnetcd.core.mvcc.mvcc:Mvcc.apply")
         yield {"key": change.key, "value": change.value, "revision": revision, "origin": origin}
+
+
+def _replay_if_batched(builder: EventBuilder, traced: storage.EntryApplied) -> Mvcc:
+    """Return a store whose history holds the changes of an applied entry.
+
+    If the step applied several entries, a later one may have compacted those changes. The entry is
+    then applied again, to the copy of the store that was made before the step.
+    """
+    store = builder.step.store_before
+    if store is None or not isinstance(traced.command, V3Request):
+        return builder.core.v3.store
+    if traced.index > store.consistent_index:
+        command = V3Command(request_id=0, request=traced.command)  # no client waits for it
+        store.apply(command.raft_request, traced.index)
+    return store
 
 
 def own_new_term(builder: EventBuilder, traced: elections.ElectionStarted) -> Iterator[Fields]:
@@ -226,14 +272,6 @@ def configuration(builder: EventBuilder, traced: TraceEvent) -> Iterator[Fields]
         "voters": tuple(map(builder.runner.member, current.voters)),
         "learners": tuple(map(builder.runner.member, current.learners)),
     }
-
-
-class Row(NamedTuple):
-    """How one type of trace event becomes public events."""
-
-    trace_type: type[TraceEvent]
-    event_type: type[Event]
-    convert: Converter
 
 
 VOTE = copy("candidate", "term", "pre_vote", reason="verdict")
@@ -355,11 +393,15 @@ def member_faults(builder: EventBuilder) -> Iterator[Event]:
     elif isinstance(step.decision, decisions.Resume):
         yield builder.event(events.MemberResumed, member, Origin("{member} resumes.", FAULT))
     elif not step.world.alive(member):
-        origin: TraceEvent | Origin = Origin("{member} crashes.", FAULT)
-        for _, traced in step.traced:
-            if isinstance(traced, MemberStopped | storage.MemberPanicked):
-                origin = traced
-        yield builder.event(events.MemberCrashed, member, origin)
+        yield builder.event(events.MemberCrashed, member, _crash_origin(step))
+
+
+def _crash_origin(step: ObservedStep) -> TraceEvent | Origin:
+    """Return the trace event that says why a member stopped, or else a general sentence."""
+    for _, traced in reversed(step.traced):
+        if isinstance(traced, MemberStopped | storage.MemberPanicked):
+            return traced
+    return Origin("{member} crashes.", FAULT)
 
 
 def link_faults(builder: EventBuilder) -> Iterator[Event]:
@@ -380,21 +422,23 @@ def completed_requests(builder: EventBuilder) -> Iterator[Event]:
         candidates.add(step.decision.request_id)
     for request_id in sorted(candidates.difference(records.open_ids())):
         record = records[request_id]
-        origin: TraceEvent | Origin = Origin(
-            "Request {request.name} ({request.command}) ends at {member}: {status}.",
-            clients.RequestAnswered.source,
-        )
-        for _, traced in step.traced:
-            if isinstance(traced, RESPONSES) and traced.request_id == request_id:
-                origin = traced
         yield builder.event(
             events.RequestCompleted,
             record.member,
-            origin,
+            _completion_origin(step, request_id),
             request=builder.request(request_id),
             status=status_of(record),
             latency_ms=step.world.now - record.asked_at,
         )
+
+
+def _completion_origin(step: ObservedStep, request_id: int) -> TraceEvent | Origin:
+    """Return the trace event that ended a request, or a general sentence if there is none."""
+    for _, traced in reversed(step.traced):
+        if isinstance(traced, RESPONSES) and traced.request_id == request_id:
+            return traced
+    sentence = "Request {request.name} ({request.command}) ends at {member}: {status}."
+    return Origin(sentence, clients.RequestAnswered.source)
 
 
 def violations(builder: EventBuilder) -> Iterator[Event]:
@@ -405,8 +449,6 @@ def violations(builder: EventBuilder) -> Iterator[Event]:
             fields = {"invariant": violation.name, "reason": str(violation)}
             yield builder.event(events.InvariantViolated, violation.member, VIOLATED, **fields)
 
-
-Derivation: TypeAlias = Callable[[EventBuilder], Iterator[Event]]
 
 CAUSES: dict[Derivation, set[type[Event]]] = {
     http_request: {events.HttpRequestReceived},
@@ -422,17 +464,3 @@ EFFECTS: dict[Derivation, set[type[Event]]] = {
     violations: {events.InvariantViolated},
 }
 """The events that follow them."""
-
-
-@lru_cache(maxsize=64)
-def _select_derivations(
-    types: EventTypes,
-) -> tuple[list[Derivation], dict[type[TraceEvent], list[Row]], list[Derivation]]:
-    """Return the parts of `CAUSES`, `TABLE` and `EFFECTS` that can yield these types."""
-    rows: dict[type[TraceEvent], list[Row]] = {}
-    for row in TABLE:
-        if row.event_type in types:
-            rows.setdefault(row.trace_type, []).append(row)
-    causes = [derive for derive, yielded in CAUSES.items() if yielded & types]
-    effects = [derive for derive, yielded in EFFECTS.items() if yielded & types]
-    return causes, rows, effects

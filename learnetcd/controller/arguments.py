@@ -15,7 +15,17 @@ READS = ("linearizable", "serializable", "watch")
 V2_READS = ("local", "quorum", "index", "stream")
 """These words read the v2 store if only it has the key, whichever API the cluster uses."""
 CONSISTENCIES = {"--consistency=l": "linearizable", "--consistency=s": "serializable"}
+_READ_MODES = (*READS, *V2_READS)
 
+_KEY_VALUE = re.compile(
+    # The key and the value match as little as possible, which leaves the options for the end.
+    r"(?P<key>[^=]*?)"
+    r"(?:=(?P<value>.*?))?"
+    rf"(?P<options>(?: +(?:{OPTION}))*)",
+    re.DOTALL,
+)
+
+# The groups in the list of extra actions.
 PROCESS = "process"
 GATES = "gates"
 CLOCKS = "clocks"
@@ -54,6 +64,7 @@ MESSAGE_LOSS_EXAMPLES = (
 """Example arguments for `l`: a count, an optional message kind and an optional link."""
 
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
+"""The words that may follow `v3` in a scene command."""
 
 MEMBER_ARGUMENT_ACTIONS = ("transfer", "add", "learner", "remove")
 """These take a member as their argument, but are sent to the selected member or the leader."""
@@ -69,32 +80,40 @@ SELECTED_MEMBER_ACTIONS = (
     "ctl",
     *MEMBER_ARGUMENT_ACTIONS,
 )
+"""`Z` accepts a short form of these, which does not name the member that acts."""
+
 SCENE_VERBS = tuple(form.example.partition(" ")[0] for form in FORMS)
+"""The first word of each scene command."""
 
 EXTRA_ACTIONS = tuple(
     dict.fromkeys(example.partition(" ")[0] for example, _, _ in EXTRA_ACTION_EXAMPLES)
 )
+"""The first words of `Z`'s examples, without duplicates."""
+
 UNLISTED_ACTIONS = ("delete", "ctl")
 """`Z` accepts these, but does not offer them, because the prompt does the same."""
 
 
 def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     """Parse the key, value and options in `x=1 ttl:5`; the value defaults to empty."""
-    # The key and the value match as little as possible, which leaves the options for the end.
-    pattern = rf"(?P<key>[^=]*?)(?:=(?P<value>.*?))?(?P<options>(?: +(?:{OPTION}))*)"
-    match = re.fullmatch(pattern, without_comment(text).strip(), re.DOTALL)
+    match = _KEY_VALUE.fullmatch(without_comment(text).strip())
     assert match is not None, "the pattern matches any text"
     key = match["key"].strip()
     value = match["value"]
+    _check_key(key, text, has_value=value is not None)
+    return key, parse_value(value or ""), match["options"].split()
+
+
+def _check_key(key: str, text: str, *, has_value: bool) -> None:
+    """Reject a key that results from a common mistake in the typed text."""
     if not key:
         raise UserError("Type a key and a value, as in x=1.")
     if prefix := re.match(r"(?:put )?[Ss]\d+ |put ", key):  # typed like the scene line `put S1 x=1`
         rest = text.strip()[prefix.end() :]
         raise UserError(f"Leave out {prefix[0].strip()!r}: {rest!r} goes to the selected member.")
-    if value is None and " " in key:
+    if not has_value and " " in key:
         corrected = text.strip().replace(" ", "=", 1)
         raise UserError(f"Expected '=' after the key. Did you mean {corrected!r}?")
-    return key, parse_value(value or ""), match["options"].split()
 
 
 def as_transaction(key: str, value: str, options: list[str]) -> str:
@@ -119,23 +138,26 @@ def as_transaction(key: str, value: str, options: list[str]) -> str:
 
 
 def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
-    """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`."""
+    """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`.
+
+    The key defaults to `last_key`. The mode defaults to "", which leaves the choice to the caller.
+    """
     words = without_comment(text).split()
     if not words:
         return last_key, ""
     key, *options = words
     if not options:
         return key, ""
-    mode, *extra = options
+    option, *extra = options
     looks_like_etcdctl = re.fullmatch(r"etcdctl|get|--\w.*", key)
-    if looks_like_etcdctl and mode not in (*READS, *V2_READS):
+    if looks_like_etcdctl and option not in _READ_MODES:
         raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
-    read = CONSISTENCIES.get(mode, mode)
-    if read not in (*READS, *V2_READS):
-        raise unknown_name_error("read mode", read, (*CONSISTENCIES, *READS, *V2_READS))
+    mode = CONSISTENCIES.get(option, option)
+    if mode not in _READ_MODES:
+        raise unknown_name_error("read mode", mode, (*CONSISTENCIES, *_READ_MODES))
     if extra:
-        raise UserError(f"Unexpected {' '.join(extra)!r} after {mode!r}.")
-    return key, read
+        raise UserError(f"Unexpected {' '.join(extra)!r} after {option!r}.")
+    return key, mode
 
 
 def parse_extra_action(text: str) -> tuple[str, str]:
@@ -143,7 +165,7 @@ def parse_extra_action(text: str) -> tuple[str, str]:
     action, _, rest = text.strip().partition(" ")
     if action not in (*EXTRA_ACTIONS, *UNLISTED_ACTIONS):
         raise unknown_name_error("act", action, EXTRA_ACTIONS)
-    if action != "ctl":
+    if action != "ctl":  # its command line is passed on as it was typed
         rest = without_comment(f" {rest}")
     if action == "delete" and len(rest.split()) != 1:
         raise UserError(f"Expected one key after 'delete', found {rest.strip()!r}.")
@@ -154,9 +176,9 @@ def is_scene_command(text: str) -> bool:
     """Whether an action names its members explicitly, as scene lines do: `skew S2 900`."""
     action, _, rest = text.strip().partition(" ")
     if action in ("pause", "resume"):
-        return bool(rest)
+        return bool(rest)  # the short form has no argument
     if action == "transfer":
-        return len(without_comment(rest).split()) > 1
+        return len(without_comment(rest).split()) > 1  # the short form names only the new leader
     starts_with_member = re.match(r"S\d+\b|s\d+[ >]", rest)
     if starts_with_member and action not in MEMBER_ARGUMENT_ACTIONS:
         return True
@@ -186,5 +208,6 @@ def parse_number(text: str, label: str) -> int:
 
 def is_delivery_of(decision: object, packet: PacketView) -> bool:
     """Whether the decision delivers this message."""
+    # A decision that is not about a message lacks these fields, and no member has the ID 0.
     link = (getattr(decision, "sender", 0), getattr(decision, "receiver", 0))
     return link == packet.link and getattr(decision, "number", 0) == packet.number

@@ -86,7 +86,14 @@ class Controller:
     def __init__(self, session: ReadableSession, score: Score | None = None) -> None:
         """Take control of a session, carrying over the score from earlier predictions."""
         self.session = session
-        # The attributes without a value here get theirs in `set_session`.
+        self.live_session: ReadableSession | None = None
+        """The live session, kept while the user views another one."""
+        self.past_session: Session | None = None
+        """The simulated past of the real members as the user left it, with all its branches."""
+        self.was_warned = False
+        """Whether the user has been told that the simulated past affects no real members."""
+
+        # Selections. Here and below, an attribute without a value gets one in `set_session`.
         self.member: int
         """The selected member, which is the target of all member actions."""
         self.follows_leader: bool
@@ -94,43 +101,46 @@ class Controller:
         self.selected: Target | None
         self.cursor: int
         """The cursor's position in the list of possible next steps."""
-        self.running: bool
-        self.goal: str
-        """The condition that real members are running toward."""
-        self.pending_seek: int | None
-        """The step to seek to once the recording has loaded that far."""
-        self.goal_left_ms = 0
-        """The cluster time left for `goal` to become true."""
-        self.is_interactive = False
-        """Whether a user interface advances time frame by frame and displays each frame."""
-        self.since: int
-        """The step before the last action."""
         self.explanation: Explanation | None
         self.explained_target: Target | None
         """The subject of `explanation`, which is explained again after each action."""
+        self.expression = ""
+        """The expression that the user is watching, or "" if there is none."""
+        self.last_key = "x"
+        """The store key of the last request, which a read uses by default."""
+
+        # The last action
+        self.since: int
+        """The step before the last action."""
         self.notice: str
         self.was_rejected = False
         """Whether the last action was rejected; `notice` gives the reason."""
+
+        # Playback
+        self.is_interactive = False
+        """Whether a user interface advances time frame by frame and displays each frame."""
+        self.running: bool
         self.pace = speed.PlaybackSpeed()
-        self.last_key = "x"
-        """The store key of the last request, which a read uses by default."""
-        self.was_warned = False
-        """Whether the user has been told that the simulated past affects no real members."""
-        self.live_session: ReadableSession | None = None
-        """The live session, kept while the user views another one."""
-        self.past_session: Session | None = None
-        """The simulated past of the real members as the user left it, with all its branches."""
+        self.goal: str
+        """The condition that real members are running toward, or "" if there is none."""
+        self.goal_left_ms = 0
+        """The cluster time left for `goal` to become true."""
+        self.pending_seek: int | None
+        """The step to seek to once the recording has loaded that far."""
+
+        # Predictions
         self.predictions_enabled = False
         self.question: Prediction | None = None
         self.card: PredictionCard | None = None
         self.asked_questions: set[str] = set()
         self.score = score or Score()
-        self.expression = ""
-        """The expression that the user is watching."""
+
+        # Files
         self.overwritable_files: set[str] = set()
         """Files written or opened by this controller, which are therefore safe to overwrite."""
         self.render_screencast: Callable[[Session, int], str] | None = None
         """Renders a run up to a step as a screencast, if the user interface supports it."""
+
         self._stage = Stage(session)
         self._prompt: Prompt | None = None
         self._on_call: OnCall | None = None
@@ -167,6 +177,8 @@ class Controller:
             self._on_call = OnCall(session)
         return self._on_call
 
+    # -- sessions ----------------------------------------------------------------------------------
+
     def set_session(self, session: ReadableSession) -> None:
         """Switch to another session."""
         if self.session.is_live:
@@ -184,9 +196,7 @@ class Controller:
         self.since = session.view().step
         if isinstance(session, Session) and session.watch_expression:
             self.expression = session.watch_expression
-        scene = session.view().scene
-        claim = dict(Session.scenes()).get(scene) if scene else None  # loading the scenes is slow
-        self.notice = session.missing or claim or session.greeting
+        self.notice = _opening_notice(session)
         self.pending_seek = None
         if self.is_loading:
             stepping.seek_when_loaded(self, session.view().length)
@@ -199,125 +209,6 @@ class Controller:
             other = current
         self.set_session(other)
 
-    def do(self, action: str, text: str = "") -> None:
-        """Perform an action, or explain in `notice` why it can't be performed."""
-        self.notice = ""
-        self.pending_seek = None
-        self.was_rejected = False
-        if self.warn_if_simulated_past(action):
-            return
-        session = self.session
-        before = self.session.view()
-        branch_count = len(session.branches())
-        as_user = session.acting_as(YOU) if isinstance(session, Session) else nullcontext()
-        try:
-            with as_user:
-                ACTIONS[action](self, text)
-        except (UserError, OSError) as error:
-            self.notice = _describe_rejection(error, text)
-            self.was_rejected = True
-            return
-        if self.session is session:
-            self.highlight_new_sentences(before)
-            self._report_new_branch(branch_count)
-        if self.predictions_enabled and self.session.view() != before and action != "predict":
-            prediction.show_next_question(self)
-        if all(member.id != self.member for member in self.session.view().members):
-            self.member = self.session.view().members[0].id  # this branch has different members
-        self.refresh_explanation()
-
-    def _report_new_branch(self, count_before: int) -> None:
-        """Say so if the action started a branch, since the old future seems to have vanished."""
-        branches = self.session.branches()
-        has_forked = any(branch.current and branch.parent for branch in branches)
-        if has_forked and len(branches) > count_before and not self.notice:
-            self.notice = NEW_BRANCH
-
-    def explain(self, target: Target) -> None:
-        """Explain why `target` is in its current state."""
-        self.explanation = explanations.explain_target(self.session, target)
-        self.explained_target = target
-
-    def refresh_explanation(self) -> None:
-        """Refresh the explanation to match the current step."""
-        if self.explained_target is not None:
-            with suppress(UserError):  # keep the old explanation if its subject is gone
-                self.explain(self.explained_target)
-
-    def pause(self) -> None:
-        """Pause the run and move the cursor back to the first choice."""
-        self.running = False
-        self.goal = ""
-        self.cursor = 0
-
-    def highlight_new_sentences(self, before: ClusterView) -> None:
-        """Mark as new the sentences produced by the last action that changed the step."""
-        view = self.session.view()
-        if view.branch != before.branch or view.step < before.step:
-            self.since = view.step
-        elif view.step > before.step:
-            self.since = before.step
-        else:
-            return
-        if self.selected is not None and self.selected.kind == "event":
-            self.selected = None  # deselect the sentence, so that the story scrolls again
-
-    def view_state(self) -> ViewState:
-        """Return the cluster and the user's selections, ready for any user interface to draw."""
-        session = self.session
-        view = self.session.view()
-        first = view.step
-        if self.selected is not None and self.selected.kind == "event":
-            first = min(first, self.selected.index)
-        narration = self.narration(max(1, first - NARRATION_STEPS), view.step)
-        choices = session.choices()
-        self.cursor = max(0, min(self.cursor, len(choices) - 1))  # the list may have shrunk
-        return ViewState(
-            view=view,
-            choices=choices,
-            narration=narration,
-            since=self.since,
-            landmarks=session.landmarks(),
-            invariants=session.invariants(),
-            branches=session.branches(),
-            explanation=self.explanation,
-            source=self._source_of(narration),
-            card=self.card,
-            watched=self.format_watch_expression(),
-            cluster_mode=self.cluster_mode,
-            member=self.member,
-            selected=self.selected,
-            cursor=self.cursor,
-            running=self.running,
-            space_time=self.space_time,
-            speed=str(self.pace),
-            loading_progress=self.loading_progress,
-            example_commands=session.invitation,
-            notice=self.notice,
-        )
-
-    def format_watch_expression(self) -> str:
-        """Format the watched expression and its value: `S1.term > 3 = False`."""
-        if not self.expression:
-            return ""
-        try:
-            value = self.session.full().evaluate(self.expression)
-        except UserError:
-            value = "undefined"
-        return f"{self.expression} = {value}"
-
-    def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """Return the story for a range of steps, using the members' configured names."""
-        rename = member_name_replacer(self.session.view().members)
-        sentences = []
-        for sentence in self.session.narration(first_step, last_step):
-            text = rename(sentence.text)
-            if text == sentence.text:
-                sentences.append(sentence)
-            else:
-                sentences.append(replace(sentence, text=text))
-        return tuple(sentences)
-
     @property
     def cluster_mode(self) -> ClusterMode:
         """Whether the members are real, simulated, or the simulated past of real ones."""
@@ -325,66 +216,13 @@ class Controller:
             return ClusterMode.REAL
         return ClusterMode.SIMULATED if self.live_session is None else ClusterMode.PAST
 
-    def warn_if_simulated_past(self, action: str) -> bool:
-        """Warn once that the simulated past won't affect real members; return True if warned."""
-        needs_warning = self.cluster_mode is ClusterMode.PAST and action in CLUSTER_ACTIONS
-        if not needs_warning or self.was_warned:
-            return False
-        self.was_warned = True
-        self.notice = (
-            "This is a simulation of the past, so the real members won't be affected. Press the "
-            "key again to continue, or v to return to them."
-        )
-        return True
-
-    def _source_of(self, narration: Sequence[Narration]) -> Source | None:
-        """The code of the selected sentence, or else of the latest one that has any."""
-        sentences = [sentence for sentence in narration if sentence.source]
-        if not sentences:
-            return None
-        sentence = sentences[-1]
-        for candidate in sentences:
-            if self.selected and candidate.event_id == self.selected.event:
-                sentence = candidate
-        # Finding the code replays a step, so do it only on demand, and only once.
-        code = cache(partial(code_of_sentence, self.session, sentence))
-        return Source(sentence.source, code, sentence.step, sentence.citation)
-
-    def space_time(self) -> tuple[str, ...]:
-        """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
-        from learnetcd.figures.exports import ExportRequest, export  # lazy: not needed to start
-
-        step = self.session.view().step
-        if step == 0 or not isinstance(self.session, Session):
-            return ()
-        first = max(1, step - SPACE_TIME_STEPS)
-        diagram = export(self.session, ExportRequest("text", "space-time", first, step))
-        _title, *rows = diagram.splitlines()
-        return tuple(row for row in rows if row.strip())
-
-    def pass_time(self, seconds: float) -> None:
-        """Run the cluster for `seconds` of wall-clock time."""
-        if self.goal:
-            self.run_toward_goal()
-            return
-        before = self.session.view()
-        if self.pace.is_unlimited:
-            cluster_ms = MAX_SPEED_FRAME_MS
-        else:
-            cluster_ms = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
-        if cluster_ms > 0:
-            try:
-                self.session.advance(cluster_ms)
-            except UserError as error:  # a real member may fail
-                self.pause()
-                self.notice = str(error)
-                return
-            self.highlight_new_sentences(before)
-        if self.predictions_enabled:
-            prediction.show_next_question(self)
-        if not self.session.choices():
-            self.pause()
-            self.notice = "Nothing can happen, because all members are down."
+    def poll_updates(self) -> bool:
+        """Take in external updates, and return whether there were any. Errors go to `notice`."""
+        try:
+            return self.session.take_news()
+        except UserError as error:
+            self.notice = str(error)
+            return True
 
     @property
     def is_loading(self) -> bool:
@@ -414,16 +252,188 @@ class Controller:
             self.since = session.view().step
             self.notice = session.missing
 
+    # -- actions -----------------------------------------------------------------------------------
+
+    def do(self, action: str, text: str = "") -> None:
+        """Perform an action, or explain in `notice` why it can't be performed."""
+        self.notice = ""
+        self.pending_seek = None
+        self.was_rejected = False
+        if self.warn_if_simulated_past(action):
+            return
+        session = self.session
+        before = self.session.view()
+        branch_count = len(session.branches())
+        as_user = session.acting_as(YOU) if isinstance(session, Session) else nullcontext()
+        try:
+            with as_user:
+                ACTIONS[action](self, text)
+        except (UserError, OSError) as error:
+            self.notice = _describe_rejection(error, text)
+            self.was_rejected = True
+            return
+        if self.session is session:
+            self.highlight_new_sentences(before)
+            self._report_new_branch(branch_count)
+        if self.predictions_enabled and self.session.view() != before and action != "predict":
+            prediction.show_next_question(self)
+        self._reselect_if_member_is_gone()
+        self.refresh_explanation()
+
+    def warn_if_simulated_past(self, action: str) -> bool:
+        """Warn once that the simulated past won't affect real members; return True if warned."""
+        needs_warning = self.cluster_mode is ClusterMode.PAST and action in CLUSTER_ACTIONS
+        if not needs_warning or self.was_warned:
+            return False
+        self.was_warned = True
+        self.notice = (
+            "This is a simulation of the past, so the real members won't be affected. Press the "
+            "key again to continue, or v to return to them."
+        )
+        return True
+
+    def _report_new_branch(self, count_before: int) -> None:
+        """Say so if the action started a branch, since the old future seems to have vanished."""
+        branches = self.session.branches()
+        has_forked = any(branch.current and branch.parent for branch in branches)
+        if has_forked and len(branches) > count_before and not self.notice:
+            self.notice = NEW_BRANCH
+
+    def highlight_new_sentences(self, before: ClusterView) -> None:
+        """Mark as new the sentences produced by the last action that changed the step."""
+        view = self.session.view()
+        if view.branch != before.branch or view.step < before.step:
+            self.since = view.step
+        elif view.step > before.step:
+            self.since = before.step
+        else:
+            return
+        if self.selected is not None and self.selected.kind == "event":
+            self.selected = None  # deselect the sentence, so that the story scrolls again
+
+    def _reselect_if_member_is_gone(self) -> None:
+        """Select the first member if the selected one does not exist at this point of the run."""
+        member_ids = [member.id for member in self.session.view().members]
+        if self.member not in member_ids:
+            self.member = member_ids[0]
+
+    # -- display -----------------------------------------------------------------------------------
+
+    def view_state(self) -> ViewState:
+        """Return the cluster and the user's selections, ready for any user interface to draw."""
+        session = self.session
+        view = self.session.view()
+        narration = self.narration(self._first_narrated_step(view.step), view.step)
+        choices = session.choices()
+        self.cursor = max(0, min(self.cursor, len(choices) - 1))  # the list may have shrunk
+        return ViewState(
+            view=view,
+            choices=choices,
+            narration=narration,
+            since=self.since,
+            landmarks=session.landmarks(),
+            invariants=session.invariants(),
+            branches=session.branches(),
+            explanation=self.explanation,
+            source=self._source_of(narration),
+            card=self.card,
+            watched=self.format_watch_expression(),
+            cluster_mode=self.cluster_mode,
+            member=self.member,
+            selected=self.selected,
+            cursor=self.cursor,
+            running=self.running,
+            space_time=self.space_time,
+            speed=str(self.pace),
+            loading_progress=self.loading_progress,
+            example_commands=session.invitation,
+            notice=self.notice,
+        )
+
+    def _first_narrated_step(self, current_step: int) -> int:
+        """Start the story early enough to include the selected sentence."""
+        earliest = current_step
+        if self.selected is not None and self.selected.kind == "event":
+            earliest = min(earliest, self.selected.index)
+        return max(1, earliest - NARRATION_STEPS)
+
+    def format_watch_expression(self) -> str:
+        """Format the watched expression and its value: `S1.term > 3 = False`."""
+        if not self.expression:
+            return ""
+        try:
+            value = self.session.full().evaluate(self.expression)
+        except UserError:
+            value = "undefined"
+        return f"{self.expression} = {value}"
+
+    def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
+        """Return the story for a range of steps, using the members' configured names."""
+        rename = member_name_replacer(self.session.view().members)
+        sentences = []
+        for sentence in self.session.narration(first_step, last_step):
+            text = rename(sentence.text)
+            if text == sentence.text:
+                sentences.append(sentence)
+            else:
+                sentences.append(replace(sentence, text=text))
+        return tuple(sentences)
+
+    def _source_of(self, narration: Sequence[Narration]) -> Source | None:
+        """The code of the selected sentence, or else of the latest one that has any."""
+        sentences = [sentence for sentence in narration if sentence.source]
+        if not sentences:
+            return None
+        sentence = sentences[-1]
+        for candidate in sentences:
+            if self.selected and candidate.event_id == self.selected.event:
+                sentence = candidate
+        # Finding the code replays a step, so do it only on demand, and only once.
+        code = cache(partial(code_of_sentence, self.session, sentence))
+        return Source(sentence.source, code, sentence.step, sentence.citation)
+
+    def space_time(self) -> tuple[str, ...]:
+        """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
+        from learnetcd.figures.exports import ExportRequest, export  # lazy: not needed to start
+
+        step = self.session.view().step
+        if step == 0 or not isinstance(self.session, Session):
+            return ()
+        first = max(1, step - SPACE_TIME_STEPS)
+        diagram = export(self.session, ExportRequest("text", "space-time", first, step))
+        _title, *rows = diagram.splitlines()
+        return tuple(row for row in rows if row.strip())
+
+    # -- playback ----------------------------------------------------------------------------------
+
+    def pass_time(self, seconds: float) -> None:
+        """Run the cluster for `seconds` of wall-clock time."""
+        if self.goal:
+            self.run_toward_goal()
+            return
+        before = self.session.view()
+        if self.pace.is_unlimited:
+            cluster_ms = MAX_SPEED_FRAME_MS
+        else:
+            cluster_ms = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
+        if cluster_ms > 0:
+            try:
+                self.session.advance(cluster_ms)
+            except UserError as error:  # a real member may fail
+                self.pause()
+                self.notice = str(error)
+                return
+            self.highlight_new_sentences(before)
+        if self.predictions_enabled:
+            prediction.show_next_question(self)
+        if not self.session.choices():
+            self.pause()
+            self.notice = "Nothing can happen, because all members are down."
+
     def idle_ms(self, view: ClusterView) -> int:
         """Return the time until the next event, or 0 while a message is in flight."""
         choices = () if view.packets else self.session.choices()
         return choices[0].in_ms if choices else 0
-
-    def run_until(self, goal: str, limit_ms: int) -> RunOutcome:
-        """Run until a condition holds, or an event such as `VoteRejected` occurs."""
-        from learnetcd.cluster import breakpoints  # lazy: the events would delay every start
-
-        return breakpoints.run_until(self.session.full(), goal, limit_ms)
 
     def run_toward_goal(self) -> None:
         """Run for one frame toward the `goal` condition."""
@@ -440,19 +450,36 @@ class Controller:
             self.pause()
             self.notice = outcome.sentence
 
-    def poll_updates(self) -> bool:
-        """Take in external updates, and return whether there were any. Errors go to `notice`."""
-        try:
-            return self.session.take_news()
-        except UserError as error:
-            self.notice = str(error)
-            return True
+    def run_until(self, goal: str, limit_ms: int) -> RunOutcome:
+        """Run until a condition holds, or an event such as `VoteRejected` occurs."""
+        from learnetcd.cluster import breakpoints  # lazy: the events would delay every start
+
+        return breakpoints.run_until(self.session.full(), goal, limit_ms)
+
+    def pause(self) -> None:
+        """Pause the run and move the cursor back to the first choice."""
+        self.running = False
+        self.goal = ""
+        self.cursor = 0
+
+    # -- selections --------------------------------------------------------------------------------
 
     def select(self, target: Target) -> None:
         """Select the target that `?` explains."""
         self.selected = target
         if target.member:
             self.member = target.member
+
+    def explain(self, target: Target) -> None:
+        """Explain why `target` is in its current state."""
+        self.explanation = explanations.explain_target(self.session, target)
+        self.explained_target = target
+
+    def refresh_explanation(self) -> None:
+        """Refresh the explanation to match the current step."""
+        if self.explained_target is not None:
+            with suppress(UserError):  # keep the old explanation if its subject is gone
+                self.explain(self.explained_target)
 
     def select_packet(self) -> PacketView:
         """Select and return a message: the one selected, or under the cursor, or the first."""
@@ -472,6 +499,13 @@ class Controller:
             if is_delivery_of(decision, packet):
                 return packet
         return packets[0]
+
+
+def _opening_notice(session: ReadableSession) -> str:
+    """Return a warning that the run is incomplete, or its scene's claim, or else a greeting."""
+    scene = session.view().scene
+    claim = dict(Session.scenes()).get(scene) if scene else None  # loading the scenes is slow
+    return session.missing or claim or session.greeting
 
 
 def _describe_rejection(error: UserError | OSError, typed_text: str) -> str:

@@ -62,12 +62,12 @@ def chapter_files(
     chapter = chapter_by_number(number)
     printer = ChapterPrinter(chapter, repeats or {})
     text = printer.text()
-    appendix = "".join(map(printer.part, chapter.appendix()))
-    answers = call("heading.with(level: 2)", inline(f"{number} {chapter.title}"))
+    v2_section = "".join(map(printer.part, chapter.appendix()))
+    answers_heading = call("heading.with(level: 2)", inline(f"{number} {chapter.title}"))
     return {
         f"{chapter.slug}.typ": IMPORT + text,
-        f"{chapter.slug}_v2.typ": IMPORT + appendix,
-        f"{chapter.slug}_answers.typ": IMPORT + answers + "".join(printer.answers),
+        f"{chapter.slug}_v2.typ": IMPORT + v2_section,
+        f"{chapter.slug}_answers.typ": IMPORT + answers_heading + "".join(printer.answers),
     }
 
 
@@ -85,7 +85,7 @@ class ChapterPrinter:
         self.section = ""
         """The latest heading."""
         self.open_incident = ""
-        """The cause of the incident that was just printed, which the next paragraphs explain."""
+        """The cause of an incident that the next paragraphs explain, or "" if there is none."""
         self.answers: list[str] = []
         self.quiz_count = 0
 
@@ -149,7 +149,8 @@ class ChapterPrinter:
         explanation, next_heading, rest = f"\n{text}".partition("\n## ")
         if next_heading:
             link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
-            return call("aside", f'#"The explanation is on "{link}#"."'), next_heading + rest
+            notice = call("aside", f'#"The explanation is on "{link}#"."')
+            return notice, next_heading + rest
         # The section continues, and builds on the explanation.
         notice = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
         return notice, f"{cause}\n\n{text}"
@@ -179,9 +180,9 @@ class ChapterPrinter:
             return code
         title = f"Exercise {self.chapter.label_of(exercise)}"
         link = self.add_answer(f"{title}, reference implementation", code)
-        name = symbol.partition(":")[2]
-        note = inline(f"`{name}` solves {title.lower()}, so it is printed on ")
-        return call("aside", f'{note}{link}#"."')
+        _, _, name = symbol.partition(":")
+        note = f"`{name}` solves {title.lower()}, so it is printed on "
+        return call("aside", _end_with_link(note, link))
 
     def worked_version(self, stage: str) -> str:
         """Add a lab stage's worked version to the answers, and return a reference to it."""
@@ -189,37 +190,43 @@ class ChapterPrinter:
         warning = worked.warning(self.chapter, stage)
         text = blocks(f"**{warning}**\n\n{worked.markdown(self.chapter, stage)}")
         link = self.add_answer(f"Exercise {label}, worked version", text)
-        note = inline(f"{warning} It is printed on ")
-        return call("aside", f'{note}{link}#"."')
+        return call("aside", _end_with_link(f"{warning} It is printed on ", link))
 
     def scene(self, part: lesson.ScenePart) -> str:
         """Return a scene's figure: one frame, a strip of several, or an incident's alert."""
         scene = self.chapter.scene(part.scene)
         if incident := scene.incident:  # its picture and its name would give the cause away
             self.open_incident = scene.claim
-            arguments = f"{self.chapter.number} --section {shlex.quote(self.section)}"
-            footer = f"To respond, run `learnetcd lesson {arguments}`."
-            texts = "Alert", incident.alert_title, incident.alert_text, footer
-            return call("exercise", *map(inline, texts))
-        number = self.repeats.get(part, self.chapter.number)
-        key = string(f"figure-{number}-{part.scene}-{part.in_strip}")
+            return self._alert(incident.alert_title, incident.alert_text)
+        shown_in = self.repeats.get(part, self.chapter.number)
+        key = string(f"figure-{shown_in}-{part.scene}-{part.in_strip}")
         if part in self.repeats:
-            text = inline(f"{scene.claim} See the figure on ")
-            return call("aside", f'{text}#page-of({key})#"."')
-        if part.in_strip:
-            svg = cells.picture_of_scene(self.chapter, part).svg
-        else:
-            (beat,) = stage_still.select_key_beats(Stage(played(scene)), count=1)
-            svg = stage_still.captioned_frame(beat, FRAME_WIDTH)
+            note = f"{scene.claim} See the figure on "
+            return call("aside", _end_with_link(note, f"#page-of({key})"))
+        picture = image(self._draw_scene(part))
         command = self.scene_command(part.scene)
-        return call(f"scene.with({key})", image(svg), inline(scene.claim), command)
+        return call(f"scene.with({key})", picture, inline(scene.claim), command)
+
+    def _alert(self, title: str, text: str) -> str:
+        """Return an incident's alert, laid out like an exercise."""
+        arguments = f"{self.chapter.number} --section {shlex.quote(self.section)}"
+        footer = f"To respond, run `learnetcd lesson {arguments}`."
+        return call("exercise", inline("Alert"), inline(title), inline(text), inline(footer))
+
+    def _draw_scene(self, part: lesson.ScenePart) -> str:
+        """Return the SVG of a scene's strip, or of its decisive frame."""
+        if part.in_strip:
+            return cells.picture_of_scene(self.chapter, part).svg
+        stage = Stage(played(self.chapter.scene(part.scene)))
+        (beat,) = stage_still.select_key_beats(stage, count=1)
+        return stage_still.captioned_frame(beat, FRAME_WIDTH)
 
     def scene_command(self, name: str) -> str:
         """Return the command that plays a scene."""
         return f"#raw({string(open_scene_command(self.chapter, name))})"
 
     def quiz(self, quiz: Quiz) -> str:
-        """Return a question with its options."""
+        """Return a question with its options, and add its answer to the appendix."""
         self.quiz_count += 1
         options = answer_sheet.shuffled_options(quiz)
         index, right = answer_sheet.right_option(quiz)
@@ -229,7 +236,7 @@ class ChapterPrinter:
         return call("quiz", inline(f"Quiz {self.quiz_count}"), body, f'#"Answer on "{link}')
 
     def exercise(self, exercise: Exercise) -> str:
-        """Return an exercise's task, with the questions or the code that it starts from."""
+        """Return an exercise's task, and add its hints or answers to the appendix."""
         label = self.chapter.label_of(exercise)
         body = blocks(exercise.task.strip())
         if isinstance(exercise, Predict):
@@ -245,15 +252,21 @@ class ChapterPrinter:
             if stub.count("\n") <= MAX_STUB_LINES:
                 body += listing(stub, "python")
         link = self.add_answer(f"Exercise {label}, {kind.lower()}", answer)
-        footer = inline(f"Check your work with `learnetcd lesson check {label}`. {kind} on ")
+        note = f"Check your work with `learnetcd lesson check {label}`. {kind} on "
+        footer = _end_with_link(note, link)
         title = inline(title_with_note(exercise))
-        return call("exercise", inline(f"Exercise {label}"), title, body, f'{footer}{link}#"."')
+        return call("exercise", inline(f"Exercise {label}"), title, body, footer)
 
     def add_answer(self, title: str, body: str) -> str:
         """Add an entry to the appendix, and return a reference to its page."""
         key = string(f"answer-{self.chapter.number}-{len(self.answers)}")
         self.answers.append(call(f"answer.with({key})", inline(title), body))
         return f"#page-of({key})"
+
+
+def _end_with_link(markdown: str, link: str) -> str:
+    """Complete a sentence with a reference to a page, and a period."""
+    return f'{inline(markdown)}{link}#"."'
 
 
 def predictions(exercise: Predict) -> str:
@@ -266,21 +279,31 @@ def predictions(exercise: Predict) -> str:
     texts = []
     if has_shared_options:
         texts.append(inline("The options for each question are:") + choices[0])
-    first_question = next(notebook.static_questions(exercise))
-    picture = image(first_question["image/svg+xml"].strip("\n"))
-    tables = [state_table(exercise, round_) for round_ in exercise.rounds]
+    situations = _situations(exercise)
     for index, round_ in enumerate(exercise.rounds):
-        if index == 0:
-            body = f"#pad(x: 12%)[{picture}]"
-        else:
-            is_repeated = tables[index] in tables[:index]
-            table = "" if is_repeated else tables[index]
-            commands = summarize_commands(answer_sheet.question_to_scene(round_))
-            body = table + call("note", f"#{string(commands)}")
+        body = situations[index]
         if not has_shared_options:
             body += choices[index]
         texts.append(call(f"prediction.with({index + 1})", inline(round_.question), body))
     return "".join(texts)
+
+
+def _situations(exercise: Predict) -> list[str]:
+    """Show where each question starts: in a picture for the first, and in text for the others."""
+    first, *others = exercise.rounds
+    figure = next(notebook.static_questions(exercise))
+    picture = image(figure["image/svg+xml"].strip("\n"))
+    situations = [f"#pad(x: 12%)[{picture}]"]
+    known_tables = {state_table(exercise, first)}  # the picture shows this state
+    for round_ in others:
+        table = state_table(exercise, round_)
+        commands = summarize_commands(answer_sheet.question_to_scene(round_))
+        situation = call("note", f"#{string(commands)}")
+        if table not in known_tables:
+            known_tables.add(table)
+            situation = table + situation
+        situations.append(situation)
+    return situations
 
 
 def state_table(exercise: Predict, round_: Round) -> str:
