@@ -61,9 +61,8 @@ def violation_text(violation: Violation, frame: Frame) -> str:
 
 
 def _describe_conflicting_commits(frame: Frame) -> str:
-    committed: dict[
-        int, tuple[str, int]
-    ] = {}  # by index: the first member seen, and its term there
+    # By index: the first member that is seen to have committed it, and its entry's term.
+    committed: dict[int, tuple[str, int]] = {}
     for member in frame.members:
         for tile in member.log:
             if tile.state != "committed":
