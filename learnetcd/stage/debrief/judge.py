@@ -1,9 +1,10 @@
 """The judge of a repair: which commands mattered, the price, and what is left to do.
 
-A command that merely ran while something happened deserves neither credit nor blame, so each claim
-rests on a trial (see `trials`):
+The review lists the harms and helps, or *consequences*, that appeared during each command. But a
+command that merely ran while something happened deserves neither credit nor blame, so each
+*finding* about a command rests on a trial (see `trials`):
 
-- It *helped* or *harmed* if it is the latest one without which a finding of the review is absent.
+- It *helped* or *harmed* if it is the latest one without which a consequence is absent.
 - It also helped if the incident stays open without it.
 - It was *needless* if the repair works without it, with no more harm and at no higher price.
 """
@@ -17,6 +18,7 @@ from typing import Literal, NamedTuple
 
 from learnetcd.session.run_tree import History
 from learnetcd.simulator.language.stage_lines import Goal
+from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.stage.debrief.trials import Trials
 from learnetcd.stage.goals import holds
@@ -62,6 +64,9 @@ AFTERWARD = (
 )
 """These two tables hold for any repair of any incident."""
 
+_Causes = dict[Goal, ReviewedCommand]
+"""The command that caused each consequence."""
+
 
 class Finding(NamedTuple):
     """What the reader is told about one of their commands."""
@@ -89,13 +94,12 @@ class Judge:
         self._history = history
         self._goals = scene.goals
         self._incident = scene.incident
-        self._causes: dict[tuple[ReviewedCommand, ...], dict[Goal, ReviewedCommand]] = {}
-        """A cache of `_find_causes`, for each prefix of a review."""
+        self._causes: dict[tuple[ReviewedCommand, ...], _Causes] = {}
 
     def debrief(self, review: Sequence[ReviewedCommand], *, is_solved: bool) -> Debrief:
         """Judge the commands that have led to the current step."""
         trials = Trials(self._history)
-        findings = list(self._judge_effects(trials, review))
+        findings = list(self._judge_consequences(trials, review))
         if not is_solved:
             return Debrief(tuple(findings))
         judged_steps = {finding.command.step for finding in findings}
@@ -111,37 +115,31 @@ class Judge:
         afterward = tuple(task.text for task in tasks if holds(task, world))
         return Debrief(tuple(findings), self._prices(world), afterward)
 
-    def _judge_effects(
+    def _judge_consequences(
         self, trials: Trials, review: Sequence[ReviewedCommand]
     ) -> Iterator[Finding]:
-        """Move each finding of the review to the command that caused it."""
+        """Move each consequence from the command during which it appeared to its cause."""
         judged = {command: replace(command, harms=(), helps=()) for command in review}
         for count, command in enumerate(review, 1):
-            so_far = tuple(review[:count])
-            if so_far not in self._causes:
-                self._causes[so_far] = _find_causes(trials, so_far)
-            for effect, cause in self._causes[so_far].items():
-                old = replace(judged[cause], last_step=command.last_step)
-                if effect in command.harms:
-                    judged[cause] = replace(old, harms=(*old.harms, effect))
-                else:
-                    judged[cause] = replace(old, helps=(*old.helps, effect))
+            causes = self._cached_causes(trials, tuple(review[:count]))
+            for consequence, cause in causes.items():
+                judged[cause] = _with_consequence(judged[cause], consequence, seen_during=command)
         for command in judged.values():
             if command.effect != "none":
                 yield Finding(command, command.effect, command.sentence)
+
+    def _cached_causes(self, trials: Trials, review: tuple[ReviewedCommand, ...]) -> _Causes:
+        """Like `_find_causes`, but a new command does not repeat the trials of earlier ones."""
+        if review not in self._causes:
+            self._causes[review] = _find_causes(trials, review)
+        return self._causes[review]
 
     def _judge_necessity(
         self, trials: Trials, review: Sequence[ReviewedCommand], others: list[ReviewedCommand]
     ) -> Iterator[Finding]:
         """Omit as many of the commands without a finding as possible, and credit the rest."""
-        omitted: list[ReviewedCommand] = []
+        omitted = self._find_detour(trials, review, others)
         needed: list[ReviewedCommand] = []
-        # A detour, such as replacing a healthy member, can be omitted only as a whole.
-        operations = [command for command in others if command.is_operation]
-        for group in (others, operations):
-            if len(group) > 1 and self._try_without(trials, review, group) == "works":
-                omitted += group
-                break
         remaining = [command for command in others if command not in omitted]
         for command in remaining[:MAX_TRIALS]:
             outcome = self._try_without(trials, review, [*omitted, command])
@@ -157,28 +155,45 @@ class Judge:
             for command in needed:
                 yield Finding(command, "helped", NEEDED)
 
+    def _find_detour(
+        self, trials: Trials, review: Sequence[ReviewedCommand], others: list[ReviewedCommand]
+    ) -> list[ReviewedCommand]:
+        """Return several of the `others` that can be omitted together, or else none.
+
+        A detour, such as replacing a healthy member, can be omitted only as a whole.
+        """
+        operations = [command for command in others if command.is_operation]
+        for group in (others, operations):
+            if len(group) > 1 and self._try_without(trials, review, group) == "works":
+                return list(group)
+        return []
+
     def _try_without(
         self, trials: Trials, review: Sequence[ReviewedCommand], omitted: Sequence[ReviewedCommand]
     ) -> Literal["works", "costs more", "fails"]:
         """Run the repair without some commands, and compare its outcome with the real one."""
         first = min((review.index(command) for command in omitted), default=0)
-        timeline = trials.run(review[first:], omitted).timeline
-        if not all(holds(goal, timeline.world) for goal in self._goals):
+        trial = trials.run(review[first:], omitted).timeline
+        if not all(holds(goal, trial.world) for goal in self._goals):
             return "fails"
-        step = review[first].step
-        world = timeline.world_at(step)
-        done = {harm for command in review for harm in command.harms}
-        avoided = [
-            harm for harm in self._incident.harms if harm not in done and not holds(harm, world)
-        ]
-        # This also advances `world` to the end of the trial, where the prices are compared.
-        new_harms = find_lasting(world, timeline.decisions_between(step, timeline.step), avoided)
+        new_harms = self._new_harms(trial, review, since=review[first].step)
         if any(harm in goal.never for goal in self._goals for harm in new_harms):
             return "fails"
-        new_prices = set(self._prices(world)) - set(self._prices(self._history.timeline.world))
+        real_prices = self._prices(self._history.timeline.world)
+        new_prices = set(self._prices(trial.world)) - set(real_prices)
         if new_harms or new_prices:
             return "costs more"
         return "works"
+
+    def _new_harms(
+        self, trial: Timeline, review: Sequence[ReviewedCommand], since: int
+    ) -> tuple[Goal, ...]:
+        """The harms that appear in a trial after a step, but that the real repair avoided."""
+        real_harms = {harm for command in review for harm in command.harms}
+        avoided = [harm for harm in self._incident.harms if harm not in real_harms]
+        start = trial.world_at(since)
+        absent_at_start = [harm for harm in avoided if not holds(harm, start)]
+        return _observed_in(trial, absent_at_start, since)
 
     def _prices(self, world: World) -> tuple[str, ...]:
         """The drawbacks of a repair, without the general ones that existed at the alert."""
@@ -192,22 +207,37 @@ def _may_matter(command: ReviewedCommand) -> bool:
     return command.is_change or PREPARATION.match(command.line) is not None
 
 
-def _find_causes(trials: Trials, review: Sequence[ReviewedCommand]) -> dict[Goal, ReviewedCommand]:
-    """Find the command that caused each finding of the last command.
+def _with_consequence(
+    cause: ReviewedCommand, consequence: Goal, seen_during: ReviewedCommand
+) -> ReviewedCommand:
+    """Return a command with one more harm or help, extended to the step by which that appeared."""
+    extended = replace(cause, last_step=seen_during.last_step)
+    if consequence in seen_during.harms:
+        return replace(extended, harms=(*cause.harms, consequence))
+    return replace(extended, helps=(*cause.helps, consequence))
 
-    The search omits ever more changes, the latest first, until those findings disappear.
+
+def _find_causes(trials: Trials, review: Sequence[ReviewedCommand]) -> _Causes:
+    """Find the cause of each consequence that appeared during the last command.
+
+    The search omits ever more changes, the latest first, until those consequences disappear.
     """
-    causes: dict[Goal, ReviewedCommand] = {}
-    unexplained = review[-1].findings
+    causes: _Causes = {}
+    unexplained = review[-1].harms + review[-1].helps
     changes = [command for command in reversed(review) if command.is_change]
     for count, change in enumerate(changes[:MAX_TRIALS], 1):
         if not unexplained:
             break
-        timeline = trials.run(review[review.index(change) :], changes[:count]).timeline
-        decisions = timeline.decisions_between(change.step, timeline.step)
-        remaining = find_lasting(timeline.world_at(change.step), decisions, unexplained)
-        for finding in unexplained:
-            if finding not in remaining:
-                causes[finding] = change
+        trial = trials.run(review[review.index(change) :], without=changes[:count]).timeline
+        remaining = _observed_in(trial, unexplained, since=change.step)
+        for consequence in unexplained:
+            if consequence not in remaining:
+                causes[consequence] = change
         unexplained = remaining
     return causes
+
+
+def _observed_in(trial: Timeline, consequences: Sequence[Goal], since: int) -> tuple[Goal, ...]:
+    """The consequences that hold for a while after a step of a trial, or hold at its end."""
+    decisions = trial.decisions_between(since, trial.step)
+    return find_lasting(trial.world_at(since), decisions, consequences)

@@ -22,10 +22,7 @@ from learnetcd.core.raft.config import ReadOption
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
-from learnetcd.session.build_views.request_outcomes import (
-    entry_request_id,
-    is_read,
-)
+from learnetcd.session.build_views.request_outcomes import entry_request_id, is_read
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator import world_queries
@@ -52,6 +49,9 @@ PARTS = {
 """From the client's side down to the disk."""
 
 COLUMNS = ("1", "2", "3", "4", "5", "6")
+_RECEIVE, _DISPATCH, _REPLICATE, _COMMIT, _APPLY = range(5)
+"""The column of each phase of a write. Reads use them too, and a response takes the next one."""
+
 MAX_PEERS = 2
 
 SLOW_DISK_MS = 50
@@ -64,8 +64,9 @@ MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
 class RequestPath:
     """The tiles and arrows of one request, as far as it has come.
 
-    Each tile is a *stage*, such as `append` or `fsync`. `_trace_entry` and `_trace_read` add the
-    stages that follow a given one, and return the ID of the last. Later stages replace the caption.
+    Each tile is a *stage*, such as `append` or `fsync`. The methods that take the ID of the
+    `received` stage add the stages after it, and return the ID of the last. Later stages replace
+    the caption.
     """
 
     def __init__(self, situation: BeatContext) -> None:
@@ -85,6 +86,9 @@ class RequestPath:
         self.tiles: list[Tile] = []
         self.arrows: list[Arrow] = []
         self.notes: dict[str, Text] = {}
+        """By row."""
+        self.is_overwritten = False
+        """Whether another entry has replaced the request's entry."""
         self.caption = ""
         """A sentence about the last stage that the request has reached."""
         if self.record is not None:
@@ -96,41 +100,25 @@ class RequestPath:
         others = [member for member in self.world.member_ids if member != self.id]
         return sorted(others, key=lambda member: member != self.leader)[:MAX_PEERS]
 
-    def _add_stage(
-        self, row: str, column: int, text: str, *sources: str, is_done: bool = True
-    ) -> str:
-        """Add a stage with arrows from the stages before it, and return its ID."""
-        tone: Tone = "good" if text in ("commit", "apply") else "active"
-        style: TileStyle = "filled" if is_done else "outline"
-        tile = Tile(f"{row} {column}", row, column, column, text, tone, style)
-        self.tiles.append(tile)
-        fans_out = column == 2 and sources == (f"{RAFT} 1",)  # to stages that run in parallel
-        for source in sources:
-            id_ = f"{source} to {tile.id}"
-            self.arrows.append(Arrow(id_, source, tile.id, starts_vertically=fans_out))
-        return tile.id
-
     def _trace_request(self, record: ClientRecord) -> None:
         request = contents.request_label(record)
         response = contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id
-        stage = self._add_stage(HTTP, 0, "receive", row)
+        stage = self._add_stage(HTTP, _RECEIVE, "receive", row)
         template = "{member} receives {request}."
         self.caption = compose(template, member=self.name, request=Noun(request, "entry", (stage,)))
         is_answered = record.outcome in ("done", "refused")
         is_local = request_kind(record.request) == "local-read"
         if entry := _find_entry(self.world, record):
-            stage = self._trace_entry(stage, entry)
+            self.leader = _leader_of_term(self.situation, entry.term) or self.id
+            stage = self._trace_entry(stage, record, entry)
         elif is_local and is_answered:
-            stage = self._add_stage(STORE, 1, "read", stage)
-            idle = (RAFT, WAL, *map(member_name, self.peers))
-            self.notes |= dict.fromkeys(idle, Text("not involved", "muted"))
-            self.caption = f"{self.name} reads its own store, without Raft or the WAL."
+            stage = self._trace_local_read(stage)
         elif uses_read_index(record):
-            stage = self._trace_read(stage, record)
+            stage = self._trace_linearizable_read(stage, record)
         elif not is_answered:
             action = "forward" if self.leader else "wait"
-            stage = self._add_stage(RAFT, 1, action, stage, is_done=False)
+            stage = self._add_stage(RAFT, _DISPATCH, action, stage, is_done=False)
         if is_answered:
             self._add_response(stage, record, row, response)
             if not is_local:
@@ -142,44 +130,37 @@ class RequestPath:
         """Add the stages that take the response to the client's row."""
         column = max(tile.first for tile in self.tiles) + 1
         stage = self._add_stage(HTTP, column, "respond", stage)
-        self._add_stage(row, column, response.text, stage)
-        tone = "bad" if is_stale_read(self.world, record) else response.tone
-        self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
+        tone: Tone = "bad" if is_stale_read(self.world, record) else response.tone
+        result = Tile(_stage_id(row, column), row, column, column, response.text, tone, "outline")
+        self._add_tile(result, stage)
 
     def _describe_response(self, record: ClientRecord, row: str, response: Text) -> str:
         client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
         template = "{member} responds to {client}: {response}."
         return compose(template, member=self.name, client=client, response=response.text)
 
-    def _trace_entry(self, received: str, entry: Entry) -> str:
-        label = entry_label(entry)
-        self.leader = _leader_of_term(self.situation, entry.term) or self.id
-        is_leader = self.leader == self.id
-        leader = member_name(self.leader)
-        if is_leader:
-            appended = self._add_stage(RAFT, 1, "append", received)
-        else:
-            forwarded = self._add_stage(RAFT, 1, "forward", received)
-            appended = self._add_stage(leader, 1, "append", forwarded)
-        write = Noun(label, "entry", (appended,))
+    def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:
+        appended = self._add_append(received)
+        write = Noun(entry_label(entry), "entry", (appended,))
         template = "{leader} appends {write} to its log and replicates it."
-        self.caption = compose(template, leader=leader, write=write)
+        self.caption = compose(template, leader=member_name(self.leader), write=write)
         synced = self._add_fsyncs(appended, entry)
         state = entry_state(self.world, self.id, entry)
-        if self.record is not None and self.record.outcome == "done":
+        if record.outcome == "done":
             state = APPLIED  # even if the member has crashed since
         if state < COMMITTED:
             self._explain_missing_commit(entry, write)
             return appended
-        leader_row = RAFT if is_leader else leader
-        stage = self._add_stage(leader_row, 3, "commit", *synced)
-        write = Noun(label, "committed", (stage,))
-        self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
-        if not is_leader:
-            stage = self._add_stage(RAFT, 4, "commit", stage)
-        if state == APPLIED:
-            stage = self._add_stage(STORE, 4, "apply", stage)
-        return stage
+        committed = self._add_commit(synced, entry)
+        if state < APPLIED:
+            return committed
+        return self._add_stage(STORE, _APPLY, "apply", committed)
+
+    def _add_append(self, received: str) -> str:
+        if self.leader == self.id:
+            return self._add_stage(RAFT, _DISPATCH, "append", received)
+        forwarded = self._add_stage(RAFT, _DISPATCH, "forward", received)
+        return self._add_stage(member_name(self.leader), _DISPATCH, "append", forwarded)
 
     def _add_fsyncs(self, appended: str, entry: Entry) -> list[str]:
         """Add the members' fsync stages, and return those that count toward the commit."""
@@ -191,11 +172,22 @@ class RequestPath:
             is_remote_leader = member == self.leader and member != self.id
             if state == MISSING or is_remote_leader:
                 continue
-            stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
+            stage = self._add_stage(row, _REPLICATE, "fsync", appended, is_done=state >= SYNCED)
             may_count = member in at_commit.member_ids and state >= SYNCED
             if may_count and entry_state(at_commit, member, entry) >= SYNCED:
                 counted.append(stage)
         return counted
+
+    def _add_commit(self, synced: list[str], entry: Entry) -> str:
+        """Add the leader's commit, and then this member's if it follows. Return the last stage."""
+        is_leader = self.leader == self.id
+        leader_row = RAFT if is_leader else member_name(self.leader)
+        stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
+        write = Noun(entry_label(entry), "committed", (stage,))
+        self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
+        if is_leader:
+            return stage
+        return self._add_stage(RAFT, _APPLY, "commit", stage)
 
     def _explain_missing_commit(self, entry: Entry, write: Noun) -> None:
         """Say what has become of an entry that this member has not committed."""
@@ -210,6 +202,7 @@ class RequestPath:
             self.notes[RAFT] = Text("committed, but lost", "bad")
             self.caption = compose("{write} was committed, but the leader lacks it.", write=write)
         elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not disks):
+            self.is_overwritten = True
             raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
             self.tiles[1] = replace(raft_stage, text=write.text, tone="bad", style="dashed")
             self.notes[RAFT] = Text("overwritten, and never applied", "bad")
@@ -231,30 +224,62 @@ class RequestPath:
                 return world
         return self.world
 
-    def _trace_read(self, received: str, record: ClientRecord) -> str:
+    def _trace_local_read(self, received: str) -> str:
+        for row in (RAFT, WAL, *map(member_name, self.peers)):
+            self.notes[row] = Text("not involved", "muted")
+        self.caption = f"{self.name} reads its own store, without Raft or the WAL."
+        return self._add_stage(STORE, _DISPATCH, "read", received)
+
+    def _trace_linearizable_read(self, received: str, record: ClientRecord) -> str:
         member = self.world.machine(self.id).member
-        is_leader = self.leader == self.id
         is_answered = record.outcome in ("done", "refused")
         is_confirmed = is_answered or bool(member and record.request_id in member.fresh_reads)
         self.notes[WAL] = Text("not involved", "muted")
         self.caption = f"Before it reads, {self.name} asks which entries are committed."
-        asked = self._add_stage(RAFT, 1, "ask", received, is_done=is_confirmed)
-        peers = [self.leader] if self.leader in self.peers else []
-        if is_leader and self.world.config(self.id).read_option is not ReadOption.LEASE:
-            reachable = world_queries.reachable_voters(self.world, self.id)
-            peers = [peer for peer in self.peers if peer in reachable]
+        asked = self._add_stage(RAFT, _DISPATCH, "ask", received, is_done=is_confirmed)
         replies = [
-            self._add_stage(member_name(peer), 2, "confirm", asked, is_done=is_confirmed)
-            for peer in peers
+            self._add_stage(member_name(peer), _REPLICATE, "confirm", asked, is_done=is_confirmed)
+            for peer in self._confirming_peers()
         ]
         if not is_confirmed:
             return asked
         sources = replies or [asked]
-        stage = self._add_stage(RAFT, 3, "catch up", *sources, is_done=is_answered)
+        stage = self._add_stage(RAFT, _COMMIT, "catch up", *sources, is_done=is_answered)
         self.caption = f"{self.name} waits until its store has every committed entry."
         if is_answered:
-            stage = self._add_stage(STORE, 4, "read", stage)
+            stage = self._add_stage(STORE, _APPLY, "read", stage)
         return stage
+
+    def _confirming_peers(self) -> list[int]:
+        """The peers that confirm a read. A follower asks the leader, which asks its followers."""
+        if self.leader != self.id:
+            return [peer for peer in self.peers if peer == self.leader]
+        if self.world.config(self.id).read_option is ReadOption.LEASE:
+            return []
+        reachable = world_queries.reachable_voters(self.world, self.id)
+        return [peer for peer in self.peers if peer in reachable]
+
+    def _add_stage(
+        self, row: str, column: int, text: str, *sources: str, is_done: bool = True
+    ) -> str:
+        """Add a stage with arrows from the stages before it, and return its ID."""
+        tone: Tone = "good" if text in ("commit", "apply") else "active"
+        style: TileStyle = "filled" if is_done else "outline"
+        tile = Tile(_stage_id(row, column), row, column, column, text, tone, style)
+        self._add_tile(tile, *sources)
+        return tile.id
+
+    def _add_tile(self, tile: Tile, *sources: str) -> None:
+        self.tiles.append(tile)
+        # Raft starts several stages in parallel, whose arrows share one vertical line.
+        fans_out = tile.first == _REPLICATE and sources == (_stage_id(RAFT, _DISPATCH),)
+        for source in sources:
+            id_ = f"{source} to {tile.id}"
+            self.arrows.append(Arrow(id_, source, tile.id, starts_vertically=fans_out))
+
+
+def _stage_id(row: str, column: int) -> str:
+    return f"{row} {column}"
 
 
 def is_stale_read(world: World, record: ClientRecord) -> bool:
@@ -302,44 +327,25 @@ def _find_entry(world: World, record: ClientRecord) -> Entry | None:
     return None
 
 
-def _leader_of_term(situation: BeatContext, term: int) -> int:
+def _leader_of_term(situation: BeatContext, term: int) -> int | None:
+    """The leader of a term, if any member of a recent world knows it."""
     for world in (situation.world, *reversed(situation.earlier)):
         for member in world_queries.running_members(world):
             if member.raft.term == term and member.raft.leader in situation.world.member_ids:
                 return member.raft.leader
-    return 0
+    return None
 
 
 def draw(situation: BeatContext) -> Board:
     """Draw a member's parts, its client and its peers, and the current request."""
     path = RequestPath(situation)
-    world = situation.world
-    machine = world.machine(path.id)
-    notes = dict(path.notes)
-    if path.record is None:
-        notes |= {part: Text(purpose, "muted") for part, purpose in PARTS.items()}
-    elif machine.member is not None and all(tile.row != STORE for tile in path.tiles):
-        keys = format_contents(contents.store_contents(machine.member), contents.TILE_LENGTH)
-        path.tiles.append(Tile("contents", STORE, 4, 4, keys, "plain"))
-        # The second stage is dashed if the request's entry has been overwritten.
-        if not is_read(path.record.request) and path.tiles[1].style != "dashed":
-            notes[STORE] = Text("unchanged", "muted")
-    is_syncing = any(tile.row == WAL and tile.style == "outline" for tile in path.tiles)
-    if is_syncing and (slow_disk := _slow_disk_note(world, path.id)):
-        notes[WAL] = slow_disk
-    group = f"inside {path.name} ({world_queries.role_name(world, path.id)})"
-    rows = [_client_row(path)]
-    for part in PARTS:
-        rows.append(Row(part, part, group=group, notes=as_notes(notes.get(part))))
-    rows += [_peer_row(path, peer) for peer in path.peers]
-    if hidden := len(world.member_ids) - 1 - len(path.peers):
-        rows[-1] = replace(rows[-1], notes=(*rows[-1].notes, Text(f"{hidden} more not shown")))
-    return build_board("step", COLUMNS, [*rows, *path.tiles, *path.arrows])
-
-
-def _slow_disk_note(world: World, member: int) -> Text | None:
-    _, slowest = world.machine(member).disk_ms
-    return Text(f"slow disk: {slowest:,} ms", "bad") if slowest >= SLOW_DISK_MS else None
+    rows = [_client_row(path), *_part_rows(path), *_peer_rows(path)]
+    tiles = list(path.tiles)
+    if _shows_store_contents(path):
+        member = path.world.member(path.id)
+        keys = format_contents(contents.store_contents(member), contents.TILE_LENGTH)
+        tiles.append(Tile("contents", STORE, _APPLY, _APPLY, keys, "plain"))
+    return build_board("step", COLUMNS, [*rows, *tiles, *path.arrows])
 
 
 def _client_row(path: RequestPath) -> Row:
@@ -365,6 +371,41 @@ def _client_status(world: World, record: ClientRecord) -> Text:
     return Text("answered at once")
 
 
+def _part_rows(path: RequestPath) -> list[Row]:
+    group = f"inside {path.name} ({world_queries.role_name(path.world, path.id)})"
+    notes = _part_notes(path)
+    return [Row(part, part, group=group, notes=as_notes(notes.get(part))) for part in PARTS]
+
+
+def _part_notes(path: RequestPath) -> dict[str, Text]:
+    """The notes on the member's parts. Without a request, they say what each part is for."""
+    if path.record is None:
+        return {part: Text(purpose, "muted") for part, purpose in PARTS.items()}
+    notes = dict(path.notes)
+    if _shows_store_contents(path) and not is_read(path.record.request) and not path.is_overwritten:
+        notes[STORE] = Text("unchanged", "muted")
+    is_syncing = any(tile.row == WAL and tile.style == "outline" for tile in path.tiles)
+    if is_syncing and (slow_disk := _slow_disk_note(path.world, path.id)):
+        notes[WAL] = slow_disk
+    return notes
+
+
+def _shows_store_contents(path: RequestPath) -> bool:
+    """Whether the store's row lists its keys, as it does while a request has not reached it."""
+    if path.record is None or not path.world.alive(path.id):
+        return False
+    return all(tile.row != STORE for tile in path.tiles)
+
+
+def _peer_rows(path: RequestPath) -> list[Row]:
+    """The rows of the peers. The last one counts those that do not fit."""
+    rows = [_peer_row(path, peer) for peer in path.peers]
+    if hidden := len(path.world.member_ids) - 1 - len(rows):
+        last = rows[-1]
+        rows[-1] = replace(last, notes=(*last.notes, Text(f"{hidden} more not shown")))
+    return rows
+
+
 def _peer_row(path: RequestPath, peer: int) -> Row:
     world = path.world
     name = member_name(peer)
@@ -377,6 +418,11 @@ def _peer_row(path: RequestPath, peer: int) -> Row:
     elif slow_disk := _slow_disk_note(world, peer):
         lines.append(slow_disk)
     return Row(name, label, Card(tuple(lines)), notes=as_notes(path.notes.get(name)))
+
+
+def _slow_disk_note(world: World, member: int) -> Text | None:
+    _, slowest = world.machine(member).disk_ms
+    return Text(f"slow disk: {slowest:,} ms", "bad") if slowest >= SLOW_DISK_MS else None
 
 
 def describe(situation: BeatContext) -> str:

@@ -20,6 +20,9 @@ from learnetcd.text import shorten, text_to_bytes
 MAX_ARROWS = 3
 MAX_NOTES = 3
 
+_ROW_HEAD = -1
+"""The first column of a line that starts at the head of its row."""
+
 
 class ClientActivityDrawing:
     """The part of the board that shows one client."""
@@ -38,7 +41,12 @@ class ClientActivityDrawing:
             self._draw_watch(client.watch)
         if client.exchanges and client.exchanges[-1] is not client.watch:
             self._draw_request(client.exchanges[-1])
-        card = build_client_card(run, client)
+        self._draw_row()
+
+    def _draw_row(self) -> None:
+        """Draw the client's card, with the notes and the evidence collected so far."""
+        client = self._client
+        card = build_client_card(self._run, client)
         if card.tone == "bad":
             self._add_evidence_against_belief()
         latest = self._notes[-MAX_NOTES:]
@@ -55,21 +63,7 @@ class ClientActivityDrawing:
             if current and current.id != known.id:
                 self._evidence += [known.id, current.id]
 
-    def _draw_arrows(
-        self, versions: Iterable[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
-    ) -> None:
-        """Draw arrows between the client and some tiles: one for each revision, and one label."""
-        by_revision = {}
-        for version in versions:
-            for tile in (version.id, version.event_id):
-                if tile in self._tiles:
-                    by_revision[version.revision] = tile
-        tiles = list(by_revision.values())
-        row = self._client.row_id
-        for tile in tiles[-MAX_ARROWS:]:
-            source, target = (row, tile) if is_outgoing else (tile, row)
-            text = label if tile == tiles[-1] else ""
-            self.parts.append(Arrow(f"{source} to {target}", source, target, text, tone))
+    # -- requests ---------------------------------------------------------------------------------
 
     def _draw_request(self, exchange: Exchange) -> None:
         run = self._run
@@ -105,20 +99,6 @@ class ClientActivityDrawing:
                 tone = "bad"
         self._draw_arrows(read.seen, label, tone, is_outgoing=False)
 
-    def _draw_failure(self, exchange: Exchange) -> None:
-        """Say why a request failed. That is a fault only if no member could decide it."""
-        store = self._run.store
-        if exchange.is_compacted and exchange.kind != "other":
-            note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone", style="refusal")
-            self._evidence.append(GONE)
-        elif exchange.record.outcome == "unknown":
-            note = Text("? outcome unknown", "bad")
-        else:
-            note = Text(f"✕ {exchange.error or 'rejected'}", style="refusal")
-            if exchange.keys:
-                self._evidence += [version.id for version in store.current(exchange.keys)]
-        self._notes.append(note)
-
     def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
         """Spell out a transaction that is new, wrote nothing, or made the latest one fail."""
         run = self._run
@@ -141,6 +121,7 @@ class ClientActivityDrawing:
             self._draw_arrows(changes, write.text, tone, is_outgoing=True)
 
     def _draw_read_outline(self, read: Exchange) -> None:
+        """Frame the column of the revision that a read asks for."""
         revision = read.requested_revision
         axis = self._axis
         if axis.first <= revision <= self._run.store.revision:
@@ -148,79 +129,135 @@ class ClientActivityDrawing:
             column = axis.column(revision)
             self.parts.append(ColumnBand(f"read {revision}", column, column, "framed", label))
 
+    # -- watches ----------------------------------------------------------------------------------
+
     def _draw_watch(self, watch: Exchange) -> None:
-        """Draw a cursor at the revision that a watch has reached, and a note on its state."""
-        run = self._run
-        axis = self._axis
-        row = self._client.row_id
-        record = watch.record
-        world = run.situation.world
+        """Draw a note on a watch's state, and a cursor at the revision that it has reached."""
         if watch.error and not watch.is_compacted:
             self._draw_failure(watch)
             return
-        position = beliefs.last_seen_revision(watch)
-        status = Text(f"watching on S{record.member}", "muted")
-        tone: Tone = "active"
-        # A v2 stream that starts in the past gets one event, and then falls behind.
-        is_stalled = watch.message is None and watch.seen and watch.requested_revision
-        if watch.is_compacted:
-            tone = "bad"
-            self._draw_failure(watch)
-        elif record.outcome == "told":
-            tone = "muted"
-            self._notes.append(Text("watch ended", "muted"))
-        elif not (record.watches and world.alive(record.member)):
-            tone = "bad"
-            self._notes.append(Text("✕ disconnected", "bad"))
-        elif beliefs.find_rolled_back_revision(run, self._client):
-            self._notes.append(Text(f"waits for {run.store.unit} {position + 1}", "bad"))
-            return
-        elif not is_stalled:
-            position = revision_of(world.member(record.member), run.store)
-            if position < run.store.revision:
-                status = Text(f"S{record.member} is behind")
-        if not self._notes and watch is self._client.exchanges[-1]:
-            self._notes.append(status)
-        column = axis.column(position)
-        self.parts.append(Line(f"{row} watch", row, -1, column, tone, is_cursor=True))
-        self._draw_events(watch, position, tone)
-
-    def _draw_events(self, watch: Exchange, position: int, tone: Tone) -> None:
-        """Mark what a client's watches have received and missed, and where one was resumed."""
         run = self._run
+        record = watch.record
+        last_seen = beliefs.last_seen_revision(watch)
+        if watch.is_compacted:
+            self._draw_failure(watch)
+            self._draw_cursor(watch, last_seen, "bad")
+        elif record.outcome == "told":  # a one-time v2 watch has received its event
+            self._notes.append(Text("watch ended", "muted"))
+            self._draw_cursor(watch, last_seen, "muted")
+        elif not (record.watches and run.situation.world.alive(record.member)):
+            self._notes.append(Text("✕ disconnected", "bad"))
+            self._draw_cursor(watch, last_seen, "bad")
+        elif beliefs.find_rolled_back_revision(run, self._client):
+            self._notes.append(Text(f"waits for {run.store.unit} {last_seen + 1}", "bad"))
+        else:
+            self._draw_open_watch(watch)
+
+    def _draw_open_watch(self, watch: Exchange) -> None:
+        """Draw a connected watch, which has normally come as far as its member's store."""
+        run = self._run
+        member = watch.record.member
+        status = Text(f"watching on S{member}", "muted")
+        is_v2 = watch.message is None
+        if is_v2 and watch.seen and watch.requested_revision:
+            # A v2 stream that starts in the past gets one event, and then falls behind.
+            reached = beliefs.last_seen_revision(watch)
+        else:
+            reached = revision_of(run.situation.world.member(member), run.store)
+            if reached < run.store.revision:
+                status = Text(f"S{member} is behind")
+        if watch is self._client.exchanges[-1]:
+            self._notes.append(status)
+        self._draw_cursor(watch, reached, "active")
+
+    def _draw_cursor(self, watch: Exchange, reached: int, tone: Tone) -> None:
+        """Draw a watch as a line up to the revision `reached`, with arrows from its new events."""
+        row = self._client.row_id
+        column = self._axis.column(reached)
+        self.parts.append(Line(f"{row} watch", row, _ROW_HEAD, column, tone, is_cursor=True))
+        self._draw_markers(watch, reached, tone)
+        self._draw_arrows(self._run.new_events(watch), label="", is_outgoing=False)
+
+    def _draw_markers(self, watch: Exchange, reached: int, tone: Tone) -> None:
+        """Mark what a client's watches have received and missed, and where one was resumed."""
         axis = self._axis
         row = self._client.row_id
-        watches = (exchange for exchange in self._client.exchanges if exchange.kind == "watch")
-        received = sorted({event.revision for exchange in watches for event in exchange.seen})
-        for at in received:
-            if axis.first <= at <= position:
-                self.parts.append(Marker(f"{row} got {at}", row, axis.column(at), "dot", "", tone))
-        missed = beliefs.missed_events(run.store, self._client, axis.first)
+        received = _received_revisions(self._client)
+        for revision in received:
+            if axis.first <= revision <= reached:
+                column = axis.column(revision)
+                self.parts.append(Marker(f"{row} got {revision}", row, column, "dot", tone=tone))
+
+        missed = beliefs.missed_events(self._run.store, self._client, axis.first)
         for event in missed:
             id_ = f"{row} missed {event.revision}"
             column = axis.column(event.revision)
             self.parts.append(Marker(id_, row, column, "cross", "missed", "bad"))
             self._evidence.append(id_)
+
         start = watch.first_watched_revision
         is_resumed = not missed and any(revision < start for revision in received)
-        if is_resumed and axis.first < start <= position + 1 and not watch.is_compacted:
+        if is_resumed and axis.first < start <= reached + 1 and not watch.is_compacted:
             column = axis.column(start - 1)
             self.parts.append(Marker(f"{row} resumed", row, column, "divider", "resumed", "muted"))
-        self._draw_arrows(run.new_events(watch), "", is_outgoing=False)
+
+    # -- shared by requests and watches -----------------------------------------------------------
+
+    def _draw_failure(self, exchange: Exchange) -> None:
+        """Say why a request failed. That is a fault only if no member could decide it."""
+        store = self._run.store
+        if exchange.is_compacted and exchange.kind != "other":
+            note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone", style="refusal")
+            self._evidence.append(GONE)
+        elif exchange.record.outcome == "unknown":
+            note = Text("? outcome unknown", "bad")
+        else:
+            note = Text(f"✕ {exchange.error or 'rejected'}", style="refusal")
+            if exchange.keys:
+                self._evidence += [version.id for version in store.current(exchange.keys)]
+        self._notes.append(note)
+
+    def _draw_arrows(
+        self, versions: Iterable[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
+    ) -> None:
+        """Draw arrows between the client and some tiles: one for each revision, and one label."""
+        by_revision = {}
+        for version in versions:
+            for tile in (version.id, version.event_id):
+                if tile in self._tiles:
+                    by_revision[version.revision] = tile
+        tiles = list(by_revision.values())
+        row = self._client.row_id
+        for tile in tiles[-MAX_ARROWS:]:
+            source, target = (row, tile) if is_outgoing else (tile, row)
+            text = label if tile == tiles[-1] else ""
+            self.parts.append(Arrow(f"{source} to {target}", source, target, text, tone))
+
+
+def _received_revisions(client: Client) -> list[int]:
+    """The revisions of the events that any of a client's watches has received, in order."""
+    watches = [exchange for exchange in client.exchanges if exchange.kind == "watch"]
+    return sorted({event.revision for watch in watches for event in watch.seen})
 
 
 def _request_notes(exchange: Exchange, tone: Tone) -> list[Text]:
-    """A request, after its condition if it is a v2 compare-and-swap."""
+    """A request, after its conditions if it is a conditional v2 write."""
     request = exchange.record.request
+    note = Text(exchange.text, tone, "code")
+    conditions = _v2_conditions(request) if isinstance(request, KeyRequest) else []
+    if not conditions:
+        return [note]
+    return [Text("if " + " and ".join(conditions), tone, "code"), note]
+
+
+def _v2_conditions(request: KeyRequest) -> list[str]:
     conditions = []
-    if isinstance(request, KeyRequest):
-        if request.prev_value:
-            conditions.append(f"value={value_text(text_to_bytes(request.prev_value))}")
-        if request.prev_index:
-            conditions.append(f"index={request.prev_index}")
-        if request.prev_exist:
-            conditions.append("it exists")
-        elif request.prev_exist is not None:
-            conditions.append("it is new")
-    lines = [f"if {' and '.join(conditions)}"] if conditions else []
-    return [Text(line, tone, "code") for line in (*lines, exchange.text)]
+    if request.prev_value:
+        conditions.append(f"value={value_text(text_to_bytes(request.prev_value))}")
+    if request.prev_index:
+        conditions.append(f"index={request.prev_index}")
+    if request.prev_exist:
+        conditions.append("it exists")
+    elif request.prev_exist is not None:
+        conditions.append("it is new")
+    return conditions

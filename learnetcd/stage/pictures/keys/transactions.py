@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from learnetcd.core.mvcc.key_range import key_range
 from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.rpcpb.kv import Compare, CompareResult, RequestOp, TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.stage.board import Text
 from learnetcd.stage.pictures.keys.beliefs import tests_absence
 from learnetcd.stage.pictures.keys.clients import Run
@@ -23,25 +24,22 @@ NOTE_WIDTH = 44
 MAX_COMPARES = 3
 MAX_OPERATIONS = 4
 RECENT_REVISIONS = 1_000
+"""How far back to look up the value that made a comparison fail."""
+
 FIELDS = {"mod_revision": "'s revision", "create_revision": "'s create revision", "value": ""}
 """What follows the key in the words for a comparison, by the field that it compares."""
 RELATIONS = {CompareResult.GREATER: ">", CompareResult.LESS: "<", CompareResult.NOT_EQUAL: "is not"}
+"""The words for each operator other than equality."""
 
 
 def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Text]:
-    """The comparison and both branches."""
+    """Return the `if`, `then` and `else` lines of a transaction, which may still be pending."""
     response = exchange.response
     has_succeeded = isinstance(response, TxnResponse) and response.succeeded
     has_failed = isinstance(response, TxnResponse) and not response.succeeded
     notes = []
     if txn.compare:
-        condition = "if " + " and ".join(map(_condition, txn.compare[:MAX_COMPARES]))
-        if has_failed:  # the cross comes first: between two numbers, it would read as a product
-            text = _with_verdict(f"✕ {condition}", _finding(run, exchange, txn))
-            notes.append(Text(text, style="refusal"))
-        else:
-            verdict = " ✓" if has_succeeded else ""
-            notes.append(Text(_with_verdict(condition, verdict)))
+        notes.append(_condition_note(run, exchange, txn.compare))
     notes.append(_branch_note("then", txn.success, is_skipped=has_failed))
     if txn.failure or has_failed:
         notes.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
@@ -59,22 +57,68 @@ def failed_on(run: Run, exchange: Exchange) -> list[Version]:
     return []
 
 
-def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
-    for version in run.store.history(key):
-        if version.revision <= revision:
-            return version
-    return None
-
-
-def _with_verdict(condition: str, verdict: str) -> str:
-    return shorten(condition, NOTE_WIDTH - len(verdict)) + verdict
+def _condition_note(run: Run, exchange: Exchange, compares: Sequence[Compare]) -> Text:
+    """The `if` line, with a check mark or a cross once the response has arrived."""
+    condition = "if " + " and ".join(map(_describe_comparison, compares[:MAX_COMPARES]))
+    if not isinstance(exchange.response, TxnResponse):
+        return Text(_fit(condition))
+    if exchange.response.succeeded:
+        return Text(_fit(condition, suffix=" ✓"))
+    reason = _failure_reason(run, compares, _compared_revision(exchange))
+    suffix = f" ({reason})" if reason else ""
+    # The cross comes first: between two numbers, it would read as a product.
+    return Text(_fit(f"✕ {condition}", suffix), style="refusal")
 
 
 def _branch_note(keyword: str, branch: Sequence[RequestOp], *, is_skipped: bool) -> Text:
-    requests = ", ".join(request_text(op.request) for op in branch[:MAX_OPERATIONS]) or "nothing"
+    requests = [request_text(operation.request) for operation in branch[:MAX_OPERATIONS]]
+    body = ", ".join(requests) or "nothing"
     if is_skipped:
-        return Text(f"{keyword} {requests}", "muted", "struck")
-    return Text(f"{keyword} {requests}", "active", "code")
+        return Text(f"{keyword} {body}", "muted", "struck")
+    return Text(f"{keyword} {body}", "active", "code")
+
+
+def _describe_comparison(compare: Compare) -> str:
+    """Say `web's revision is 2` for etcdctl's `mod("web") = "2"`."""
+    keys = range_text(key_range(compare.key, compare.range_end))
+    if tests_absence(compare):
+        return f"{keys} is missing"
+    field = _compared_field(compare)
+    subject = keys + FIELDS.get(field, f"'s {field}")
+    relation = RELATIONS.get(compare.result, "is")
+    return f"{subject} {relation} {_field_text(compare, field)}"
+
+
+def _failure_reason(run: Run, compares: Sequence[Compare], revision: int) -> str | None:
+    """Say what a failed comparison found at a revision, such as `it is 4`, if that is known."""
+    compare = compares[0]
+    if len(compares) > 1 or compare.range_end:
+        return None  # the response does not say which comparison or key failed
+    keys = run.store.member.v3.store.keys
+    oldest = max(keys.compact_revision, keys.revision - RECENT_REVISIONS)
+    if not oldest <= revision <= keys.revision:
+        return None
+    actual = keys.get(compare.key, revision)
+    if actual is None:
+        return "no such key"
+    if tests_absence(compare):
+        return "it exists"
+    return f"it is {_field_text(actual, _compared_field(compare))}"
+
+
+def _compared_field(compare: Compare) -> str:
+    """The name of the compared field, which `Compare` and `KeyValue` both have."""
+    if compare.target not in TARGETS:  # a client can send any number
+        return "version"
+    _, field = TARGETS[compare.target]
+    return field
+
+
+def _field_text(message: Compare | KeyValue, field: str) -> str:
+    """Format a field. One that the client has left unset counts as empty or zero."""
+    if field == "value":
+        return value_text(message.value or b"")
+    return str(getattr(message, field) or 0)
 
 
 def _compared_revision(exchange: Exchange) -> int:
@@ -82,37 +126,13 @@ def _compared_revision(exchange: Exchange) -> int:
     return exchange.revision - 1 if exchange.written else exchange.revision
 
 
-def _condition(compare: Compare) -> str:
-    """`web's revision is 2` for etcdctl's `mod("web") = "2"`."""
-    keys = range_text(key_range(compare.key, compare.range_end))
-    field = _field(compare)
-    if tests_absence(compare):
-        return f"{keys} is missing"
-    subject = keys + FIELDS.get(field, f"'s {field}")
-    return f"{subject} {RELATIONS.get(compare.result, 'is')} {_operand(compare, field)}"
+def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
+    for version in run.store.history(key):  # the newest first
+        if version.revision <= revision:
+            return version
+    return None
 
 
-def _finding(run: Run, exchange: Exchange, txn: TxnRequest) -> str:
-    """What a single comparison found, if the store still knows: ` (it is 4)`."""
-    compare = txn.compare[0]
-    keys = run.store.member.v3.store.keys
-    revision = _compared_revision(exchange)
-    oldest = max(keys.compact_revision, keys.revision - RECENT_REVISIONS)
-    is_known = oldest <= revision <= keys.revision
-    if len(txn.compare) > 1 or compare.range_end or not is_known:
-        return ""
-    if (found := keys.get(compare.key, revision)) is None:
-        return " (no such key)"
-    if tests_absence(compare):
-        return " (it exists)"
-    return f" (it is {_operand(found, _field(compare))})"
-
-
-def _field(compare: Compare) -> str:
-    _, field = TARGETS.get(compare.target, ("", "version"))
-    return field
-
-
-def _operand(message: object, field: str) -> str:
-    value = getattr(message, field)
-    return value_text(value or b"") if field == "value" else str(value or 0)
+def _fit(text: str, suffix: str = "") -> str:
+    """Shorten a text to fit in a note, followed by the whole of a suffix."""
+    return shorten(text, NOTE_WIDTH - len(suffix)) + suffix
