@@ -18,6 +18,7 @@ from learnetcd.figures.stage.board_layout import (
     LINE_HEIGHT,
     MARGIN,
     RING_WIDTH,
+    TILE_HEIGHT,
     BoardLayout,
     between,
     has_boxed_notes,
@@ -27,12 +28,16 @@ from learnetcd.figures.stage.board_routes import Route, marker_x, place_labels, 
 from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
 from learnetcd.figures.stage.stage_layout import Box, prose_width
 from learnetcd.figures.stage.stage_sprites import (
+    BOLD,
     MONO,
+    REGULAR,
+    TIMER_OFFSET,
     Sprite,
     arrowhead,
     cross,
     draw_rectangle,
     draw_timer_arc,
+    draw_timer_track,
     fitted_text,
     text,
     value,
@@ -42,6 +47,25 @@ from learnetcd.stage import Frame
 from learnetcd.stage.board import Board, ColumnBand, CountdownRing, Line, Marker, Row, Text, Tile
 
 TONES = {"plain": INK, "muted": DIM, "good": colors.COMMITTED, "active": ENTRY, "bad": colors.FAULT}
+BADGE_COLORS = {"leader": colors.LEADER, "candidate": colors.VOTE}
+
+# Sizes and places, in pixels.
+PROSE_SIZE = 14
+CORNER_RADIUS = 8
+CARD_PADDING = 12
+"""From the left edge of a card, or of framed notes, to the text."""
+GROUP_OVERHANG = 8
+"""How far the box of a group reaches into the margins."""
+
+AXIS_HEIGHT = 28
+AXIS_TEXT_Y = AXIS_Y + 4
+HATCH_SPACING = 12
+
+BADGE_POSITION = Box(MARGIN + 16, 19)
+BADGE_RADIUS = 13
+COUNTDOWN_RADIUS = 16
+CURSOR_HEIGHT = 26
+MAX_BEND_RADIUS = 14
 
 
 class Level(IntEnum):
@@ -58,9 +82,7 @@ def board_sprites(
     labels = place_labels(board, layout, routes)
     shapes = dict(_draw_background(board, layout))
     if frame and len(frame.members) > 1:  # a single dot would not read as a cluster
-        shapes["cluster badge"] = Sprite(
-            Level.AXIS, draw_cluster_badge(frame), Box(MARGIN + 16, 19)
-        )
+        shapes["cluster badge"] = Sprite(Level.AXIS, draw_cluster_badge(frame), BADGE_POSITION)
     for line in board.lines:
         shapes[line.id] = Sprite(Level.LINE, draw_line(line, layout))
     for route in routes:
@@ -70,35 +92,46 @@ def board_sprites(
         shapes[row.id] = Sprite(Level.ROW, draw_row_header(row, place.head), place.head)
         if place.notes:
             markup = draw_notes(row, place.notes)
-            shapes[f"notes of {row.id}"] = Sprite(Level.ROW, markup, place.notes)
+            shapes[_notes_id(row.id)] = Sprite(Level.ROW, markup, place.notes)
     for tile in board.tiles_in_focus(subjects):
         shapes[tile.id] = Sprite(Level.TILE, draw_tile(tile, layout.tile(tile)), layout.tile(tile))
     for marker in board.markers:
-        at = Box(marker_x(marker, layout), layout.rows[marker.row].y)
-        is_on_tile = any(
-            tile.row == marker.row and tile.text and tile.first <= marker.column <= tile.last
-            for tile in board.tiles
-        )
-        shapes[marker.id] = Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
+        shapes[marker.id] = _marker_sprite(marker, board, layout)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
-    _dim_other_parts(shapes, board, subjects)
-    return shapes
+    return _dim_other_parts(shapes, board, subjects)
 
 
-def _dim_other_parts(shapes: dict[str, Sprite], board: Board, subjects: Collection[str]) -> None:
-    """Dim the parts that are not among `subjects`, with their labels and notes, in place."""
+def _marker_sprite(marker: Marker, board: Board, layout: BoardLayout) -> Sprite:
+    at = Box(marker_x(marker, layout), layout.rows[marker.row].y)
+    is_on_tile = any(
+        tile.row == marker.row and tile.text and tile.first <= marker.column <= tile.last
+        for tile in board.tiles
+    )
+    return Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
+
+
+def _dim_other_parts(
+    shapes: dict[str, Sprite], board: Board, subjects: Collection[str]
+) -> dict[str, Sprite]:
+    """Return a copy in which parts other than `subjects` are dim, with their labels and notes."""
+    dimmed = dict(shapes)
     for part in board.parts:
         if isinstance(part, ColumnBand) and part.style == "tinted":
             continue  # the band that marks the present is never dimmed
-        for key in shapes.keys() & {part.id, label_id(part.id), f"notes of {part.id}"}:
-            markup = in_focus(shapes[key].markup, part.id, subjects)
-            shapes[key] = shapes[key]._replace(markup=markup)
+        for key in shapes.keys() & {part.id, label_id(part.id), _notes_id(part.id)}:
+            markup = in_focus(dimmed[key].markup, part.id, subjects)
+            dimmed[key] = dimmed[key]._replace(markup=markup)
+    return dimmed
 
 
 def label_id(part: str) -> str:
     """The ID of the sprite for the label of a band, marker or arrow."""
     return f"label of {part}"
+
+
+def _notes_id(row: str) -> str:
+    return f"notes of {row}"
 
 
 def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
@@ -108,14 +141,16 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
         rows = [layout.rows[row.id] for row in members]
         if title:
             top = rows[0].top - GROUP_TITLE
-            box = between(MARGIN - 8, top, layout.width - MARGIN + 8, rows[-1].bottom + 2)
-            yield f"group {title}", Sprite(Level.GROUP, draw_rectangle(box, 10, WHITE, RULE), box)
+            left = MARGIN - GROUP_OVERHANG
+            box = between(left, top, layout.width - left, rows[-1].bottom + 2)
+            border = draw_rectangle(box, rx=10, fill=WHITE, stroke=RULE)
+            yield f"group {title}", Sprite(Level.GROUP, border, box)
             titles.append((title, Box(MARGIN + 2, top + 14)))
     for band in sorted(board.bands, key=lambda band: band.style == "framed"):  # frames on top
         box = _band_box(band, board, layout)
         yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
     for title, at in titles:
-        markup = text(0, 0, short_label(title), DIM, font_weight=700, text_anchor="start")
+        markup = text(0, 0, short_label(title), DIM, font_weight=BOLD, text_anchor="start")
         yield f"title of group {title}", Sprite(Level.AXIS, markup, at)
     yield from _draw_axis(board, layout)
 
@@ -128,17 +163,17 @@ def _band_box(band: ColumnBand, board: Board, layout: BoardLayout) -> Box:
         rows = list(layout.rows.values())
     bottom = max((row.bottom for row in rows), default=AXIS_Y + 16)
     left, right = layout.span(band.first, band.last)
-    return between(left, AXIS_Y - 14, right, bottom)
+    return between(left, AXIS_Y - AXIS_HEIGHT / 2, right, bottom)
 
 
 def _draw_axis(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
     name = text(0, 0, short_label(board.axis), DIM, text_anchor="end")
-    yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_Y + 4))
+    yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_TEXT_Y))
     for column, label in enumerate(board.columns):
         if label:
-            ink, weight = (INK, 700) if board.is_present(column) else (DIM, 400)
-            markup = text(0, 0, short_label(label), ink, font_size=14, font_weight=weight)
-            at = Box(layout.middle(column, column), AXIS_Y + 4)
+            ink, weight = (INK, BOLD) if board.is_present(column) else (DIM, REGULAR)
+            markup = text(0, 0, short_label(label), ink, font_size=PROSE_SIZE, font_weight=weight)
+            at = Box(layout.middle(column, column), AXIS_TEXT_Y)
             repeats = board.columns[:column].count(label)
             yield f"column {label} {repeats}", Sprite(Level.AXIS, markup, at)
 
@@ -147,64 +182,72 @@ def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Mar
     for band in board.bands:
         if band.label:
             color = ENTRY if band.style == "framed" else DIM
-            yield band.id, text(0, 0, short_label(band.label), color, font_weight=700)
+            yield band.id, text(0, 0, short_label(band.label), color, font_weight=BOLD)
     for marker in board.markers:
         if marker.label:
             color = TONES[marker.tone]
-            yield marker.id, text(0, 0, short_label(marker.label), color, font_weight=700)
+            yield marker.id, text(0, 0, short_label(marker.label), color, font_weight=BOLD)
     for arrow in board.arrows:
         if box := boxes.get(arrow.id):
             color = TONES[arrow.tone]
-            label = text(0, 0, short_label(arrow.label), WHITE, font_family=MONO, font_weight=700)
+            label = text(0, 0, short_label(arrow.label), WHITE, font_family=MONO, font_weight=BOLD)
             yield arrow.id, Markup(draw_rectangle(box, box.height / 2, color, color) + label)
 
 
 def draw_cluster_badge(frame: Frame) -> Markup:
     """The cluster in miniature: a dot for each member, in the color of its role."""
-    count = len(frame.members)
-    angles = {member.id: 2 * math.pi * n / count for n, member in enumerate(frame.members)}
-    at = {key: Box(13 * math.sin(a), 4 - 13 * math.cos(a)) for key, a in angles.items()}
-    parts = [
-        element(
-            "line", x1=at[link.a].x, y1=at[link.a].y, x2=at[link.b].x, y2=at[link.b].y, stroke=WIRE
-        )
-        for link in frame.links
-        if link.a_to_b and link.b_to_a
-    ]
-    radius = 6 if count <= 4 else 4.5
+    positions = _badge_positions(frame)
+    parts = []
+    for link in frame.links:
+        if link.a_to_b and link.b_to_a:
+            x1, y1 = positions[link.a]
+            x2, y2 = positions[link.b]
+            parts.append(element("line", x1=x1, y1=y1, x2=x2, y2=y2, stroke=WIRE))
+    dot_radius = 6 if len(frame.members) <= 4 else 4.5
     for member in frame.members:
-        fill = {"leader": colors.LEADER, "candidate": colors.VOTE}.get(member.role, colors.FOLLOWER)
-        x, y = at[member.id].center
+        x, y = positions[member.id]
         if member.up or member.membership:
-            parts.append(element("circle", cx=x, cy=y, r=radius, fill=fill, stroke=INK))
+            fill = BADGE_COLORS.get(member.role, colors.FOLLOWER)
+            parts.append(element("circle", cx=x, cy=y, r=dot_radius, fill=fill, stroke=INK))
         else:
-            parts.append(cross(at[member.id], 4))
+            parts.append(cross(Box(x, y), size=4))
     return element("g", *parts, stroke_width=1.2)
+
+
+def _badge_positions(frame: Frame) -> dict[int, Point]:
+    """Place the members on a circle, clockwise from the top."""
+    center_y = 4
+    positions = {}
+    for number, member in enumerate(frame.members):
+        angle = 2 * math.pi * number / len(frame.members)
+        x = BADGE_RADIUS * math.sin(angle)
+        y = center_y - BADGE_RADIUS * math.cos(angle)
+        positions[member.id] = x, y
+    return positions
 
 
 def draw_band(band: ColumnBand, box: Box) -> Markup:
     """A tinted, hatched or framed range of columns."""
     if band.style == "tinted":
-        return draw_rectangle(box._replace(width=box.width - 2), 8, colors.BAND)
+        return draw_rectangle(box._replace(width=box.width - 2), CORNER_RADIUS, colors.BAND)
     if band.style == "framed":
-        frame = draw_rectangle(box._replace(width=box.width - 4), 8, "none", ENTRY)
+        frame = draw_rectangle(box._replace(width=box.width - 4), CORNER_RADIUS, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
-    return Markup(draw_rectangle(box, 0, colors.BAND) + _draw_hatching(box))
+    return Markup(draw_rectangle(box, rx=0, fill=colors.BAND) + _draw_hatching(box))
 
 
 def _draw_hatching(box: Box) -> Markup:
     """Draw diagonals from the top or right edge of a band to its left or bottom edge."""
-    axis_height = 28  # the axis stays clear
     width = box.width
-    height = box.height - axis_height
+    height = box.height - AXIS_HEIGHT  # the axis stays clear
 
     def point(from_left: float, from_top: float) -> str:
         x = from_left - width / 2
-        y = from_top - height / 2 + axis_height / 2
+        y = from_top - height / 2 + AXIS_HEIGHT / 2
         return f"{x:.0f},{y:.0f}"
 
     strokes = []
-    for offset in range(12, int(width + height), 12):
+    for offset in range(HATCH_SPACING, int(width + height), HATCH_SPACING):
         right = min(offset, width)
         bottom = min(offset, height)
         start = point(right, offset - right)
@@ -220,7 +263,8 @@ def draw_line(line: Line, layout: BoardLayout) -> Markup:
     start = layout.head_right if line.first < 0 else layout.middle(line.first, line.first)
     _, right = layout.span(line.last, line.last)
     if line.is_cursor:
-        path = f"M{start:.1f},{y:.1f}H{right - 3:.1f}m0,-13v26"
+        bar = f"m0,-{CURSOR_HEIGHT // 2}v{CURSOR_HEIGHT}"
+        path = f"M{start:.1f},{y:.1f}H{right - 3:.1f}{bar}"
         return element("path", d=path, stroke=color, stroke_width=5)
     path = f"M{start:.1f},{y:.1f}H{right - 8:.1f}"
     return element("path", d=path, stroke=color, stroke_width=2)
@@ -233,11 +277,11 @@ def draw_arrow(route: Route) -> Markup:
     color = WIRE if color == DIM else color
     path = f"M{_format_point(points[0])}"
     for (before, corner), (_, after) in pairwise(pairwise(points)):
-        radius = min(14, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
+        radius = min(MAX_BEND_RADIUS, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
         start = _point_toward(corner, before, radius)
         end = _point_toward(corner, after, radius)
         path += f"L{_format_point(start)}Q{_format_point(corner)} {_format_point(end)}"
-    shaft_end = _point_toward(points[-1], points[-2], 6)  # inside the arrowhead
+    shaft_end = _point_toward(points[-1], points[-2], distance=6)  # inside the arrowhead
     path += f"L{_format_point(shaft_end)}"
     shaft = element("path", d=path, fill="none", stroke=color, stroke_width=2.5)
     return Markup(shaft + arrowhead(points[-2], points[-1], color))
@@ -254,15 +298,15 @@ def _point_toward(start: Point, goal: Point, distance: float) -> Point:
 
 def draw_row_header(row: Row, box: Box) -> Markup:
     """The label of a row, or its card."""
-    font: dict[str, str | float] = {"font_size": 16, "font_weight": 700}
+    font: dict[str, str | float] = {"font_size": 16, "font_weight": BOLD}
     if row.is_code:
         font["font_family"] = MONO
     if row.card is None:
         return text(box.width / 2, 0, short_label(row.label), INK, text_anchor="end", **font)
     card = row.card
-    left = 12 - box.width / 2
+    left = CARD_PADDING - box.width / 2
     top = -LINE_HEIGHT * len(card.lines) / 2
-    frame = draw_rectangle(box, 8, WHITE, TONES[card.tone])
+    frame = draw_rectangle(box, CORNER_RADIUS, WHITE, TONES[card.tone])
     frame_width = 3 if card.tone == "bad" else 2
     parts = [
         element("g", frame, stroke_width=frame_width),
@@ -278,48 +322,56 @@ def draw_row_header(row: Row, box: Box) -> Markup:
 def draw_countdown_ring(ring: CountdownRing) -> Markup:
     """Draw the time that is left as an arc around its text."""
     color = ENTRY if ring.fraction > 0 else colors.FAULT
-    arc = draw_timer_arc(16, min(1, max(0, ring.fraction)), color)
-    track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)
+    arc = draw_timer_arc(COUNTDOWN_RADIUS, min(1, max(0, ring.fraction)), color)
+    track = draw_timer_track(COUNTDOWN_RADIUS)
     if ring.was is not None:  # a notch where it was before it was refilled
         turn = f"rotate({360 * ring.was:.0f})"
-        arc = Markup(arc + element("path", d="M0,-16v-12", stroke=DIM, transform=turn))
-    return Markup(track + arc + text(0, 0, short_label(ring.text), color, font_weight=700))
+        notch = f"M0,-{COUNTDOWN_RADIUS}v-{2 * TIMER_OFFSET}"
+        arc = Markup(arc + element("path", d=notch, stroke=DIM, transform=turn))
+    return Markup(track + arc + text(0, 0, short_label(ring.text), color, font_weight=BOLD))
 
 
 def draw_notes(row: Row, box: Box) -> Markup:
     """The notes of a row, on a background that keeps other rows' arrows out of the text."""
     left = -box.width / 2
     if has_boxed_notes(row):
-        frame = draw_rectangle(box, 8, WHITE, WIRE)
-        left += 12
+        frame = draw_rectangle(box, CORNER_RADIUS, WHITE, WIRE)
+        left += CARD_PADDING
     else:
         background = WHITE if row.group else GROUND
-        frame = draw_rectangle(box, 4, background)
+        frame = draw_rectangle(box, rx=4, fill=background)
     top = -LINE_HEIGHT * (len(row.notes) - 1) / 2
     return Markup(frame + draw_lines(row.notes, left, top))
 
 
 def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
     """Lines of text below each other."""
-    parts = []
-    for number, line in enumerate(lines):
-        y = top + LINE_HEIGHT * number
-        words = short_label(line.text)
-        color = TONES[line.tone]
-        if line.style == "refusal":
-            width = prose_width(words, 14, is_bold=True) + 10
-            parts.append(element("rect", x=left - 5, y=y - 9, width=width, height=18, fill=INK))
-            parts.append(fitted_text(left, y, words, WHITE, 14, is_bold=True))
-        elif line.style == "prose":
-            parts.append(fitted_text(left, y, words, color, 14, is_bold=line.tone == "bad"))
-        else:
-            font = {"font_family": MONO, "text_anchor": "start", "xml:space": "preserve"}
-            if line.style == "struck":
-                font["text_decoration"] = "line-through"
-            if line.tone == "bad":
-                font["font_weight"] = "700"
-            parts.append(text(left, y, words, color, **font))
+    parts = [_draw_text(line, left, top + LINE_HEIGHT * row) for row, line in enumerate(lines)]
     return Markup("".join(parts))
+
+
+def _draw_text(line: Text, left: float, y: float) -> Markup:
+    words = short_label(line.text)
+    color = TONES[line.tone]
+    if line.style == "refusal":
+        return _draw_refusal(words, left, y)
+    if line.style == "prose":
+        return fitted_text(left, y, words, color, PROSE_SIZE, is_bold=line.tone == "bad")
+    font = {"font_family": MONO, "text_anchor": "start", "xml:space": "preserve"}
+    if line.style == "struck":
+        font["text_decoration"] = "line-through"
+    if line.tone == "bad":
+        font["font_weight"] = str(BOLD)
+    return text(left, y, words, color, **font)
+
+
+def _draw_refusal(words: str, left: float, y: float) -> Markup:
+    """Draw light text on a dark bar."""
+    padding = 5
+    height = 18
+    width = prose_width(words, PROSE_SIZE, is_bold=True) + 2 * padding
+    bar = element("rect", x=left - padding, y=y - height / 2, width=width, height=height, fill=INK)
+    return Markup(bar + fitted_text(left, y, words, WHITE, PROSE_SIZE, is_bold=True))
 
 
 def draw_tile(tile: Tile, box: Box) -> Markup:
@@ -328,7 +380,10 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
     fill, ink = (color, WHITE) if tile.style == "filled" else (WHITE, color)
     dashes = "5 4" if tile.style == "dashed" else None
     frame = element(
-        "g", draw_rectangle(box, 7, fill, color), stroke_width=2, stroke_dasharray=dashes
+        "g",
+        draw_rectangle(box, rx=7, fill=fill, stroke=color),
+        stroke_width=2,
+        stroke_dasharray=dashes,
     )
     return Markup(frame + value(Box(0, 0), short_label(tile.text), short_label(tile.was), ink))
 
@@ -336,9 +391,10 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
 def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
     """A dot, cross or divider. On a tile, it sits on the lower edge, clear of the text."""
     color = TONES[marker.tone]
-    y = 18 if is_on_tile else 0
+    y = TILE_HEIGHT / 2 if is_on_tile else 0
     if marker.style == "divider":
         return element("path", d="M0,-25V19", stroke=color, stroke_width=3.5)
     if marker.style == "cross":
-        return Markup(element("circle", cy=y, r=8, fill=WHITE) + cross(Box(0, y), 3.5, color))
+        disc = element("circle", cy=y, r=8, fill=WHITE)
+        return Markup(disc + cross(Box(0, y), size=3.5, color=color))
     return element("circle", cy=y, r=6.5, fill=color, stroke=WHITE, stroke_width=2)

@@ -7,7 +7,7 @@ animation compares the sprites of two frames, and moves or fades those that diff
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum
 from textwrap import wrap
 from typing import NamedTuple
@@ -21,9 +21,42 @@ from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter,
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
 SANS = "Arial, Helvetica, sans-serif"
 MONO = "ui-monospace, Menlo, Consolas, monospace"
-TWO_LINE_HEIGHT = 38
-"""The least height of an entry's tile that holds two full lines."""
+BOLD = 700
+REGULAR = 400
+BASELINE_EM = 0.35
+"""How far the baseline of a text is below its middle."""
 
+# Sizes, in pixels.
+FONT_SIZE = 13
+ROW_HEIGHT = 16
+"""One line of text, in the client or in a tile."""
+CORNER_RADIUS = 6
+SLOT_GAP = 6
+"""The space between two slots of a log or a meter."""
+
+SMALL_RADIUS = 30
+"""A member up to this size has room for only one line below its name."""
+FULL_CROWN_RADIUS = 40
+"""A member below this size gets a smaller crown."""
+TIMER_OFFSET = 6
+"""From the edge of a member to the middle of its timer's ring."""
+TIMER_WIDTH = 5
+LINK_CLEARANCE = 13
+"""From the edge of a member to the end of a link."""
+
+TILE_PADDING = 2
+TERM_BAND = 16
+"""The thickness of the band that shows an entry's term."""
+TRACE_HEIGHT = 30
+"""The least height of a tile that also shows the value that it replaced."""
+TWO_LINE_HEIGHT = 38
+"""The least height of a tile that holds two full lines."""
+
+MAX_SLOT_PITCH = 48
+MAJORITY_GAP = 10
+"""The extra space between a meter's slots, for the mark at the majority."""
+
+REQUEST_COLORS = {"ok": colors.COMMITTED, "stale": FAULT, "failed": FAULT, "unknown": FAULT}
 ROLE_COLORS = {"leader": (colors.LEADER, colors.ON_LEADER), "candidate": (colors.VOTE, WHITE)}
 MESSAGE_COLORS = {
     **dict.fromkeys(("vote-request", "ballot", "crossed-ballot"), colors.VOTE),
@@ -46,6 +79,12 @@ class Sprite(NamedTuple):
     markup: Markup
     at: Box = Box(0, 0)
     owner: int = CLIENT
+
+
+class _ClientRow(NamedTuple):
+    words: str
+    ink: str
+    font: str
 
 
 def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
@@ -92,19 +131,19 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     """A link. A cut one is crossed, and dashed or, if one direction works, an arrow."""
     a = layout.positions[link.a]
     b = layout.positions[link.b]
-    gap = (layout.radius + 13) / math.dist(a.center, b.center)
+    gap = (layout.radius + LINK_CLEARANCE) / math.dist(a.center, b.center)
     x1, y1 = a.toward(b, gap).center
     x2, y2 = b.toward(a, gap).center
     dashes = None
     marks = []
     if not (link.a_to_b or link.b_to_a):
         dashes = "6 6"
-        marks.append(cross(a.toward(b, 0.5), 6))
+        marks.append(cross(a.toward(b, 0.5), size=6))
     line = element("line", x1=x1, y1=y1, x2=x2, y2=y2, stroke_dasharray=dashes)
     if link.a_to_b != link.b_to_a:
         start, end = (a, b) if link.a_to_b else (b, a)
         marks.append(arrowhead(start.center, end.toward(start, gap).center, WIRE))
-        marks.append(cross(start.toward(end, gap * 1.2), 6))  # what comes back stops here
+        marks.append(cross(start.toward(end, gap * 1.2), size=6))  # what comes back stops here
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 
@@ -128,14 +167,14 @@ def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
 
     parts = [element("circle", r=radius, fill=fill, stroke=outline, stroke_dasharray=dashes)]
     if member.timer is not None:
-        parts.append(element("circle", r=radius + 6, fill="none", stroke=RULE, stroke_width=5))
+        parts.append(draw_timer_track(radius))
     parts += _draw_member_text(member, frame, radius, ink)
     if member.was_leader:
         parts.append(_draw_crown(radius, GROUND, dashes="3 3"))
     elif role == "leader":
         parts.append(_draw_crown(radius, fill))
     if is_crashed:
-        parts.append(cross(Box(radius * 0.8, -radius * 0.8), 7))
+        parts.append(cross(Box(radius * 0.8, -radius * 0.8), size=7))
     return Markup("".join(parts))
 
 
@@ -145,17 +184,21 @@ def _draw_member_text(member: Member, frame: Frame, radius: float, ink: str) -> 
     if frame.shows_terms and member.has_started:
         old_term = f"{struck(str(member.was_term))} " if member.was_term else ""
         rows.append(Markup(f"term {old_term}{member.term}"))
-    if radius <= 30:
+    if radius <= SMALL_RADIUS:
         rows = [member.membership or rows[-1]]
     name = shorten_to_width(member.name, radius * 1.1)
     top = 3 if len(rows) > 1 else radius * 0.3
-    yield text(0, top - 3 - radius * 0.38, name, ink, font_size=radius / 4 + 11, font_weight=700)
+    name_y = top - 3 - radius * 0.38
+    yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
+    pitch = radius * 0.4
     for number, row in enumerate(rows):
-        yield text(0, top + radius * 0.4 * number, row, ink)
+        yield text(0, top + pitch * number, row, ink)
 
 
 def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
-    above = f"translate(0 {3 - radius}) scale({min(1, radius / 40):g})"
+    overlap = 3
+    scale = min(1, radius / FULL_CROWN_RADIUS)
+    above = f"translate(0 {overlap - radius}) scale({scale:g})"
     return element("path", d=CROWN, transform=above, stroke=INK, fill=fill, stroke_dasharray=dashes)
 
 
@@ -163,21 +206,28 @@ def draw_notes(rows: list[str], box: Box) -> Markup:
     """What a member wrongly believes or has just lost."""
     pitch = stage_layout.NOTE_HEIGHT
     lines = (
-        fitted_text(-prose_width(row) / 2, pitch * (n + 0.5) - box.height / 2, row, INK, 13)
+        fitted_text(-prose_width(row) / 2, pitch * (n + 0.5) - box.height / 2, row, INK, FONT_SIZE)
         for n, row in enumerate(rows)
     )
-    return Markup(draw_rectangle(box, 4, GROUND) + "".join(lines))
+    return Markup(draw_rectangle(box, rx=4, fill=GROUND) + "".join(lines))
+
+
+def draw_timer_track(radius: float) -> Markup:
+    """The faint ring around a disc, along which its timer runs out."""
+    return element(
+        "circle", r=radius + TIMER_OFFSET, fill="none", stroke=RULE, stroke_width=TIMER_WIDTH
+    )
 
 
 def draw_timer_arc(radius: float, left: float, color: str = WIRE) -> Markup:
     """What is left of a timer, as a fraction of the ring around a disc."""
-    circumference = 2 * math.pi * (radius + 6)
+    circumference = 2 * math.pi * (radius + TIMER_OFFSET)
     return element(
         "circle",
-        r=radius + 6,
+        r=radius + TIMER_OFFSET,
         fill="none",
         stroke=color,
-        stroke_width=5,
+        stroke_width=TIMER_WIDTH,
         transform="rotate(-90)",
         stroke_dasharray=circumference,
         stroke_dashoffset=circumference * (1 - left) or None,
@@ -188,27 +238,38 @@ def client(request: Client | None, layout: Layout) -> Markup:
     """The client, with its latest request and the response."""
     box = layout.positions[CLIENT]
     if request is None:
-        return Markup(draw_rectangle(box, 10, WHITE, INK) + text(0, 0, "client", font_weight=700))
-    by_state = {"ok": colors.COMMITTED, "stale": FAULT, "failed": FAULT, "unknown": FAULT}
-    color = by_state.get(request.state, DIM)
-    rows = []
-    for words, ink, font in (
+        border = draw_rectangle(box, rx=10, fill=WHITE, stroke=INK)
+        return Markup(border + text(0, 0, "client", font_weight=BOLD))
+    rows = list(_client_rows(request))
+    grown = _grow_to_fit(box, rows)
+    outline = REQUEST_COLORS.get(request.state, INK)
+    parts = [draw_rectangle(grown, rx=10, fill=WHITE, stroke=outline, at=grown)]
+    for number, row in enumerate(rows):
+        weight = BOLD if number == 0 else REGULAR
+        y = ROW_HEIGHT * (number - 1)  # the second row is at the origin
+        parts.append(text(grown.x, y, row.words, row.ink, font_family=row.font, font_weight=weight))
+    return Markup("".join(parts))
+
+
+def _client_rows(request: Client) -> Iterator[_ClientRow]:
+    status_color = REQUEST_COLORS.get(request.state, DIM)
+    for paragraph, ink, font in (
         (request.name, INK, SANS),
         (request.request, INK, MONO),
-        (request.status, color, SANS),
+        (request.status, status_color, SANS),
     ):
-        rows += [(row, ink, font) for row in wrap(words, 16, max_lines=5)]
-    longest = max(len(row) for row, _, _ in rows)
-    width = max(box.width, longest * stage_layout.CHARACTER_WIDTH + 6)
-    # The box has room for three short rows, and grows to the right and downward.
-    grown = Box((width - box.width) / 2, 8 * (len(rows) - 3), width, 16 * len(rows) + 8)
-    lines = []
-    for number, (row, ink, font) in enumerate(rows):
-        weight = 700 if number == 0 else 400
-        y = 16 * number - 16
-        lines.append(text(grown.x, y, row, ink, font_family=font, font_weight=weight))
-    border = draw_rectangle(grown, 10, WHITE, by_state.get(request.state, INK), grown)
-    return Markup(border + "".join(lines))
+        for words in wrap(paragraph, width=16, max_lines=5):
+            yield _ClientRow(words, ink, font)
+
+
+def _grow_to_fit(box: Box, rows: list[_ClientRow]) -> Box:
+    """Grow the client's box, which has room for three short rows, to the right and downward."""
+    padding_x, padding_y = 3, 4
+    longest = max(len(row.words) for row in rows)
+    width = max(box.width, longest * stage_layout.CHARACTER_WIDTH + 2 * padding_x)
+    height = ROW_HEIGHT * len(rows) + 2 * padding_y
+    extra_rows = len(rows) - 3
+    return Box((width - box.width) / 2, ROW_HEIGHT * extra_rows / 2, width, height)
 
 
 def draw_message(message: Message, layout: Layout) -> Markup:
@@ -226,119 +287,154 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     edge = 0.5 / max(abs(math.cos(angle)) / box.width, abs(math.sin(angle)) / box.height)
     heading = f"rotate({math.degrees(angle):.0f}) translate({edge + 3:.0f})"
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
-    label = text(0, 0, stage_layout.message_label(message), ink, font_weight=700)
+    label = text(0, 0, stage_layout.message_label(message), ink, font_weight=BOLD)
     return Markup(arrow + body + label)
 
 
 def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
     """Some entries of each log, in a grid below their indexes."""
     indexes = frame.columns(layout.columns)
-    cell = layout.first_tile
-    for column, index in enumerate(indexes):
-        above = Box(cell.x + column * (cell.width + 6), cell.y - cell.height / 2 - 12)
-        yield Sprite(Layer.BACKDROP, text(0, 0, str(index), DIM), above)
-        if column and index > indexes[column - 1] + 1:
-            gap = above._replace(x=above.x - cell.width / 2 - 3)
-            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=700), gap)
+    yield from _index_sprites(indexes, layout.first_tile)
     for member in frame.members:
-        boxes = [layout.tile(member.id, column) for column in range(layout.columns)]
-        name = text(-cell.width / 2 - 18, 0, shorten_to_width(member.name, 30), font_weight=700)
-        own = f"member-{member.id}"
-        name = in_focus(name, own, subjects)
-        slots = (draw_rectangle(cell, 6, "none", RULE, Box(box.x - cell.x, 0)) for box in boxes)
-        yield Sprite(Layer.BACKDROP, Markup(name + "".join(slots)), boxes[0])
+        yield _empty_log_sprite(member, layout, subjects)
         entries = {entry.index: entry for entry in member.log}
+        boxes = _slots_of(member, layout)
         for index, box in zip(indexes, boxes, strict=True):
             if entry := entries.get(index):
-                markup = tile(entry, cell, shows_term=frame.shows_terms)
+                markup = tile(entry, layout.first_tile, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id)
             elif index <= member.snapshot_index:
-                markup = in_focus(text(0, 0, "snapshot", font_weight=700), own, subjects)
+                markup = text(0, 0, "snapshot", font_weight=BOLD)
+                markup = in_focus(markup, f"member-{member.id}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id)
+
+
+def _index_sprites(indexes: Sequence[int], cell: Box) -> Iterator[Sprite]:
+    """The heading of each column, with an ellipsis wherever indexes are skipped."""
+    clearance = 12
+    y = cell.y - cell.height / 2 - clearance
+    for column, index in enumerate(indexes):
+        x = cell.x + column * (cell.width + SLOT_GAP)
+        yield Sprite(Layer.BACKDROP, text(0, 0, str(index), DIM), Box(x, y))
+        if column and index > indexes[column - 1] + 1:
+            gap_x = x - cell.width / 2 - SLOT_GAP / 2
+            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), Box(gap_x, y))
+
+
+def _empty_log_sprite(member: Member, layout: Layout, subjects: Collection[str]) -> Sprite:
+    """A member's name, followed by the outlines of its slots."""
+    cell = layout.first_tile
+    name_width = 30
+    name_x = -cell.width / 2 - (name_width + SLOT_GAP) / 2
+    name = text(name_x, 0, shorten_to_width(member.name, name_width), font_weight=BOLD)
+    parts = [in_focus(name, f"member-{member.id}", subjects)]
+    slots = _slots_of(member, layout)
+    for slot in slots:
+        parts.append(draw_rectangle(cell, CORNER_RADIUS, "none", RULE, at=Box(slot.x - cell.x, 0)))
+    return Sprite(Layer.BACKDROP, Markup("".join(parts)), slots[0])
+
+
+def _slots_of(member: Member, layout: Layout) -> list[Box]:
+    return [layout.tile(member.id, column) for column in range(layout.columns)]
 
 
 def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
     """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
     color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
-    parts = [draw_rectangle(box, 6, fill, color)]
-    inside = Box(0, 0, box.width - 4)
+    parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
+    room = Box(0, 0, box.width - 2 * TILE_PADDING)
     if shows_term:
-        term_band, inside = _draw_term_band(entry, box)
+        term_band, room = _draw_term_band(entry, box)
         parts.append(term_band)
-    label = shorten_to_width(entry.text, inside.width)
-    was = shorten_to_width(entry.was, inside.width)
-    rows = wrap(entry.text, max(2, int(inside.width / stage_layout.CHARACTER_WIDTH)))
-    has_second_line = box.height >= TWO_LINE_HEIGHT and not (shows_term or was)
-    if len(rows) == 2 and has_second_line:
-        parts += [
-            value(Box(0, y), row, was="", ink=ink) for y, row in zip((-8, 8), rows, strict=True)
-        ]
-    elif box.height >= 30:
-        parts.append(value(inside, label, was, ink))
-    else:
-        parts.append(value(inside, label, was="", ink=ink))
+    parts.append(_draw_entry_text(entry, room, box.height, ink, may_wrap=not shows_term))
     if entry.state == "committed":
         parts.append(_draw_check_mark(box, color))
     return Markup("".join(parts))
 
 
+def _draw_entry_text(entry: Tile, room: Box, height: float, ink: str, *, may_wrap: bool) -> Markup:
+    """Draw an entry's text on two lines if they fit, or else shorten it to one."""
+    was = shorten_to_width(entry.was, room.width) if height >= TRACE_HEIGHT else ""
+    columns = max(2, int(room.width / stage_layout.CHARACTER_WIDTH))
+    rows = wrap(entry.text, columns)
+    has_second_line = may_wrap and height >= TWO_LINE_HEIGHT and not was
+    if len(rows) == 2 and has_second_line:
+        upper = value(Box(0, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
+        lower = value(Box(0, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
+        return Markup(upper + lower)
+    return value(room, shorten_to_width(entry.text, room.width), was, ink)
+
+
 def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
     """Draw the term at the bottom or the left of a tile, and also return the room that remains."""
+    inner_width = box.width - 2 * TILE_PADDING
+    inner_height = box.height - 2 * TILE_PADDING
     if box.height >= TWO_LINE_HEIGHT and not entry.was:
-        band = Box(0, box.height / 2 - 10, box.width - 4, 16)
+        band = Box(0, (inner_height - TERM_BAND) / 2, inner_width, TERM_BAND)
         label = f"term {entry.term}"
-        room = Box(0, -8, box.width - 4)
+        room = Box(0, -TERM_BAND / 2, inner_width)
     else:
-        band = Box(10 - box.width / 2, 0, 16, box.height - 4)
+        band = Box((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
         label = str(entry.term)
-        room = Box(8, 0, box.width - 20)
+        room = Box(TERM_BAND / 2, 0, inner_width - TERM_BAND)
     fill = colors.TERMS[entry.term % len(colors.TERMS)]
-    background = draw_rectangle(band, 4, fill, at=band)
+    background = draw_rectangle(band, rx=4, fill=fill, at=band)
     return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
 
 
 def _draw_check_mark(box: Box, color: str) -> Markup:
     """Draw a check mark on the top right corner of a tile."""
-    x = box.width / 2 - 4
-    y = 4 - box.height / 2
-    disc = element("circle", cx=x, cy=y, r=7, fill=WHITE, stroke=color)
-    left = x - 3.5
+    inset = 4
+    radius = 7
+    x = box.width / 2 - inset
+    y = inset - box.height / 2
+    disc = element("circle", cx=x, cy=y, r=radius, fill=WHITE, stroke=color)
+    left = x - radius / 2
     path = f"M{left:.1f},{y:.1f}l2.5,3l4.5,-6"
     return Markup(disc + element("path", d=path, fill="none", stroke=color, stroke_width=2))
 
 
 def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
     """A slot for each member, and a mark at the majority."""
-    if count.kind == "votes":
-        color = colors.VOTE
-    elif count.reached:
-        color = colors.COMMITTED
-    else:
-        color = colors.ENTRY
-    label = count.wording(layout.meters.width / 7.6)
-    pitch = min(48, (layout.meters.width - 10) / count.slots)
-    left = -(pitch * count.slots + 10) / 2
-    mark_x = left + count.needed * pitch + 5
-    mark = f"M{mark_x:.1f},-10v32"
+    color = _meter_color(count)
+    letter_width = 7.6
+    label = count.wording(layout.meters.width / letter_width)
+    pitch = min(MAX_SLOT_PITCH, (layout.meters.width - MAJORITY_GAP) / count.slots)
+    left = -(pitch * count.slots + MAJORITY_GAP) / 2
+    mark_x = left + count.needed * pitch + MAJORITY_GAP / 2
+    mark = f"M{mark_x:.1f},-10v32"  # a little taller than the slots
     parts = [
-        text(0, -20, label, color, font_size=14, font_weight=700),
+        text(x=0, y=-20, content=label, fill=color, font_size=14, font_weight=BOLD),
         element("path", d=mark, stroke=INK, stroke_width=3),
     ]
     for slot in range(count.slots):
         x = left + (slot + 0.5) * pitch
         if slot >= count.needed:
-            x += 10  # past the mark
-        box = Box(x, 6, pitch - 6, 26)
-        if slot < len(count.yes):
-            name = shorten_to_width(frame.name(count.yes[slot]), box.width)
-            parts += [draw_rectangle(box, 6, color, at=box), text(box.x, 6, name, WHITE)]
-        else:
-            parts.append(draw_rectangle(box, 6, "none", WIRE, at=box))
-            if slot >= count.slots - len(count.no):
-                parts.append(cross(box, 5, color))
+            x += MAJORITY_GAP
+        box = Box(x, y=6, width=pitch - SLOT_GAP, height=26)
+        parts += _draw_meter_slot(count, slot, box, frame)
     return Markup("".join(parts))
+
+
+def _draw_meter_slot(count: Meter, slot: int, box: Box, frame: Frame) -> Iterator[Markup]:
+    """Members that agree fill the slots from the left; refusals cross them out from the right."""
+    color = _meter_color(count)
+    if slot < len(count.yes):
+        name = shorten_to_width(frame.name(count.yes[slot]), box.width)
+        yield draw_rectangle(box, CORNER_RADIUS, color, at=box)
+        yield text(box.x, box.y, name, WHITE)
+        return
+    yield draw_rectangle(box, CORNER_RADIUS, "none", WIRE, at=box)
+    if slot >= count.slots - len(count.no):
+        yield cross(box, size=5, color=color)
+
+
+def _meter_color(count: Meter) -> str:
+    if count.kind == "votes":
+        return colors.VOTE
+    return colors.COMMITTED if count.reached else colors.ENTRY
 
 
 def draw_rectangle(
@@ -377,9 +473,9 @@ def cross(at: Box, size: float, color: str = FAULT) -> Markup:
 def value(at: Box, label: str, was: str, ink: str) -> Markup:
     """The text of a tile, below a trace of the one that it has just replaced."""
     if not was:
-        return text(at.x, at.y, label, ink, font_family=MONO, font_weight=700)
+        return text(at.x, at.y, label, ink, font_family=MONO, font_weight=BOLD)
     trace = text(at.x, at.y - 9, struck(was), ink, font_family=MONO, font_size=11)
-    return Markup(trace + text(at.x, at.y + 7, label, ink, font_family=MONO, font_weight=700))
+    return Markup(trace + text(at.x, at.y + 7, label, ink, font_family=MONO, font_weight=BOLD))
 
 
 def struck(content: str) -> Markup:
@@ -393,11 +489,11 @@ def fitted_text(
     """Draw text that is stretched to its `prose_width`, so that it fits in any font."""
     fit = {"xml:space": "preserve", "lengthAdjust": "spacingAndGlyphs", "text_anchor": "start"}
     width = prose_width(content, size, is_bold=is_bold)
-    weight = 700 if is_bold else None
+    weight = BOLD if is_bold else None
     return text(left, y, content, fill, font_size=size, font_weight=weight, textLength=width, **fit)
 
 
 def text(x: float, y: float, content: str, fill: str = INK, **font: str | float | None) -> Markup:
     """Text, centered on a point."""
-    baseline = y + 0.35 * float(font.get("font_size") or 13)
+    baseline = y + BASELINE_EM * float(font.get("font_size") or FONT_SIZE)
     return element("text", content, x=x or None, y=baseline, fill=fill, **font)
