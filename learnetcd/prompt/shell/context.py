@@ -31,7 +31,7 @@ class Context:
     files: FileSystem
     variables: dict[str, str] = field(default_factory=lambda: {"?": "0", "HOME": HOME, "PWD": HOME})
     exported: set[str] = field(default_factory=lambda: {"HOME", "PWD"})
-    """What `sh -c` and other programs inherit: `NAME` for a variable, `NAME ()` for a function."""
+    """The names that `sh -c` and other programs inherit. A function's ends in empty parentheses."""
     functions: dict[str, Script] = field(default_factory=dict)
     arguments: Sequence[str] = ()
     depth: int = 0
