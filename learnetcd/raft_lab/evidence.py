@@ -16,6 +16,9 @@ from learnetcd.tiny.raft import Entry, Snapshot
 
 Findings = Iterator[Finding]
 
+NO_RULE = ""
+"""Cited if the run does not show which rule was broken."""
+
 
 def first_forbidden_event(history: History) -> Finding | None:
     """The first finding. It may name an earlier moment than the one that reveals it."""
@@ -32,7 +35,8 @@ def false_acknowledgment(reply: Sent) -> Finding | None:
     """Return a finding if a follower acknowledges more than it shares with the leader's log."""
     moment = reply.origin
     index = reply.acknowledged
-    if index is None or not (request := moment.received) or not request.is_from_leader:
+    request = moment.received
+    if index is None or not request or not request.is_from_leader:
         return None
     ours = moment.after
     leader = request.origin.after
@@ -119,13 +123,13 @@ def _must_adopt_term(moment: Moment, message: Sent) -> bool:
 def _explain_role(moment: Moment, term: int) -> Finding:
     """Why a member that has learned of a higher term is not a follower at the end of the call."""
     role = moment.after.role
-    has_changed = moment.sets_follower
-    if role == "leader" and (has_changed or moment.before.role != role):
+    has_stepped_down = moment.sets_follower
+    if role == "leader" and (has_stepped_down or moment.before.role != role):
         text = f"learns of term {term}, but wins it in the same call, without any vote of that term"
-        if has_changed:
+        if has_stepped_down:
             text = f"steps down when it {text}"
         return Finding(moment, text, rules.FORGET_VOTES)
-    if has_changed:
+    if has_stepped_down:
         return Finding(moment, f"steps down in term {term}, but ends the same call as a {role}")
     return Finding(moment, f"learns of term {term}, but remains a {role}", rules.NEWER_TERM)
 
@@ -149,33 +153,42 @@ def _check_senders_role(history: History, moment: Moment) -> Findings:
 def _check_single_vote(history: History, moment: Moment, candidate: str) -> Findings:
     """Find an earlier vote for another candidate in this term, and how it was forgotten."""
     term = moment.after.term
-    past = history.until(moment)
-    first = next((m for m in past if m.after.term == term and m.vote not in ("", candidate)), None)
-    if first is None:
-        return
+    for earlier in history.until(moment):
+        if earlier.after.term == term and earlier.vote and earlier.vote != candidate:
+            yield from _check_vote_survives(history, earlier, moment)
+            text = (
+                f"votes for {candidate} in term {term}, in which it has already voted for "
+                f"{earlier.vote}"
+            )
+            yield Finding(moment, text, rules.VOTE_ONCE)
+            return
+
+
+def _check_vote_survives(history: History, first: Moment, second: Moment) -> Findings:
+    """Find the write or the restart that lost a member's first vote before it cast a second."""
+    term = first.after.term
     vote = f"its vote for {first.vote} in term {term}"
-    since = past[past.index(first) : -1]
+    past = history.until(second)
+    between = past[past.index(first) : -1]
 
     def is_saved(view: View) -> bool:
         return saved_state(view.disk) == (term, first.vote)
 
-    erasing = next((m for m in since if is_saved(m.before) and not is_saved(m.after)), None)
-    if erasing and not erasing.starts_new_file:
-        yield Finding(erasing, f"erases {vote}, although the term is the same", rules.VOTE_ONCE)
-    restart = next((m for m in reversed(since) if m.step.event.is_crash), None)
-    if restart and (restart is since[-1] or not is_saved(restart.after)):
+    def erases_vote(moment: Moment) -> bool:
+        return is_saved(moment.before) and not is_saved(moment.after)
+
+    erasure = next(filter(erases_vote, between), None)
+    if erasure and not erasure.starts_new_file:
+        yield Finding(erasure, f"erases {vote}, although the term is the same", rules.VOTE_ONCE)
+    restart = next((moment for moment in reversed(between) if moment.step.event.is_crash), None)
+    if restart and (restart is between[-1] or not is_saved(restart.after)):
         yield _explain_loss(history, first, restart, vote, is_saved)
-    text = f"votes for {candidate} in term {term}, in which it has already voted for {first.vote}"
-    yield Finding(moment, text, rules.VOTE_ONCE)
 
 
 def _check_victory(history: History, moment: Moment) -> Findings:
-    voters = {moment.name}
-    for sent in history.received_in_term(moment):
-        question = sent.origin.received
-        is_earlier = question and question.origin.after.term < sent.term  # such as a pre-vote
-        if sent.fields.get("granted", True) and sent.kind != "RequestVote" and not is_earlier:
-            voters.add(sent.sender)
+    """A new leader needs the votes of a majority, including its own."""
+    voters = {sent.sender for sent in history.received_in_term(moment) if _may_be_vote(sent)}
+    voters.add(moment.name)
     if len(voters) < history.quorum:
         count = f"{len(voters)} of {len(history.by_member)} members"
         text = f"becomes the leader of term {moment.after.term} with the votes of only {count}"
@@ -183,31 +196,62 @@ def _check_victory(history: History, moment: Moment) -> Findings:
     yield from _check_single_vote(history, moment, moment.name)
 
 
+def _may_be_vote(sent: Sent) -> bool:
+    """Whether a message may grant a vote. Students can name their own messages and fields."""
+    request = sent.origin.received
+    if request and request.origin.after.term < sent.term:
+        return False  # the request was sent in an earlier term, as a pre-vote is
+    return sent.kind != "RequestVote" and bool(sent.fields.get("granted", True))
+
+
 def _check_voters_log(history: History, moment: Moment) -> Findings:
-    if (request := moment.received) and moment.vote == request.sender:
-        theirs = request.origin.after.end
-        ours = moment.before.end
-        votes = (m for m in history.until(moment) if m.vote and m.after.term == request.term)
-        if theirs < ours and next(votes, moment) is moment:  # it may repeat an earlier vote
-            text = f"votes for {request.sender}, whose log ends at {_position(*theirs)}, although "
-            yield Finding(moment, f"{text}its own ends at {_position(*ours)}", rules.UP_TO_DATE)
+    """A candidate's log must be at least as up to date as its voter's (§5.4.1)."""
+    request = moment.received
+    if not request or moment.vote != request.sender:
+        return
+    theirs = request.origin.after.end
+    ours = moment.before.end
+    if theirs >= ours:
+        return
+    past = history.until(moment)[:-1]
+    if any(earlier.vote and earlier.after.term == request.term for earlier in past):
+        return  # it may be repeating a vote from before its log grew
+    text = (
+        f"votes for {request.sender}, whose log ends at {_position(*theirs)}, although its own "
+        f"ends at {_position(*ours)}"
+    )
+    yield Finding(moment, text, rules.UP_TO_DATE)
+
+
+# --- Requests -------------------------------------------------------------------------------------
 
 
 def _check_request(sent: Sent) -> Findings:
-    """A request must describe its sender's log truthfully."""
+    """A request must describe its sender's log truthfully, in the fields that it has."""
+    if sent.kind == "RequestVote" and sent.asks_for_vote:
+        yield from _check_vote_request(sent)
+    elif sent.kind == "AppendEntries":
+        yield from _check_append_request(sent)
+
+
+def _check_vote_request(sent: Sent) -> Findings:
+    end = sent.origin.after.end
+    last_term, last_index = end
+    claim = sent.fields.get("last_term", last_term), sent.fields.get("last_index", last_index)
+    if claim != end:
+        text = f"says that its log ends at {_position(*claim)}, not at {_position(*end)}"
+        yield Finding(sent.origin, text, rules.VOTE_REQUEST)
+
+
+def _check_append_request(sent: Sent) -> Findings:
     moment = sent.origin
     view = moment.after
     fields = sent.fields
-    last_term, last_index = view.end
-    if sent.kind == "RequestVote" and sent.asks_for_vote:
-        claim = fields.get("last_term", last_term), fields.get("last_index", last_index)
-        if claim != view.end:
-            text = f"says that its log ends at {_position(*claim)}, not at {_position(*view.end)}"
-            yield Finding(moment, text, rules.VOTE_REQUEST)
-    if sent.kind != "AppendEntries" or (index := sent.previous_index) is None:
+    index = sent.previous_index
+    if index is None:
         return
-    if index > last_index:
-        text = f"sends previous_index={index}, but its log ends at index {last_index}"
+    if index > view.last_index:
+        text = f"sends previous_index={index}, but its log ends at index {view.last_index}"
         yield Finding(moment, text, rules.APPEND_REQUEST)
     term = view.term_at(index)
     entries = sent.entries
@@ -227,53 +271,51 @@ def _check_request(sent: Sent) -> Findings:
 
 
 def _check_log(moment: Moment) -> Findings:
-    before = moment.before
+    """Only a compaction, a leader or a leader's request may change a log."""
     after = moment.after
     request = moment.received
-    dropped = [entry for entry in before.entries if not after.holds(entry)]
     if moment.step.event.kind == "compact":
-        text = f"takes a snapshot at index {after.snapshot.index}, and"
-        if dropped:
-            yield Finding(moment, f"{text} drops {describe(dropped[0])} too", rules.COMPACT)
+        yield from _check_compaction(moment)
     elif after.role == "leader":
-        if dropped:
-            yield Finding(moment, f"drops {describe(dropped[0])} as the leader", rules.APPEND_ONLY)
-        for previous, entry in after.entries_with_previous():
-            is_next = (entry.index, entry.term) == (previous.index + 1, after.term)
-            if entry not in before.entries and not is_next:
-                text = f"appends {_position(entry.term, entry.index)} after index {previous.index}"
-                yield Finding(moment, f"{text} in term {after.term}", rules.APPEND_COMMAND)
+        yield from _check_leaders_log(moment)
     elif request and request.is_from_leader and request.term == after.term:
         if request.snapshot:
-            yield from _check_installation(moment, request.snapshot, dropped)
+            yield from _check_installation(moment, request.snapshot)
         else:
-            yield from _check_append(moment, request, dropped)
-    elif added := [entry for entry in after.entries if entry not in before.entries]:
+            yield from _check_append(moment, request)
+    elif added := _added_entries(moment):
         text = f"appends {describe(added[0])} as a {after.role}, without a leader's request"
         yield Finding(moment, text, rules.ONLY_LEADERS)
 
 
-def _check_append(moment: Moment, request: Sent, dropped: list[Entry]) -> Findings:
-    before = moment.before
+def _check_compaction(moment: Moment) -> Findings:
+    if dropped := _first_dropped(moment):
+        index = moment.after.snapshot.index
+        text = f"takes a snapshot at index {index}, and drops {describe(dropped)} too"
+        yield Finding(moment, text, rules.COMPACT)
+
+
+def _check_leaders_log(moment: Moment) -> Findings:
+    """A leader only appends, at the next index and in its own term."""
+    term = moment.after.term
+    if dropped := _first_dropped(moment):
+        yield Finding(moment, f"drops {describe(dropped)} as the leader", rules.APPEND_ONLY)
+    for previous, entry in moment.after.entries_with_previous():
+        is_next = entry.index == previous.index + 1 and entry.term == term
+        if entry not in moment.before.entries and not is_next:
+            text = f"appends {_position(entry.term, entry.index)} after index {previous.index}"
+            yield Finding(moment, f"{text} in term {term}", rules.APPEND_COMMAND)
+
+
+def _check_append(moment: Moment, request: Sent) -> Findings:
+    """Check a follower against Figure 2's steps for the receiver of AppendEntries."""
     after = moment.after
-    leader = request.origin.after
-    added = [entry for entry in after.entries if entry not in before.entries]
-    index = request.previous_index
-    is_match = False
-    if after.snapshot.index != before.snapshot.index:  # sent in a form of the student's own
-        return
-    if index is not None and (term := leader.term_at(index)) is not None:
-        is_match = before.matches(index, term)
-        accepts = any((reply.acknowledged or 0) >= index for reply in moment.replies)
-        if not is_match and (added or accepts):
-            text = f"accepts a request that follows {_position(term, index)}, which it lacks"
-            yield Finding(moment, text, rules.CONSISTENCY_CHECK)
-    if dropped and (dropped[0] in leader.entries or dropped[0].term == request.term):
-        text = f"drops {describe(dropped[0])}, which conflicts with nothing in the request"
-        yield Finding(moment, text, rules.TRUNCATE)
-    # A follower may answer a request from before its commit index without looking at the entries.
-    must_store = is_match and (index or 0) >= max(before.commit_index, before.snapshot.index)
-    if must_store or added:
+    if after.snapshot.index != moment.before.snapshot.index:
+        return  # the request held a snapshot, in a form of the student's own
+    yield from _check_previous_entry(moment, request)
+    yield from _check_truncation(moment, request)
+    must_store = _must_store(moment.before, request)
+    if must_store or _added_entries(moment):
         yield from _check_conflict(moment, request)
     for previous, entry in after.entries_with_previous():
         if entry.index != previous.index + 1:
@@ -283,6 +325,39 @@ def _check_append(moment: Moment, request: Sent, dropped: list[Entry]) -> Findin
     if must_store and missing:
         text = f"has the previous entry, but does not store {describe(missing[0])}"
         yield Finding(moment, text, rules.APPEND_NEW)
+
+
+def _check_previous_entry(moment: Moment, request: Sent) -> Findings:
+    """A follower must reject a request unless it has the entry that precedes the new ones."""
+    index = request.previous_index
+    if index is None:
+        return
+    term = request.origin.after.term_at(index)
+    if term is None:
+        return
+    accepts = any((reply.acknowledged or 0) >= index for reply in moment.replies)
+    if not moment.before.matches(index, term) and (accepts or _added_entries(moment)):
+        text = f"accepts a request that follows {_position(term, index)}, which it lacks"
+        yield Finding(moment, text, rules.CONSISTENCY_CHECK)
+
+
+def _check_truncation(moment: Moment, request: Sent) -> Findings:
+    """A follower must keep the entries that its leader has, or has created since the request."""
+    leader = request.origin.after
+    dropped = _first_dropped(moment)
+    if dropped and (dropped in leader.entries or dropped.term == request.term):
+        text = f"drops {describe(dropped)}, which conflicts with nothing in the request"
+        yield Finding(moment, text, rules.TRUNCATE)
+
+
+def _must_store(follower: View, request: Sent) -> bool:
+    """Whether every correct follower would store a request's entries."""
+    index = request.previous_index
+    # A follower may answer a request from before its commit index without looking at the entries.
+    if index is None or index < max(follower.commit_index, follower.snapshot.index):
+        return False
+    leader = request.origin.after
+    return follower.matches(index, leader.term_at(index))
 
 
 def _check_conflict(moment: Moment, request: Sent) -> Findings:
@@ -298,7 +373,8 @@ def _check_conflict(moment: Moment, request: Sent) -> Findings:
             yield Finding(moment, f"{text} conflicts with its log", rules.REPLACE_CONFLICT)
 
 
-def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]) -> Findings:
+def _check_installation(moment: Moment, snapshot: Snapshot) -> Findings:
+    """Check a follower against Figure 13's steps for the receiver of InstallSnapshot."""
     before = moment.before
     after = moment.after
     ending = f"the snapshot ends at {_position(snapshot.term, snapshot.index)}"
@@ -306,8 +382,8 @@ def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]
         text = f"replaces its snapshot at index {before.snapshot.index} by an older one"
         yield Finding(moment, text, rules.OLD_SNAPSHOT)
     elif before.matches(snapshot.index, snapshot.term):
-        if dropped:
-            text = f"drops {describe(dropped[0])}, although {ending}, which it has"
+        if dropped := _first_dropped(moment):
+            text = f"drops {describe(dropped)}, although {ending}, which it has"
             yield Finding(moment, text, rules.KEEP_TAIL)
     elif after.snapshot != snapshot:
         yield Finding(moment, f"does not install it: {ending}, which it lacks", rules.INSTALL)
@@ -316,18 +392,16 @@ def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]
         yield Finding(moment, text, rules.DISCARD_LOG)
 
 
+def _added_entries(moment: Moment) -> list[Entry]:
+    return [entry for entry in moment.after.entries if entry not in moment.before.entries]
+
+
+def _first_dropped(moment: Moment) -> Entry | None:
+    """Return the first entry that has left the log without being covered by the snapshot."""
+    return next((entry for entry in moment.before.entries if not moment.after.holds(entry)), None)
+
+
 # --- Commits --------------------------------------------------------------------------------------
-
-
-def _newly_committed(moment: Moment) -> list[Entry]:
-    start = 0 if moment.step.event.is_crash else moment.before.commit_index
-    end = moment.after.commit_index
-    return [entry for entry in moment.after.entries if start < entry.index <= end]
-
-
-def _first_commits(moment: Moment, committed: dict[int, Entry]) -> list[Entry]:
-    """Return the entries that this member is the first to commit."""
-    return [entry for entry in _newly_committed(moment) if committed.get(entry.index) != entry]
 
 
 def _check_commit(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
@@ -335,8 +409,8 @@ def _check_commit(history: History, moment: Moment, committed: dict[int, Entry])
     request = moment.received
     entries = _first_commits(moment, committed)
     is_from_leader = request and request.is_from_leader and not request.snapshot
-    rule = rules.FOLLOWER_COMMIT if is_from_leader else ""
-    _, last_index = after.end
+    rule = rules.FOLLOWER_COMMIT if is_from_leader else NO_RULE
+    last_index = after.last_index
     if after.commit_index > last_index:
         text = f"has commit index {after.commit_index}, but its log ends at index {last_index}"
         yield Finding(moment, text, rule)
@@ -344,34 +418,56 @@ def _check_commit(history: History, moment: Moment, committed: dict[int, Entry])
         yield from _check_majority(history, moment, entries[-1])
     elif entries:
         text = f"commits {describe(entries[0])}, which no leader has committed"
-        if request and (leader := request.origin.after).holds(entries[0]):
-            was_told_the_truth = leader.commit_index in request.fields.values()
-            if not was_told_the_truth:
-                rule = ""
+        if request and _may_have_misled(request, entries[0]):
+            rule = NO_RULE
         yield Finding(moment, text, rule)
 
 
+def _may_have_misled(request: Sent, entry: Entry) -> bool:
+    """Whether the sender has an entry, but no field of its request is its true commit index."""
+    sender = request.origin.after
+    return sender.holds(entry) and sender.commit_index not in request.fields.values()
+
+
 def _check_majority(history: History, moment: Moment, entry: Entry) -> Findings:
+    """A leader commits an entry of its own term, once a majority has it."""
     replies = history.received_in_term(moment)
     size = len(history.by_member)
     holders = {moment.name} | {sent.sender for sent in replies if sent.origin.after.holds(entry)}
     if len(holders) < history.quorum:
-        rule = rules.LEADER_COMMIT
-        for reply in replies:
-            if reply.sender in holders or reply.fields.get("success") is False:
-                continue
-            claims_entry = (reply.acknowledged or 0) >= entry.index
-            if claims_entry and (finding := false_acknowledgment(reply)):
-                yield finding
-            numbers = [value for value in reply.fields.values() if type(value) is int]
-            if reply.acknowledged is None and max(numbers, default=0) >= entry.index:
-                rule = ""  # this may be a false acknowledgment
         count = f"{len(holders)} of {size} members"
         text = f"commits {describe(entry)}, but this term's replies show it on only {count}"
-        yield Finding(moment, text, rule)
+        other_replies = [reply for reply in replies if reply.sender not in holders]
+        yield _explain_early_commit(moment, text, entry, other_replies)
     if entry.term != moment.after.term and len(holders) < size:  # §5.4.2 allows it on all
         text = f"commits {describe(entry)} in term {moment.after.term} by counting its replicas"
         yield Finding(moment, text, rules.OWN_TERM)
+
+
+def _explain_early_commit(moment: Moment, text: str, entry: Entry, replies: list[Sent]) -> Finding:
+    """Blame the leader, unless it was misled by the `replies` of followers that lack the entry."""
+    rule = rules.LEADER_COMMIT
+    for reply in replies:
+        if reply.fields.get("success") is False:
+            continue
+        if reply.acknowledged is None:
+            numbers = [value for value in reply.fields.values() if type(value) is int]
+            if max(numbers, default=0) >= entry.index:
+                rule = NO_RULE  # this may be a false acknowledgment
+        elif reply.acknowledged >= entry.index and (finding := false_acknowledgment(reply)):
+            return finding
+    return Finding(moment, text, rule)
+
+
+def _first_commits(moment: Moment, committed: dict[int, Entry]) -> list[Entry]:
+    """Return the entries that this member is the first to commit."""
+    return [entry for entry in _newly_committed(moment) if committed.get(entry.index) != entry]
+
+
+def _newly_committed(moment: Moment) -> list[Entry]:
+    start = 0 if moment.step.event.is_crash else moment.before.commit_index
+    end = moment.after.commit_index
+    return [entry for entry in moment.after.entries if start < entry.index <= end]
 
 
 # --- Restarts -------------------------------------------------------------------------------------

@@ -28,6 +28,8 @@ HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
 MAX_RECORDS = 3
 MAX_MESSAGES = 2
+MISTAKE = "mistake"
+"""The label of the shot in which a rule is first broken."""
 REPLIES = {"ballot": "grants it", "crossed-ballot": "denies it", "reject": "rejects it"}
 INPUTS = ("__init__", "tick", "step", "propose", "compact")
 SETS_FOLLOWER = re.compile(r"\s*[\w., ]+=[^=#]*follower", re.IGNORECASE)
@@ -67,7 +69,9 @@ def verdict(failure: Failure | RetryFailure) -> str:
     error = failure.error
     if error.is_violation:
         return f"{error.headline}: {error.detail}"
-    return f"The interface is misused: {error.detail}" if error.title == INTERFACE else error.detail
+    if error.title == INTERFACE:
+        return f"The interface is misused: {error.detail}"
+    return error.detail
 
 
 def record(program: Program, failure: Failure, suspects: Sequence[str] = ()) -> Film:
@@ -81,36 +85,9 @@ def record(program: Program, failure: Failure, suspects: Sequence[str] = ()) -> 
     cause = find_cause(camera.history, failure, camera.fault_moments)
     advice = camera.advise(cause) if cause else ""
     rule = cause.rule if cause else ""
-    camera.add_verdict(advice, camera.blame(suspects))
+    code = camera.blame(suspects)
+    camera.add_verdict(advice, code)
     return Film(failure.test.name, camera.beats(), fault_beats, advice, rule)
-
-
-def calls_of_last_input(calls: list[code_view.Call]) -> list[code_view.Call]:
-    """Leave out the idle ticks before a timeout, and the calls with which the tests read a log."""
-    for start, call in reversed(list(enumerate(calls))):
-        if not call.callers and call.function in INPUTS:
-            return [call, *takewhile(lambda inner: inner.callers, calls[start + 1 :])]
-    return []
-
-
-def without_decisive_line(code: code_view.CodeView) -> code_view.CodeView:
-    """Point at no line, for a run that shows only which function is wrong."""
-    lines = tuple(replace(line, is_decisive=False) for line in code.lines)
-    return replace(code, lines=lines)
-
-
-def name_entries(entries: list[Entry]) -> str:
-    """`entry 2`, or `entries 2 to 4`."""
-    first, last = entries[0].index, entries[-1].index
-    return f"entry {first}" if first == last else f"entries {first} to {last}"
-
-
-def list_records(records: list[Record]) -> str:
-    """The newest few of some records."""
-    shown = ", ".join(map(str, records[-MAX_RECORDS:])) or "nothing"
-    if len(records) > MAX_RECORDS:
-        return f"{shown} after {len(records) - MAX_RECORDS} more"
-    return shown
 
 
 class Camera:
@@ -121,12 +98,14 @@ class Camera:
         self.failure = failure
         self.animation = Animation(cluster.names)
         self.absent: list[str] = []
+        """The members that are drawn as down."""
         self.history = History(cluster)
         self.healed_at = 0
         """The number of the shot at which the faults end, or 0 until they do."""
         self.fault_moments = 0
         """The number of moments in `history` before that."""
         self.arrived: set[Packet] = set()
+        """The messages whose delivery has been shown."""
         self.forgotten_votes: dict[tuple[str, int], int] = {}
         """By voter and term: how many of its votes a restart has lost."""
         self.has_restarts = any(event.is_crash for event in failure.events)
@@ -140,13 +119,17 @@ class Camera:
     @property
     def is_full(self) -> bool:
         """Whether the film is long enough."""
-        return 0 < self.healed_at < len(self.shots) - HEALTHY_BEATS
+        has_healed = self.healed_at > 0
+        return has_healed and len(self.shots) > self.healed_at + HEALTHY_BEATS
+
+    # -- during the run ------------------------------------------------------------------------
 
     @contextmanager
     def trace(self) -> Iterator[None]:
         """Record the lines that one call into the student's code runs."""
         program = self.cluster.program
-        with code_view.record({str(program.path): program.source}) as self.calls:
+        with code_view.record({str(program.path): program.source}) as calls:
+            self.calls = calls
             yield
         if self.is_full:
             program.around_call = nullcontext
@@ -157,9 +140,10 @@ class Camera:
         self.absent = self.failure.goal.absent.split()
         self.healed_at = len(self.shots)
         self.fault_moments = len(self.history.moments)
-        verb = "is" if len(self.absent) == 1 else "are"
-        down = f"{join_with_and(self.absent)} {verb} down. " if self.absent else ""
-        caption = f"{down}From now on, all clocks run and no message is lost."
+        caption = "From now on, all clocks run and no message is lost."
+        if self.absent:
+            verb = "is" if len(self.absent) == 1 else "are"
+            caption = f"{join_with_and(self.absent)} {verb} down. {caption}"
         if deposed := self.failure.goal.deposed:
             caption += f" Copies of {deposed}'s old heartbeats keep arriving."
         self.shots.append(Shot("heal", caption, self._frame(), label="healthy"))
@@ -167,29 +151,36 @@ class Camera:
     def on_step(self, step: Step) -> None:
         """Add a shot, unless nothing happened or the film is long enough."""
         self.history.add(step)
-        if step.event.packet and not self.is_full:
-            lines = (call.source.lines[n - 1] for call in self.calls for n in call.lines)
-            self.history.moments[-1].sets_follower = any(map(SETS_FOLLOWER.match, lines))
-        if self.is_full or (step.is_idle and step.event.kind == "tick"):
+        event = step.event
+        if self.is_full or (step.is_idle and event.kind == "tick"):
             return
-        member = self.cluster.members[step.event.member]
-        if step.event.kind == "crash":
+        member = self.cluster.members[event.member]
+        caption = self._caption(member, step)
+        if event.packet:
+            self.history.moments[-1].sets_follower = any(map(_sets_follower, self.calls))
+            self.arrived.add(event.packet)
+        if event.kind == "crash":
             self.absent.append(member.name)
+        vote = self._vote(member)
+        if event.is_crash and vote and vote != member.saved_vote:
+            self._forget_votes(member)
+            caption += f" Its vote for {vote} is not on its disk."
+        self.shots.append(self._shot(member, step, caption))
+
+    def _forget_votes(self, member: Member) -> None:
+        voter = member.name, member.term
+        self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])
+
+    def _shot(self, member: Member, step: Step, caption: str) -> Shot:
+        kind = "timeout" if step.event.kind == "tick" else step.event.kind
         has_won = member.role == "leader" and step.before.role != "leader"
         label = f"{member.name} leads" if has_won else ""
-        actions = [self._describe_input(step), *self._effects(member, step)]
-        caption = f"{member.name} {join_with_and(actions)}."
-        if step.event.is_crash and (vote := self._vote(member)) and vote != member.saved_vote:
-            voter = member.name, member.term
-            self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])
-            caption += f" Its vote for {vote} is not on its disk."
-        kind = "timeout" if step.event.kind == "tick" else step.event.kind
         calls = calls_of_last_input(self.calls)
         why = self._why(step)
         code = self._code(member, step, calls)
-        self.shots.append(Shot(kind, caption, self._frame(), why, label, step, calls, code))
-        if step.event.packet:
-            self.arrived.add(step.event.packet)
+        return Shot(kind, caption, self._frame(), why, label, step, calls, code)
+
+    # -- after the run -------------------------------------------------------------------------
 
     def advise(self, cause: Finding) -> str:
         """Return the advice for a finding, and label its shot as the mistake."""
@@ -200,7 +191,7 @@ class Camera:
             if number := self._shot_during_faults(moment):
                 place = f"in step {number}"
                 shot = self.shots[number]
-                self.shots[number] = replace(shot, label="mistake", why=f"{text} {shot.why}")
+                self.shots[number] = replace(shot, label=MISTAKE, why=f"{text} {shot.why}")
             text = f"The first mistake happens {place}: {text}"
         return f"{text}\nReread {cause.rule}" if cause.rule else text
 
@@ -218,21 +209,31 @@ class Camera:
 
         For a violation, it points at a line only if that is one of the `suspects`.
         """
-        mistakes = [number for number, shot in enumerate(self.shots) if shot.label == "mistake"]
-        numbers = mistakes or range(len(self.shots))[::-1]
-        if not self.failure.error.is_violation:
-            return self.shots[numbers[0]].code
+        numbers = [number for number, shot in enumerate(self.shots) if shot.label == MISTAKE]
+        if not numbers:
+            numbers = list(reversed(range(len(self.shots))))
+        number = numbers[0]
+        if self.failure.error.is_violation:
+            number, code = self._find_suspect(numbers, suspects)
+            self.shots[number] = replace(self.shots[number], code=code)
+        return self.shots[number].code
+
+    def _find_suspect(
+        self, numbers: list[int], suspects: Sequence[str]
+    ) -> tuple[int, code_view.CodeView | None]:
+        """Return the first of these shots that ran a suspected line, and a view of that line.
+
+        If none did, return the first shot, and a view that points at no line.
+        """
         for number, line in product(numbers, suspects):
             shot = self.shots[number]
-            if shot.code and (calls := [call for call in shot.calls if call.has_run(line)]):
-                code = code_view.view_of(calls[-1], shot.code.member, line)
-                self.shots[number] = replace(shot, code=code)
-                return code
-        shot = self.shots[numbers[0]]
-        if shot.code:
-            shot = replace(shot, code=without_decisive_line(shot.code))
-            self.shots[numbers[0]] = shot
-        return shot.code
+            calls = [call for call in shot.calls if call.has_run(line)]
+            if shot.code and calls:
+                return number, code_view.view_of(calls[-1], shot.code.member, line)
+        code = self.shots[numbers[0]].code
+        if code:
+            code = without_decisive_line(code)
+        return numbers[0], code
 
     def add_verdict(self, advice: str, code: code_view.CodeView | None) -> None:
         """End with the violation, on the cluster as it is by then."""
@@ -248,16 +249,16 @@ class Camera:
         }
         resting: list[Packet] = []
         for number, shot in enumerate(self.shots):
-            sent = shot.step.sent if shot.step else []
-            flights = []
-            if shot.step:
-                is_healed = 0 < self.healed_at < number
-                arriving = sent if is_healed else last_delivery
-                flights = self._flights(shot.step, arriving)
             resting = [packet for packet in resting if last_delivery[packet] > number]
-            resting += [packet for packet in sent if packet in last_delivery]
+            flights = []
+            name = ""
+            if step := shot.step:
+                is_healed = 0 < self.healed_at < number
+                arriving = step.sent if is_healed else last_delivery
+                flights = self._flights(step, arriving)
+                resting += [packet for packet in step.sent if packet in last_delivery]
+                name = step.event.member
             frame = replace(shot.frame, messages=tuple(map(self._draw, resting)))
-            name = shot.step.event.member if shot.step else ""
             self.animation.add(
                 shot.kind, shot.caption, frame, *flights, why=shot.why, label=shot.label, focus=name
             )
@@ -280,17 +281,14 @@ class Camera:
 
     # -- captions ------------------------------------------------------------------------------
 
+    def _caption(self, member: Member, step: Step) -> str:
+        actions = [self._describe_input(step), *self._effects(member, step)]
+        return f"{member.name} {join_with_and(actions)}."
+
     def _describe_input(self, step: Step) -> str:
         event = step.event
         if event.packet:
-            drawn = self._draw(event.packet)
-            message: Any = self.cluster.messages[event.packet]
-            noun = NOUNS.get(drawn.kind)
-            if drawn.kind == "entry":
-                noun = name_entries(message.body.entries)
-            age = f" (sent in term {message.term})" if message.term < step.before.term else ""
-            again = " again" if event.packet in self.arrived else ""
-            return f"receives {noun or drawn.label} from {event.packet.sender}{again}{age}"
+            return self._describe_delivery(event.packet, step.before.term)
         if event.kind in ("tick", "timeout"):
             if step.before.role == "leader" and step.sent:
                 return "sends heartbeats"
@@ -302,69 +300,40 @@ class Camera:
             "compact": "takes a snapshot",
         }[event.kind]
 
+    def _describe_delivery(self, packet: Packet, receiver_term: int) -> str:
+        drawn = self._draw(packet)
+        message: Any = self.cluster.messages[packet]
+        noun = NOUNS.get(drawn.kind) or drawn.label
+        if drawn.kind == "entry":
+            noun = name_entries(message.body.entries)
+        text = f"receives {noun} from {packet.sender}"
+        if packet in self.arrived:
+            text += " again"
+        if message.term < receiver_term:
+            text += f" (sent in term {message.term})"
+        return text
+
     def _effects(self, member: Member, step: Step) -> list[str]:
-        before = step.before
         if step.event.torn_at is not None:
             return [f"loses power after saving {step.event.torn_at} of its new records"]
         if step.event.kind == "restart":
             return []
-        effects = []
-        for packet in step.sent:
-            is_reply = step.event.packet and packet.receiver == step.event.packet.sender
-            if is_reply and (reply := REPLIES.get(self._draw(packet).kind)):
-                effects.append(reply)
-        if member.role != before.role and member.role == "follower":
-            effects.append("steps down")
-        elif member.role != "follower" and (member.role, member.term) != (before.role, before.term):
-            verb = "leads" if member.role == "leader" else "campaigns in"
-            effects.append(f"{verb} term {member.term}")
-        effects += self._log_changes(member, step)
+        effects = self._replies(step) + _role_changes(member, step) + _log_changes(member, step)
         if self._has_committed(member):
             effects.append(f"commits index {member.commit_index}")
         return effects
+
+    def _replies(self, step: Step) -> list[str]:
+        request = step.event.packet
+        if request is None:
+            return []
+        replies = [self._draw(packet) for packet in step.sent if packet.receiver == request.sender]
+        return [REPLIES[reply.kind] for reply in replies if reply.kind in REPLIES]
 
     def _has_committed(self, member: Member) -> bool:
         """Whether a member's commit index has advanced since the previous shot."""
         drawn = self.shots[-1].frame.members[self.cluster.names.index(member.name)]
         return member.commit_index > drawn.commit_index
-
-    def _log_changes(self, member: Member, step: Step) -> list[str]:
-        """What is gone from the log and, where that is in question, what is still there."""
-        old = [entry for entry in step.before.entries if entry.index > member.snapshot.index]
-        dropped = [entry for entry in old if entry not in member.entries]
-        kept = [entry for entry in old if entry in member.entries]
-        is_new_snapshot = member.snapshot.index != step.before.snapshot.index
-        changes = ["installs it"] if is_new_snapshot and step.event.packet else []
-        if dropped:
-            change = f"drops {name_entries(dropped)}"
-            if len(dropped) == 1 and dropped[0].command:
-                change += f" ({dropped[0].command})"
-            changes.append(change)
-            kept = [entry for entry in kept if entry.index > dropped[0].index]
-        if kept and (dropped or is_new_snapshot):
-            changes.append(f"keeps {name_entries(kept)}")
-        return changes
-
-    def _code(
-        self, member: Member, step: Step, calls: list[code_view.Call]
-    ) -> code_view.CodeView | None:
-        """The function that failed, or else the one that had the step's main effect."""
-        clue = ""  # text to look for in the student's lines
-        if step.has_failed:
-            calls = [call for call in self.calls if call.raised_at][-1:] or calls
-            if self.failure.error.title == ENDLESS_LOOP:
-                clue = "while "
-        elif step.event.kind == "restart":
-            clue = "saved"
-        elif self._has_committed(member) and member.role == step.before.role == "leader":
-            clue = "commit_index = "
-        elif member.role == "follower" and step.before.role != "follower" and not step.sent:
-            clue = '"follower"'
-        call = code_view.most_relevant(calls, clue)
-        if not call:
-            return None
-        highlight = clue if step.has_failed else ""
-        return code_view.view_of(call, member.name, highlight)
 
     def _why(self, step: Step) -> str:
         """The call into the student's code, and the records and messages that it queued."""
@@ -379,12 +348,49 @@ class Camera:
             call = f"step(term {messages[event.packet].term}, {messages[event.packet].body})"
         if step.has_failed:
             return f"{call} failed. The next step shows the error."
-        listed = step.sent[:MAX_MESSAGES]
-        unlisted = len(step.sent) - len(listed)
-        sent = [f"{messages[packet].body} to {packet.receiver}" for packet in listed]
-        more = f", and {unlisted} more" if unlisted else ""
-        saved = f" saved {list_records(step.saved)} and" if self.has_restarts else ""
-        return f"{call}{saved} sent {' and '.join(sent) or 'nothing'}{more}."
+        sent = self._list_messages(step.sent)
+        if self.has_restarts:
+            return f"{call} saved {list_records(step.saved)} and sent {sent}."
+        return f"{call} sent {sent}."
+
+    def _list_messages(self, packets: list[Packet]) -> str:
+        if not packets:
+            return "nothing"
+        shown = " and ".join(
+            f"{self.cluster.messages[packet].body} to {packet.receiver}"
+            for packet in packets[:MAX_MESSAGES]
+        )
+        if len(packets) > MAX_MESSAGES:
+            return f"{shown}, and {len(packets) - MAX_MESSAGES} more"
+        return shown
+
+    # -- code ----------------------------------------------------------------------------------
+
+    def _code(
+        self, member: Member, step: Step, calls: list[code_view.Call]
+    ) -> code_view.CodeView | None:
+        """The function that failed, or else the one that had the step's main effect."""
+        failed_calls = [call for call in self.calls if call.raised_at]
+        if step.has_failed and failed_calls:
+            calls = [failed_calls[-1]]
+        clue = self._clue(member, step)
+        call = code_view.most_relevant(calls, clue)
+        if not call:
+            return None
+        highlight = clue if step.has_failed else ""
+        return code_view.view_of(call, member.name, highlight)
+
+    def _clue(self, member: Member, step: Step) -> str:
+        """Return text that the relevant function probably contains, or "" if none is known."""
+        if step.has_failed:
+            return "while " if self.failure.error.title == ENDLESS_LOOP else ""
+        if step.event.kind == "restart":
+            return "saved"
+        if self._has_committed(member) and member.role == step.before.role == "leader":
+            return "commit_index = "
+        if member.role == "follower" and step.before.role != "follower" and not step.sent:
+            return '"follower"'
+        return ""
 
     # -- pictures ------------------------------------------------------------------------------
 
@@ -406,3 +412,70 @@ class Camera:
         return self.animation.member(
             member.name, role, member.term, self._vote(member), member, member.commit_index
         )
+
+
+# -- reading the traced calls ------------------------------------------------------------------
+
+
+def calls_of_last_input(calls: list[code_view.Call]) -> list[code_view.Call]:
+    """Leave out the idle ticks before a timeout, and the calls with which the tests read a log."""
+    for start, call in reversed(list(enumerate(calls))):
+        if not call.callers and call.function in INPUTS:
+            return [call, *takewhile(lambda inner: inner.callers, calls[start + 1 :])]
+    return []
+
+
+def without_decisive_line(code: code_view.CodeView) -> code_view.CodeView:
+    """Point at no line, for a run that shows only which function is wrong."""
+    lines = tuple(replace(line, is_decisive=False) for line in code.lines)
+    return replace(code, lines=lines)
+
+
+def _sets_follower(call: code_view.Call) -> bool:
+    """Whether a call has run a line that makes the member a follower."""
+    return any(SETS_FOLLOWER.match(call.source.lines[number - 1]) for number in call.lines)
+
+
+# -- phrases -----------------------------------------------------------------------------------
+
+
+def _role_changes(member: Member, step: Step) -> list[str]:
+    before = step.before
+    if member.role == "follower":
+        return [] if before.role == "follower" else ["steps down"]
+    if member.role == before.role and member.term == before.term:
+        return []
+    verb = "leads" if member.role == "leader" else "campaigns in"
+    return [f"{verb} term {member.term}"]
+
+
+def _log_changes(member: Member, step: Step) -> list[str]:
+    """What is gone from the log and, where that is in question, what is still there."""
+    old = [entry for entry in step.before.entries if entry.index > member.snapshot.index]
+    dropped = [entry for entry in old if entry not in member.entries]
+    kept = [entry for entry in old if entry in member.entries]
+    is_new_snapshot = member.snapshot.index != step.before.snapshot.index
+    changes = ["installs it"] if is_new_snapshot and step.event.packet else []
+    if dropped:
+        change = f"drops {name_entries(dropped)}"
+        if len(dropped) == 1 and dropped[0].command:
+            change += f" ({dropped[0].command})"
+        changes.append(change)
+        kept = [entry for entry in kept if entry.index > dropped[0].index]
+    if kept and (dropped or is_new_snapshot):
+        changes.append(f"keeps {name_entries(kept)}")
+    return changes
+
+
+def name_entries(entries: list[Entry]) -> str:
+    """`entry 2`, or `entries 2 to 4`."""
+    first, last = entries[0].index, entries[-1].index
+    return f"entry {first}" if first == last else f"entries {first} to {last}"
+
+
+def list_records(records: list[Record]) -> str:
+    """The newest few of some records."""
+    shown = ", ".join(map(str, records[-MAX_RECORDS:])) or "nothing"
+    if len(records) > MAX_RECORDS:
+        return f"{shown} after {len(records) - MAX_RECORDS} more"
+    return shown

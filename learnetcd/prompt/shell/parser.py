@@ -1,11 +1,19 @@
 """The parser turns typed lines into the tree of `syntax`, and names what it does not support.
 
+    script       statements, each ended by a newline, `;` or `&`
+    statement    pipelines, joined by `&&` or `||`
+    pipeline     commands, joined by `|`
+    command      assignments and words, or a compound command such as `if`; with redirections
+    word         text, quotes and substitutions, with no blank between them
+
 It also skips the prompt of another shell, which is often copied along with a command.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from learnetcd.prompt.shell.syntax import (
     MAX_DEPTH,
@@ -25,6 +33,8 @@ from learnetcd.prompt.shell.syntax import (
 
 WORD_END = r"(?=[\s;&|()<>]|$)"
 CLOSERS = rf"(?:then|elif|else|fi|do|done|\}}){WORD_END}|\)"
+"""What ends a nested script."""
+REDIRECTION = r"<<<|<<-?|<|[12]?>&|[12]?>>?|&>"
 LINKS = r"(partition|cut) +([0-9Ss][^;&#\n]*?) *(?=[;&#\n]|$)"
 """In these fault commands, `|` and `>` are not operators."""
 PASTED_PROMPT = (
@@ -85,49 +95,29 @@ def parse(text: str) -> Script:
     return script
 
 
-def _check_expansions(word: Word, text: str = "", *, is_value: bool = False) -> None:
-    """Refuse braces and tildes. Bash does not expand braces in the value of an assignment."""
-    bare = "".join(map(_bare_text, word))
-    if not is_value and (braces := re.search(r"\{.*,.*\}|\{[-+\w]+\.\.[-+\w.]+\}", bare)):
-        advice = "To count, use `$(seq 1 3)`." if ".." in braces[0] else AS_TEXT
-        raise UnsupportedError(f"brace expansion: {text}", advice)
-    tilde = r"(.*:)?~" if is_value else rf"({NAME}=(.*:)?)?~"
-    if re.match(tilde, bare):
-        raise UnsupportedError("this tilde expansion: ~", f"Use $HOME. {AS_TEXT}")
+class _Scanner:
+    """A position in a text, which advances over the patterns that match there."""
 
-
-def _bare_text(part: Part) -> str:
-    """The text of a part in which characters can be special, or else a placeholder."""
-    if part.is_quoted or part.kind != "text":
-        return "…"
-    return part.text
-
-
-class _Parser:
-    """A recursive descent parser."""
-
-    def __init__(self, text: str, depth: int = 0) -> None:
+    def __init__(self, text: str) -> None:
         self.text = text
         self.position = 0
-        self.depth = depth
-        self.here_documents: list[Redirection] = []
-        """Those whose text begins on the next line."""
 
     @property
     def rest(self) -> str:
         return self.text[self.position :]
 
     def unexpected(self, wanted: str = "a command") -> ShellError:
+        """Return the error for the next token, or for input that ends before what is `wanted`."""
         if not self.rest.strip():
             return IncompleteInputError(wanted)
         return ShellError(f"syntax error near unexpected token `{self.rest.split()[0]}'")
 
     def consume(self, pattern: str) -> re.Match[str] | None:
         """Consume a pattern if it matches at the current position."""
-        found = re.compile(pattern, re.DOTALL).match(self.text, self.position)
-        if found:
-            self.position = found.end()
-        return found
+        match = re.compile(pattern, re.DOTALL).match(self.text, self.position)
+        if match:
+            self.position = match.end()
+        return match
 
     def skip_blanks(self) -> None:
         """Skip spaces, escaped newlines and a comment."""
@@ -148,15 +138,30 @@ class _Parser:
     def refuse(self, constructs: dict[str, tuple[str, str]]) -> None:
         """Raise `UnsupportedError` if one of these constructs comes next."""
         for pattern, (name, advice) in constructs.items():
-            if found := self.consume(pattern):
-                raise UnsupportedError(f"{name}: {found[0]}", advice)
+            if match := self.consume(pattern):
+                raise UnsupportedError(f"{name}: {match[0]}", advice)
 
-    def descend(self) -> None:
+
+class _Parser(_Scanner):
+    """A recursive descent parser, with a method for each rule of the grammar."""
+
+    def __init__(self, text: str, depth: int = 0) -> None:
+        super().__init__(text)
+        self.depth = depth
+        self.here_documents: list[Redirection] = []
+        """The redirections whose text begins on the next line."""
+
+    @contextmanager
+    def nested(self) -> Iterator[None]:
+        """Count a level of nesting, so that no input can overflow Python's stack."""
         self.depth += 1
         if self.depth > MAX_DEPTH:
             raise ShellError("the commands are nested too deeply")
+        yield
+        self.depth -= 1
 
     def skip_newlines(self) -> None:
+        """Skip line breaks and pasted prompts, and read the here-documents that begin there."""
         self.consume(PASTED_PROMPT)
         while self.take("\n"):
             while self.here_documents:
@@ -167,25 +172,24 @@ class _Parser:
         """Replace a redirection's target, such as `EOF`, by the lines up to that word."""
         end = literal(redirection.target)
         tabs = r"\t*" if redirection.operator == "<<-" else ""
-        found = self.consume(rf"((?:[^\n]*\n)*?){tabs}{re.escape(end)}(?:\n|$)")
-        if found is None:
+        match = self.consume(rf"((?:[^\n]*\n)*?){tabs}{re.escape(end)}(?:\n|$)")
+        if match is None:
             raise IncompleteInputError(f"the line {end}")
-        text = re.sub(f"(?m)^{tabs}", "", found[1])
+        text = re.sub(f"(?m)^{tabs}", "", match[1])
         if any(part.is_quoted for part in redirection.target):
-            redirection.target = (Part("text", text, is_quoted=True),)
+            redirection.target = (_quoted(text),)
         else:
             redirection.target = tuple(_Parser(text, self.depth).quoted_parts(end=""))
 
     # -- commands -------------------------------------------------------------------------------
 
     def script(self) -> Script:
-        self.descend()
         statements = []
-        self.skip_newlines()
-        while not self.take(rf"(?={CLOSERS})|\Z"):
-            statements.append(self.statement())
+        with self.nested():
             self.skip_newlines()
-        self.depth -= 1
+            while not self.take(rf"(?={CLOSERS})|\Z"):
+                statements.append(self.statement())
+                self.skip_newlines()
         return tuple(statements)
 
     def script_until(self, keyword: str) -> Script:
@@ -218,29 +222,40 @@ class _Parser:
 
     def command(self) -> Command:
         if fault := self.take(LINKS):
-            return Command(words=[(Part("text", text, is_quoted=True),) for text in fault.groups()])
+            return Command(words=[(_quoted(text),) for text in fault.groups()])
         self.refuse(UNSUPPORTED_COMMANDS)
         command = self.compound_command()
+        if command is None:
+            return self.simple_command()
         while True:
-            if placeholder := self.take(PLACEHOLDER):
-                raise ShellError(f"{placeholder[0]} is a placeholder. Replace it with a value.")
-            self.refuse(UNSUPPORTED_OPERATORS)
-            if not command.words:
-                self.refuse(UNSUPPORTED_ASSIGNMENTS)
-            if operator := self.take(r"<<<|<<-?|<|[12]?>&|[12]?>>?|&>"):
-                command.redirections.append(self.redirection(operator[0]))
-            elif command.keyword:
+            self.check_next_token(follows_word=bool(command.words))
+            operator = self.take(REDIRECTION)
+            if operator is None:
                 return command
+            command.redirections.append(self.redirection(operator[0]))
+
+    def simple_command(self) -> Command:
+        command = Command()
+        while True:
+            self.check_next_token(follows_word=bool(command.words))
+            if operator := self.take(REDIRECTION):
+                command.redirections.append(self.redirection(operator[0]))
             elif not command.words and (name := self.take(f"({NAME})=")):
-                value = self.adjacent_word()
-                _check_expansions(value, is_value=True)
-                command.assignments.append((name[1], value))
+                command.assignments.append((name[1], self.assigned_value()))
             elif word := self.word():
                 command.words.append(word)
             elif command.words or command.assignments or command.redirections:
                 return command
             else:
                 raise self.unexpected()
+
+    def check_next_token(self, *, follows_word: bool) -> None:
+        """Raise an error if a command continues with a placeholder or with unsupported syntax."""
+        if placeholder := self.take(PLACEHOLDER):
+            raise ShellError(f"{placeholder[0]} is a placeholder. Replace it with a value.")
+        self.refuse(UNSUPPORTED_OPERATORS)
+        if not follows_word:  # after a word, `x+=1` is an ordinary argument
+            self.refuse(UNSUPPORTED_ASSIGNMENTS)
 
     def redirection(self, operator: str) -> Redirection:
         redirection = Redirection(operator, self.word())
@@ -251,8 +266,8 @@ class _Parser:
             self.here_documents.append(redirection)
         return redirection
 
-    def compound_command(self) -> Command:
-        """Parse a compound command, or return an empty simple one."""
+    def compound_command(self) -> Command | None:
+        """Parse a compound command, if one comes next."""
         if function := self.take(rf"({NAME}) *\(\)\s*\{{(?=\s)"):
             return Command("function", function[1], scripts=[self.script_until("}")])
         if self.take(rf"\{{{WORD_END}"):
@@ -265,7 +280,7 @@ class _Parser:
             return Command("until", scripts=[self.script_until("do"), self.script_until("done")])
         if self.take(f"for{WORD_END}"):
             return self.for_command()
-        return Command()
+        return None
 
     def if_command(self) -> Command:
         scripts = [self.script_until("then"), self.script()]
@@ -295,24 +310,30 @@ class _Parser:
         self.skip_blanks()
         start = self.position
         word = self.adjacent_word()
-        if re.match(rf"~(/|{WORD_END})", self.text[start : self.position]):
-            word = (
-                Part("variable", "HOME", is_quoted=True),
-                Part("text", word[0].text[1:], is_quoted=False),
-                *word[1:],
-            )
-        _check_expansions(word, self.text[start : self.position])
+        typed = self.text[start : self.position]
+        if re.match(rf"~(/|{WORD_END})", typed):
+            word = _expand_home(word)
+        _refuse_braces(word, typed)
+        _refuse_tilde(word, rf"({NAME}=(.*:)?)?~")  # ~ann  x=~  x=a:~
         return word
 
+    def assigned_value(self) -> Word:
+        """Parse what follows the `=` of an assignment, where bash does not expand braces."""
+        value = self.adjacent_word()
+        _refuse_tilde(value, r"(.*:)?~")  # ~  a:~
+        return value
+
     def adjacent_word(self) -> Word:
-        """Parse a word without skipping blanks first, as after the `=` of an assignment."""
+        """Parse a word without skipping blanks first."""
         parts: list[Part] = []
         while True:
             self.refuse(UNSUPPORTED_SUBSTITUTIONS | UNSUPPORTED_QUOTES)
-            if found := self.consume(r"[^\s;&|()<>'\"\\$`]+"):
-                parts.append(Part("text", found[0], is_quoted=False))
-            elif found := self.consume(r"'([^']*)'|\\([^\n])"):
-                parts.append(Part("text", found[1] or found[2] or "", is_quoted=True))
+            if match := self.consume(r"[^\s;&|()<>'\"\\$`]+"):
+                parts.append(Part("text", match[0], is_quoted=False))
+            elif quoted := self.consume(r"'([^']*)'"):
+                parts.append(_quoted(quoted[1]))
+            elif escaped := self.consume(r"\\([^\n])"):
+                parts.append(_quoted(escaped[1]))
             elif self.consume('"'):
                 parts += self.quoted_parts(end='"')
             elif self.consume(r"\$"):
@@ -326,12 +347,15 @@ class _Parser:
 
     def quoted_parts(self, end: str) -> list[Part]:
         """Parse up to a closing quote, or to the end of a here-document if `end` is empty."""
-        parts = [Part("text", "", is_quoted=True)]
+        parts = [_quoted("")]  # so that empty quotes are still a word
         while not self.consume(end or r"\Z"):
             self.refuse(UNSUPPORTED_SUBSTITUTIONS)
-            # An escaped newline, which is dropped; an escaped character; or plain text.
-            if found := self.consume(rf"\\\n|\\([$`\\{end}])|([^$`\\{end}]+|\\)"):
-                parts.append(Part("text", found[1] or found[2] or "", is_quoted=True))
+            if self.consume(r"\\\n"):  # an escaped newline stands for nothing
+                parts.append(_quoted(""))
+            elif escaped := self.consume(rf"\\([$`\\{end}])"):
+                parts.append(_quoted(escaped[1]))
+            elif plain := self.consume(rf"[^$`\\{end}]+|\\"):
+                parts.append(_quoted(plain[0]))
             elif self.consume(r"\$"):
                 parts.append(self.substitution(is_quoted=True))
             else:
@@ -341,20 +365,20 @@ class _Parser:
     def substitution(self, *, is_quoted: bool) -> Part:
         """Parse what follows a `$`."""
         if self.consume(r"\(\("):
-            return Part("arithmetic", "", is_quoted, expression=self.expression())
+            with self.nested():
+                return Part("arithmetic", "", is_quoted, expression=self.expression())
         if self.consume(r"\(\s*<(?!<)"):
             raise UnsupportedError("this substitution: $(< FILE)", "Use `$(cat FILE)`.")
         if self.consume(r"\("):
             script = self.script()
             self.expect(")")
             return Part("command", "", is_quoted, script)
-        if found := self.consume(rf"({NAME}|[0-9!?])|\{{({NAME}|[0-9]{{1,3}}|[!?])\}}"):
-            return Part("variable", found[1] or found[2], is_quoted)
+        if match := self.consume(rf"({NAME}|[0-9!?])|\{{({NAME}|[0-9]{{1,3}}|[!?])\}}"):
+            return Part("variable", match[1] or match[2], is_quoted)
         return Part("text", "$", is_quoted)
 
     def expression(self) -> Word:
         """Parse up to the `))` that ends an arithmetic expression."""
-        self.descend()
         parts: list[Part] = []
         open_parentheses = 0
         while open_parentheses or not self.consume(r"\)\)"):
@@ -363,13 +387,47 @@ class _Parser:
                 parts.append(self.substitution(is_quoted=True))
             elif self.consume(r"\("):
                 open_parentheses += 1
-                parts.append(Part("text", "(", is_quoted=True))
+                parts.append(_quoted("("))
             elif open_parentheses and self.consume(r"\)"):
                 open_parentheses -= 1
-                parts.append(Part("text", ")", is_quoted=True))
-            elif found := self.consume(r"[^$`()]+"):
-                parts.append(Part("text", found[0], is_quoted=True))
+                parts.append(_quoted(")"))
+            elif match := self.consume(r"[^$`()]+"):
+                parts.append(_quoted(match[0]))
             else:
                 raise self.unexpected("`))`")
-        self.depth -= 1
         return tuple(parts)
+
+
+def _quoted(text: str) -> Part:
+    return Part("text", text, is_quoted=True)
+
+
+def _expand_home(word: Word) -> Word:
+    """Replace the `~` at the start of a word with `$HOME`."""
+    first, *rest = word
+    home = Part("variable", "HOME", is_quoted=True)
+    path = Part("text", first.text.removeprefix("~"), is_quoted=False)
+    return (home, path, *rest)
+
+
+def _refuse_braces(word: Word, typed: str) -> None:
+    """Raise `UnsupportedError` for a list such as `{a,b}`, or a range such as `{1..3}`."""
+    if braces := re.search(r"\{.*,.*\}|\{[-+\w]+\.\.[-+\w.]+\}", _bare_text(word)):
+        advice = "To count, use `$(seq 1 3)`." if ".." in braces[0] else AS_TEXT
+        raise UnsupportedError(f"brace expansion: {typed}", advice)
+
+
+def _refuse_tilde(word: Word, pattern: str) -> None:
+    if re.match(pattern, _bare_text(word)):
+        raise UnsupportedError("this tilde expansion: ~", f"Use $HOME. {AS_TEXT}")
+
+
+def _bare_text(word: Word) -> str:
+    """Return a word's unquoted text, with `…` for each part in which no character is special."""
+    text = ""
+    for part in word:
+        if part.kind == "text" and not part.is_quoted:
+            text += part.text
+        else:
+            text += "…"
+    return text

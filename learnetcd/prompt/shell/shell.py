@@ -27,6 +27,9 @@ from learnetcd.simulator.world import World
 
 PS1 = "$ "
 PS2 = "> "
+"""What precedes a line that continues a command, or is its input."""
+UNNAMED = ""
+"""The user's own terminal, which has no name."""
 
 SETTLE_MS = 300
 """How long the cluster may run after a command, so that followers and watchers learn of it."""
@@ -46,20 +49,24 @@ class Shell:
         self.transcript = Transcript()
         self.files = FileSystem(self.scheduler)
         self._contexts: dict[str, Context] = {}
-        self._terminal = ""
+        """The context of each terminal that has been used, by name."""
+        self._terminal = UNNAMED
         """The terminal in which the latest line was typed."""
         self.is_running_line = False
         """Whether the cluster must run on before the latest line has had its whole effect."""
         self.line_steps: list[range] = []
         """The steps that each typed line has caused, including its own."""
-        self._settled_by = 0
+        self._settle_deadline = 0
+        """The time at which the latest line counts as done, even if the cluster is still active."""
         self._unfinished = ""
         """The lines so far of a command that has several."""
         self._foreground: Job | None = None
         self._input = Reader(Pipe())
-        self._interrupted_inputs: dict[Job, Reader] = {}
-        """The jobs that were waiting for input when a line was typed in another terminal."""
+        """The foreground job's stdin."""
+        self._saved_inputs: dict[Job, Reader] = {}
+        """The stdin of each job that lost the foreground to ^Z, or to another terminal."""
         self._idle_since: int | None = None
+        """When the foreground job began to do nothing but wait."""
         self._prompts = [(0, PS1)]
         """Each change of `ps1`, with its step."""
 
@@ -90,7 +97,7 @@ class Shell:
         """What precedes the cursor at a step that the shell has observed."""
         return next(text for at, text in reversed(self._prompts) if at <= step)
 
-    def preview_files(self, world: World, terminal: str = "") -> Tree:
+    def preview_files(self, world: World, terminal: str = UNNAMED) -> Tree:
         """Return a terminal's view of a copy of the files, so that looking cannot alter the run."""
         files = FileSystem(Scheduler())
         files.inodes = dict(self.files.inodes)
@@ -114,10 +121,7 @@ class Shell:
         self.transcript.step = world.step
         self.scheduler.world = world
         if isinstance(decision, TypeLine):
-            if world.node and not self.scheduler.node:
-                from learnetcd.prompt.kubeadm.node import Node  # lazy: few runs have one
-
-                self.scheduler.node = Node(self._context().with_variables({}))
+            self._create_node_if_needed(world)
             self._accept(decision.line)
         elif isinstance(decision, Note) and decision.typed_command:
             self._print_scene_command(decision, world)
@@ -126,8 +130,25 @@ class Shell:
         self._update_foreground(world)
         self._return_to_input()
         self._update_line(decision, world, was_busy=was_busy)
-        if self._ps1() != self.ps1_at(self.step):
-            self._prompts.append((self.step, self._ps1()))
+        ps1 = self._ps1()
+        if ps1 != self.ps1_at(self.step):
+            self._prompts.append((self.step, ps1))
+
+    def _create_node_if_needed(self, world: World) -> None:
+        if world.node and not self.scheduler.node:
+            from learnetcd.prompt.kubeadm.node import Node  # lazy: few runs have one
+
+            self.scheduler.node = Node(self._context().with_variables({}))
+
+    def _print_scene_command(self, note: Note, world: World) -> None:
+        """Print a command that the session has run. Its effects are the decisions that follow."""
+        self.transcript.add("command", note.typed_command, PS1)
+        if note.outcome:
+            self.transcript.add("error", note.outcome)
+        elif hint := faults.ambiguity_note(note.typed_command):
+            self.transcript.add("hint", hint)
+        elif remark := settle_remark(note.typed_command, world):
+            self.transcript.add("hint", remark)
 
     def _update_line(self, decision: Decision, world: World, *, was_busy: bool) -> None:
         """Count this step toward the latest line, until that line has had its whole effect."""
@@ -135,11 +156,11 @@ class Shell:
             self.is_running_line = True
             self.line_steps.append(range(self.step, self.step + 1))
         if was_busy or isinstance(decision, TypeLine):
-            self._settled_by = world.now + SETTLE_MS
+            self._settle_deadline = world.now + SETTLE_MS
         if self.is_running_line:
             self.line_steps[-1] = range(self.line_steps[-1].start, self.step + 1)
             is_active = self.scheduler.wanted_decision() is not None or not is_settled(world)
-            self.is_running_line = self.is_busy or (is_active and world.now < self._settled_by)
+            self.is_running_line = self.is_busy or (is_active and world.now < self._settle_deadline)
 
     def _ps1(self) -> str:
         if not self.is_reading:
@@ -151,30 +172,70 @@ class Shell:
             return f"{self._foreground.terminal} {ps1}"
         return ps1
 
+    # -- typed lines ----------------------------------------------------------------------------
+
     def _accept(self, line: str) -> None:
         """Echo a typed line in its terminal, and act on it."""
         self._abandon_unsent_command()
-        named, typed = terminals.split_terminal(line)
-        if self._unfinished:
-            named = None
-            typed = line
-        terminal, text = terminals.without_member(named, typed)
+        prefix, typed = self._split_prefix(line)
+        terminal, text = terminals.without_member(prefix, typed)
         if terminal is None:
             terminal = self._implied_terminal(text)
         elif self._reading_job and self._reading_job.terminal != terminal:
             self._leave_foreground(self._reading_job)
-        is_control_key = terminal and text in (INTERRUPT, SUSPEND)
-        ps1 = (named or terminal) + PS1
-        if self.is_reading and not is_control_key:
-            ps1 = self.ps1_at(self.step)
-        self.transcript.add("command", typed, ps1)
         self._terminal = terminal
+        self.transcript.add("command", typed, self._echoed_ps1(prefix, text))
         self.transcript.unlabeled = terminal
         for note in hints.typography_notes(text):
             self.transcript.add("hint", note)
         self._dispatch(terminal, text)
 
+    def _abandon_unsent_command(self) -> None:
+        """End the foreground command if the next line comes before it has sent a request.
+
+        That happens in a recording from an older version, which rejected the command.
+        """
+        if self._foreground is None or not self.is_busy:
+            return
+        world = self.scheduler.world
+        tasks = self.scheduler.tasks_of(self._foreground)
+        awaits_first_leader = not (world.clients.last_id or world_queries.has_leader(world))
+        is_held = awaits_first_leader or any(task.wait.decision for task in tasks)
+        if tasks and is_held and not any(task.request for task in tasks):
+            for task in tasks:
+                self.scheduler.end(task, exit_code=1)
+            self.transcript.add("hint", "That command sent no request in this run.")
+
+    def _split_prefix(self, line: str) -> tuple[str | None, str]:
+        """Split `Ann$ ls` into `Ann` and `ls`. A line that continues a command has no prefix."""
+        if self._unfinished:
+            return None, line
+        return terminals.split_terminal(line)
+
+    def _implied_terminal(self, line: str) -> str:
+        """The terminal of a line that names none. ^C, ^Z and `fg` go where they have an effect."""
+        if self._unfinished:
+            return self._terminal
+        if self._reading_job:
+            return self._reading_job.terminal
+        if line not in (INTERRUPT, SUSPEND, RESUME):
+            return UNNAMED
+        is_frozen = line == RESUME
+        job = self._latest_job(is_frozen=is_frozen)
+        if job is None:  # try all terminals
+            job = terminals.latest_job(self.scheduler, terminal=None, is_frozen=is_frozen)
+        return job.terminal if job else UNNAMED
+
+    def _echoed_ps1(self, prefix: str | None, text: str) -> str:
+        """Return what precedes a typed line in the transcript."""
+        is_key_in_named_terminal = self._terminal != UNNAMED and text in (INTERRUPT, SUSPEND)
+        if self.is_reading and not is_key_in_named_terminal:
+            return self.ps1_at(self.step)
+        name = prefix or self._terminal
+        return f"{name}{PS1}"
+
     def _dispatch(self, terminal: str, text: str) -> None:
+        """Treat a line as a control key, as input for a job, or as a command."""
         if error := terminals.member_error(terminal):
             self.transcript.add("error", error)
         elif text == INTERRUPT:
@@ -206,55 +267,20 @@ class Shell:
             self._start(parse(text), text.strip())
         except IncompleteInputError as error:
             self._unfinished = text
-            if text.count("\n") == 1 or "closing" in str(error):  # a quote swallows commands
+            is_first_line = text.count("\n") == 1
+            has_open_quote = "closing" in str(error)  # it would swallow the commands that follow
+            if is_first_line or has_open_quote:
                 self.transcript.add("hint", hints.unfinished_hint(str(error)))
         except ShellError as error:
             self._context().report(error)
 
-    def _print_scene_command(self, note: Note, world: World) -> None:
-        """Print a command that the session has run. Its effects are the decisions that follow."""
-        self.transcript.add("command", note.typed_command, PS1)
-        if note.outcome:
-            self.transcript.add("error", note.outcome)
-        elif hint := faults.ambiguity_note(note.typed_command):
-            self.transcript.add("hint", hint)
-        elif remark := settle_remark(note.typed_command, world):
-            self.transcript.add("hint", remark)
-
-    def _abandon_unsent_command(self) -> None:
-        """End the foreground command if the next line comes before it has sent a request.
-
-        That happens in a recording from an older version, which rejected the command.
-        """
-        if self._foreground is None or not self.is_busy:
-            return
-        world = self.scheduler.world
-        tasks = self.scheduler.tasks_of(self._foreground)
-        awaits_first_leader = not (world.clients.last_id or world_queries.has_leader(world))
-        is_held = awaits_first_leader or any(task.wait.decision for task in tasks)
-        if tasks and is_held and not any(task.request for task in tasks):
-            for task in tasks:
-                self.scheduler.end(task, 1)
-            self.transcript.add("hint", "That command sent no request in this run.")
-
-    def _implied_terminal(self, line: str) -> str:
-        """The terminal of a line that names none. ^C, ^Z and `fg` go where they have an effect."""
-        if self._unfinished:
-            return self._terminal
-        if self._reading_job:
-            return self._reading_job.terminal
-        if line not in (INTERRUPT, SUSPEND, RESUME):
-            return ""
-        for terminal in (self._terminal, None):  # None stands for any terminal
-            if job := terminals.latest_job(self.scheduler, terminal, is_frozen=line == RESUME):
-                return job.terminal
-        return ""
+    # -- jobs -----------------------------------------------------------------------------------
 
     def _latest_job(self, *, is_frozen: bool = False) -> Job | None:
         return terminals.latest_job(self.scheduler, self._terminal, is_frozen=is_frozen)
 
     def _context(self) -> Context:
-        """The variables and streams of the current terminal."""
+        """Return the current terminal's variables and streams, creating them on first use."""
         name = self._terminal
         transcript = self.transcript
         if name not in self._contexts:
@@ -268,22 +294,11 @@ class Shell:
 
     def _start(self, script: Script, text: str) -> None:
         job = job_control.new_job(self.scheduler, text)
-        self._foreground = job
         job.terminal = self._terminal
-        self._input = Reader(Pipe(), is_terminal=True)
-        self._idle_since = None
-        context = replace(self._context(), stdin=self._input)
-
-        def steps() -> Steps[int]:
-            scheduler = self.scheduler
-            if etcdctl_lines.mentions_etcdctl(script) and not scheduler.world.clients.last_id:
-                yield Wait(
-                    lambda: world_queries.has_leader(scheduler.world),
-                    scheduler.world.now + FIRST_ELECTION_MS,
-                )
-            return (yield from run_script(script, context))
-
-        self.scheduler.start(steps(), job, context.report)
+        stdin = Reader(Pipe(), is_terminal=True)
+        self._enter_foreground(job, stdin)
+        context = replace(self._context(), stdin=stdin)
+        self.scheduler.start(_run_when_ready(script, context), job, context.report)
 
     def _interrupt(self) -> None:
         jobs = [job for job in self.scheduler.jobs() if job.terminal == self._terminal]
@@ -294,7 +309,7 @@ class Shell:
         elif jobs:
             job = jobs[-1]
             job_control.interrupt(self.scheduler, job)
-            if not job.terminal:
+            if job.terminal == UNNAMED:
                 self.transcript.add("hint", f"Stopped job {job.number}: {job.text}")
 
     def _suspend(self) -> None:
@@ -316,24 +331,30 @@ class Shell:
         for task in self.scheduler.tasks_of(job):
             task.is_stopped = False
         job.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
+        stdin = self._saved_inputs.pop(job, Reader(Pipe()))
+        self._enter_foreground(job, stdin)
+
+    # -- the foreground -------------------------------------------------------------------------
+
+    def _enter_foreground(self, job: Job, stdin: Reader) -> None:
         self._foreground = job
+        self._input = stdin
         self._idle_since = None
-        self._input = self._interrupted_inputs.pop(job, Reader(Pipe()))
 
     def _leave_foreground(self, job: Job) -> None:
         """Set the foreground job aside, with its input, until `fg` or `_return_to_input`."""
-        self._interrupted_inputs[job] = self._input
+        self._saved_inputs[job] = self._input
         self._foreground = None
 
     def _return_to_input(self) -> None:
         """Once the foreground is free, give it to the latest job that still waits for input."""
-        for job, reader in reversed(list(self._interrupted_inputs.items())):
+        for job, reader in reversed(list(self._saved_inputs.items())):
             tasks = self.scheduler.tasks_of(job)
             if not tasks:
-                del self._interrupted_inputs[job]
+                del self._saved_inputs[job]
             elif self._foreground is None and reader.is_waiting and not tasks[0].is_stopped:
                 self._foreground = job
-                self._input = self._interrupted_inputs.pop(job)
+                self._input = self._saved_inputs.pop(job)
 
     def _update_foreground(self, world: World) -> None:
         """Free the foreground if its job has ended, has run for too long, or only waits."""
@@ -358,8 +379,19 @@ class Shell:
         return is_settled(world) or world.now >= self._idle_since + IDLE_MS
 
 
+def _run_when_ready(script: Script, context: Context) -> Steps[int]:
+    """Run a script. If it may send the run's first request, wait for a leader beforehand."""
+    scheduler = context.scheduler
+    if etcdctl_lines.mentions_etcdctl(script) and not scheduler.world.clients.last_id:
+        yield Wait(
+            until=lambda: world_queries.has_leader(scheduler.world),
+            deadline=scheduler.world.now + FIRST_ELECTION_MS,
+        )
+    return (yield from run_script(script, context))
+
+
 def _background_hint(job: Job) -> str:
-    if not job.terminal:
+    if job.terminal == UNNAMED:
         return hints.job_hint(job)
     stop = key_for(job, INTERRUPT)
     return f"The command keeps {job.terminal}'s terminal until it ends. {stop} stops it."
