@@ -3,7 +3,8 @@
     03_leader_election.ipynb            the current text, with the solutions from the folder
     03_leader_election.before.ipynb     the learner's earlier notebook, unchanged
 
-A notebook's metadata records the text from which it was made, so an edit does not outdate it.
+A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
+which it was made. Only a new edition makes it outdated. The learner's own edits do not.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -31,10 +32,11 @@ EDITION_KEY = "learnetcd_edition"
 
 @dataclass(frozen=True, slots=True)
 class NotebookFile:
-    """The notebook of a chapter, or without one, of the appendix."""
+    """A notebook in a lessons folder. Its file need not exist yet."""
 
     lessons_dir: Path
     chapter: Chapter | None
+    """None for the appendix on the v2 API, which collects sections of several chapters."""
 
     @property
     def path(self) -> Path:
@@ -48,63 +50,70 @@ class NotebookFile:
         if self.path.exists():
             return
         text = serialize_and_sign(self._generate())
-        if not self.path.exists():  # JupyterLab may already be running
+        # Generating takes a while, and JupyterLab may have saved this file in the meantime.
+        if not self.path.exists():
             folder.write(self.path, text)
 
     def is_outdated(self) -> bool:
-        """Whether it exists, and was not made from the current text."""
+        """Whether the file exists, but is not of the current edition."""
         try:
             edition: object = json.loads(self.path.read_bytes())["metadata"][EDITION_KEY]
         except OSError:
             return False
         except (ValueError, LookupError, TypeError):  # it is corrupt, or records no edition
             return True
-        return edition != self._edition()
+        return edition != self._current_edition()
 
     def update(self) -> Path:
-        """Replace the notebook, and return the copy of the earlier one."""
+        """Write the current edition with the learner's solutions, and return the backup's path."""
         contents = self._generate()
         included_chapters = [self.chapter] if self.chapter else chapters()
         for chapter in included_chapters:
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
-        copy = folder.back_up(self.path, extension=".ipynb")
+        backup = folder.back_up(self.path, extension=".ipynb")
         folder.write(self.path, text)
-        return copy
+        return backup
 
-    def _edition(self) -> str:
+    def _generate(self) -> dict[str, Any]:
+        """Return the contents of a new notebook, marked with its edition."""
+        contents: dict[str, Any] = json.loads(self._render())
+        contents["metadata"][EDITION_KEY] = self._current_edition()
+        return contents
+
+    def _render(self) -> str:
+        if self.chapter is None:
+            return notebook.appendix_text()
+        next_chapter = self.chapter.next_chapter  # the last cell links to it
+        next_folder = folder.subfolder_name(self.lessons_dir, next_chapter) if next_chapter else ""
+        return notebook.notebook_text(self.chapter, in_folders=True, next_folder=next_folder)
+
+    def _current_edition(self) -> str:
         if self.chapter is None:
             source = "".join(chapter.appendix_text() for chapter in chapters())
         else:
             source = self.chapter.text("lesson.md")
         return f"{__version__} {folder.checksum(source)}"
 
-    def _generate(self) -> dict[str, Any]:
-        if self.chapter is None:
-            text = notebook.appendix_text()
-        else:
-            after = self.chapter.next_chapter
-            next_folder = folder.subfolder_name(self.lessons_dir, after) if after else ""
-            text = notebook.notebook_text(self.chapter, in_folders=True, next_folder=next_folder)
-        contents: dict[str, Any] = json.loads(text)
-        contents["metadata"][EDITION_KEY] = self._edition()
-        return contents
-
 
 def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
     """Return the notebooks of a folder in reading order, whether or not they exist."""
-    return [NotebookFile(lessons_dir, chapter) for chapter in (*chapters(), None)]
+    files = [NotebookFile(lessons_dir, chapter) for chapter in chapters()]
+    appendix = NotebookFile(lessons_dir, chapter=None)
+    return [*files, appendix]
 
 
 def insert_solutions(cells: list[dict[str, Any]], lessons_dir: Path, chapter: Chapter) -> None:
-    """Replace the stub of each exercise that the learner has begun by the code in its file."""
+    """Modify `cells`: each exercise that the learner has begun gets its saved code."""
     for exercise in chapter.exercises:
         # Only code and commands have a cell to edit. A lab stage or a member is edited as a file.
         if not isinstance(exercise, Code | Commands) or isinstance(exercise, LabStage | OwnMember):
             continue
-        stub = next(notebook.exercise_cells(chapter, exercise))["source"]
+        stub_cell = next(notebook.exercise_cells(chapter, exercise))
         for cell in cells:
-            if cell["source"] == stub and (code := saved_code(lessons_dir, chapter, exercise)):
+            if cell["source"] != stub_cell["source"]:
+                continue
+            if code := saved_code(lessons_dir, chapter, exercise):
                 cell["source"] = notebook.split_lines(code)
 
 
@@ -115,21 +124,35 @@ def saved_code(lessons_dir: Path, chapter: Chapter, exercise: Code | Commands) -
         if folder.is_untouched(lessons_dir, id_):
             return ""
         text = read_text(folder.path_of(lessons_dir, id_), "solution")
-    except (OSError, UserError):  # a check of the stub keeps the file, and reports this
+    except (OSError, UserError):  # the next check of the exercise reports the error
         return ""
     code = folder.strip_task_comment(text).strip()
     if isinstance(exercise, Code):
         return code
-    if "'''" in code:
-        return f"{exercise.name} = {code!r}"
-    return f"{exercise.name} = r'''\n{code}\n'''"
+    return f"{exercise.name} = {_string_literal(code)}"  # a cell holds commands in a variable
+
+
+def _string_literal(text: str) -> str:
+    """Quote text for Python, on separate lines unless it contains the closing quotes."""
+    if "'''" in text:
+        return repr(text)
+    return f"r'''\n{text}\n'''"
 
 
 def serialize_and_sign(contents: dict[str, Any]) -> str:
-    """Return a notebook's text, signed as by `jupyter trust`, or Jupyter hides its pictures."""
+    """Return a notebook's JSON text, after telling Jupyter to trust it."""
     text = json.dumps(contents, indent=1, ensure_ascii=False, sort_keys=True) + "\n"
     with suppress(OSError, sqlite3.Error):  # the notebook still works once its cells have run
-        notary = import_module("nbformat.sign").NotebookNotary()
-        with closing(notary.store):
-            notary.sign(import_module("nbformat").reads(text, as_version=4))
+        _sign(text)
     return text
+
+
+def _sign(text: str) -> None:
+    """Add a notebook's signature to Jupyter's database, as `jupyter trust` does.
+
+    Jupyter hides the stored pictures of an unsigned notebook.
+    """
+    notary = import_module("nbformat.sign").NotebookNotary()
+    with closing(notary.store):
+        parsed = import_module("nbformat").reads(text, as_version=4)
+        notary.sign(parsed)

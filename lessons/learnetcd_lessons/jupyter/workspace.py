@@ -15,6 +15,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 from string import ascii_uppercase
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.text import read_text, user_path
@@ -27,16 +28,46 @@ BROWSER_DRIVE = Path("/drive")
 """The files that JupyterLite keeps in the browser's storage."""
 
 
-def find_folder(name: str | Path | None = None) -> Path | None:
-    """Return the named lessons folder, or else the notebook's.
+class _LastSave(NamedTuple):
+    """The code that a notebook last saved. If there is none, the checksum matches no code."""
 
-    VS Code may start the kernel above the notebook's folder, but it reveals the notebook's path.
+    checksum: str = ""
+    passed: bool = False
+
+
+class _SaveResult(NamedTuple):
+    """What came of saving a cell."""
+
+    note: str = ""
+    """Tells the learner if the file was kept or copied."""
+    verdict: ExerciseResult | None = None
+    """The cell's grade, if it was needed to decide whether to save."""
+
+
+# --- the notebook's surroundings ------------------------------------------------------------------
+
+
+def find_folder(name: str | Path | None = None) -> Path | None:
+    """Return the named lessons folder, or else the notebook's, or None if that is unknown.
+
+    In a browser, the folder is created on first use.
     """
     if name is not None:
         return folder.validate(user_path(name).resolve())
     if sys.platform == "emscripten" and Path.cwd().is_relative_to(BROWSER_DRIVE):
-        folder.start(BROWSER_DRIVE / "my-work", only=[])  # each file is written when it is needed
-        return BROWSER_DRIVE / "my-work"
+        return _create_browser_folder()
+    return _find_nearby_folder()
+
+
+def _create_browser_folder() -> Path:
+    lessons_dir = BROWSER_DRIVE / "my-work"
+    folder.start(lessons_dir, only=[])  # each file is written when it is needed
+    return lessons_dir
+
+
+def _find_nearby_folder() -> Path | None:
+    """Look above the notebook, above the working directory, and then for just one below it."""
+    # VS Code may start the kernel above the notebook's folder, but it reveals the notebook's path.
     notebook = getattr(sys.modules.get("__main__"), "__vsc_ipynb_file__", ".")
     try:
         return folder.find(Path(notebook))
@@ -57,24 +88,30 @@ def no_folder_warning(chapter: int) -> str:
     )
 
 
-def saved_answers(lessons_dir: Path | None, id_: str) -> dict[int, str]:
-    """Return the letters on an answer sheet, by question. An unreadable sheet has none."""
-    try:
-        text = read_text(folder.path_of(lessons_dir, id_), "answer") if lessons_dir else ""
-    except (OSError, UserError):
-        return {}
-    answers = {}
-    for number in {int(label) for label, _ in answer_sheet.ANSWER.findall(text)}:
-        for letter in ascii_uppercase:
-            if answer_sheet.has_answer(text, number, letter):
-                answers[number] = letter
-    return answers
-
-
 def is_marimo() -> bool:
     """Whether this code runs in a marimo notebook."""
     marimo = sys.modules.get("marimo")
     return marimo is not None and bool(marimo.running_in_notebook())
+
+
+# --- saved work -----------------------------------------------------------------------------------
+
+
+def saved_answers(lessons_dir: Path | None, id_: str) -> dict[int, str]:
+    """Return the letters on an answer sheet, by question. An unreadable sheet has none."""
+    if lessons_dir is None:
+        return {}
+    try:
+        text = read_text(folder.path_of(lessons_dir, id_), "answer")
+    except (OSError, UserError):
+        return {}
+    numbers = {int(label) for label, _ in answer_sheet.ANSWER.findall(text)}
+    answers = {}
+    for number in numbers:
+        for letter in ascii_uppercase:
+            if answer_sheet.has_answer(text, number, letter):
+                answers[number] = letter
+    return answers
 
 
 def save_and_grade(
@@ -86,43 +123,64 @@ def save_and_grade(
     *,
     is_resuming: bool,
 ) -> tuple[ExerciseResult, str]:
-    """Grade and save `text`, the code made from `cell`, by the rules above.
+    """Grade and save `text`, the code made from `cell`, by the table in the module's docstring.
 
     Return the result, and a note if the file was kept or copied. `is_resuming` is true for an
     exercise's first check since the notebook was opened.
     """
     path = folder.path_of(lessons_dir, id_)
     progress = Progress.read(lessons_dir)
-    saved_checksum, file_passes = progress.cells.get(id_, ("", False))
-    stub = folder.strip_task_comment(folder.stub(*exercise_by_id(id_)))
-    is_stub = cell.strip() == stub.strip()
-    verdict = None
-    note = ""
+    last_save = _LastSave(*progress.cells[id_]) if id_ in progress.cells else _LastSave()
+    is_stub = _is_stub(id_, cell)
+
     if folder.is_untouched(lessons_dir, id_):
         contents = folder.initial_text(id_) if is_stub else text
         folder.write(path, contents)
-    elif has_code(path, text):
-        pass  # the file is up to date
-    elif is_stub or folder.checksum(text) == saved_checksum:
+        result = _SaveResult()
+    elif has_code(path, text):  # the file is up to date
+        result = _SaveResult()
+    elif is_stub or folder.checksum(text) == last_save.checksum:  # only the file changed
         note = f"{path.name} is newer than this cell, so the file was checked instead."
+        result = _SaveResult(note)
     else:
-        is_edited = folder.checksum(path.read_bytes()) != saved_checksum
-        if is_edited or (is_resuming and not file_passes):
-            file_passes = grade(path).passed  # the recorded result may be out of date
-        if file_passes:
-            verdict, note = replace_if_passing(path, text, grade)
-        elif is_edited or is_resuming:
-            note = copy_and_replace(path, text)
-        else:
-            folder.write(path, text)
+        result = _save_changed_cell(path, text, grade, last_save, is_resuming=is_resuming)
+
     is_saved = has_code(path, text)
-    if verdict is None:
-        verdict = grade(path)
+    verdict = grade(path) if result.verdict is None else result.verdict
     with progress.updating():
         progress.add_result(id_, verdict)
         if is_saved:
             progress.cells[id_] = (folder.checksum(text), verdict.passed)
-    return verdict, note
+    return verdict, result.note
+
+
+def _is_stub(id_: str, cell: str) -> bool:
+    """Whether an exercise's cell is still as it was handed out."""
+    chapter, exercise = exercise_by_id(id_)
+    stub = folder.strip_task_comment(folder.stub(chapter, exercise))
+    return cell.strip() == stub.strip()
+
+
+def _save_changed_cell(
+    path: Path,
+    text: str,
+    grade: Callable[[Path], ExerciseResult],
+    last_save: _LastSave,
+    *,
+    is_resuming: bool,
+) -> _SaveResult:
+    """Save new code, without losing a solution or any work that exists only in the file."""
+    is_file_edited = folder.checksum(path.read_bytes()) != last_save.checksum
+    needs_regrading = is_file_edited or (is_resuming and not last_save.passed)
+    file_passes = grade(path).passed if needs_regrading else last_save.passed
+    if file_passes:
+        verdict, note = replace_if_passing(path, text, grade)
+        return _SaveResult(note, verdict)
+    if is_file_edited or is_resuming:
+        note = copy_and_replace(path, text)
+        return _SaveResult(note)
+    folder.write(path, text)
+    return _SaveResult()
 
 
 def has_code(path: Path, text: str) -> bool:
@@ -134,7 +192,8 @@ def has_code(path: Path, text: str) -> bool:
 def replace_if_passing(
     path: Path, text: str, grade: Callable[[Path], ExerciseResult]
 ) -> tuple[ExerciseResult, str]:
-    """Grade code beside a solution, where it can import the same helpers. Keep what passes."""
+    """Replace a solution only if the new code passes too. Return its grade, and a note."""
+    # Next to the solution, the attempt can import the same helpers.
     attempt = path.with_suffix(f".attempt{path.suffix}")
     folder.write(attempt, text)
     verdict = grade(attempt)
@@ -145,7 +204,7 @@ def replace_if_passing(
 
 
 def copy_and_replace(path: Path, text: str) -> str:
-    """Replace a file, and return a note that names its copy."""
+    """Back up a file and replace it. Return a note that names its copy."""
     copy = folder.back_up(path)
     folder.write(path, text)
     return f"This cell replaced {path.name}. The earlier version is now {copy.name}."

@@ -1,7 +1,8 @@
 """The player: it moves the controller's session from beat to beat and times the animation.
 
 A key takes effect at once. The animation only shows how the cluster got there, and the next key
-cuts it short.
+cuts it short. During *play*, the beats follow each other without a key. A command at the prompt may
+span many beats, and a *replay* then shows the last few of them.
 """
 
 from __future__ import annotations
@@ -33,6 +34,9 @@ READING_S = 1.6
 HURRIED_S = 0.2
 """The whole length of a beat while a real client waits. etcdctl gives up after 5 s."""
 
+MIN_REPLAYED_MS = 1000
+"""A command is replayed if it takes this much of the cluster's time."""
+
 REPLAY_READING_S = 1.0
 MAX_REPLAYED_BEATS = 4
 
@@ -51,39 +55,48 @@ class Player:
     def __init__(self, controller: Controller, *, animates: bool = True) -> None:
         self.controller = controller
         self.animates = animates
+
+        # What the user has opened.
         self.is_touring = False
-        self.is_playing = False
         self.shows_why = False
         self.shows_code = False
         self.code_scroll = 0
         self.selected: Target | None = None
         """The member or message whose actions are listed, until the next move."""
-        self._speed = SPEEDS.index(1.0)
-        """An index into `SPEEDS`."""
-        self._stage: Stage | None = None
-        self._last_view: StageView | None = None
-        self._elapsed_s = 0.0
-        self._is_animating = False
-        self._has_ended = False
-        self._has_switched = False
-        self._left_scene_at: int | None = None
-        """The beat at which the user was told that the run has left the scene."""
         self.console: Console | None = None
         """The etcdctl prompt, once it has been opened."""
-        self._replay: list[Beat] = []
-        """The beats of the latest command that remain to be shown before its last one."""
-        self._animates_next = False
-        self._on_call: OnCall | None = None
         self.film_position = 0
         """In an incident: the beat of its film."""
+
+        # Timing.
+        self.is_playing = False
+        self._speed = 1.0
+        self._elapsed_s = 0.0
+        """The time since the beat began, multiplied by the speed."""
+        self._is_animating = False
+        self._animates_next = False
+        """Whether to animate the next beat even if it does not directly follow this one."""
+        self._replay: list[Beat] = []
+        """The beats of the latest command that remain to be shown before its last one."""
+
+        # What has been shown, so that a change can be noticed.
+        self._stage: Stage | None = None
+        self._on_call: OnCall | None = None
+        self._last_view: StageView | None = None
+        self._has_stepped_to_end = False
+        self._has_switched_picture = False
+        self._left_scene_at: int | None = None
+        """The beat at which the user was told that the run has left the scene."""
 
     @property
     def open_console(self) -> Console | None:
         """The etcdctl prompt, if it is open."""
-        console = self.console
+        if self.console is None or not self.console.is_open or not self._has_prompt:
+            return None
         on_call = self.controller.on_call
-        is_possible = self._has_prompt and not (on_call and on_call.is_revealed)
-        return console if console and console.is_open and is_possible else None
+        if on_call and on_call.is_revealed:  # the film covers the prompt
+            return None
+        return self.console
 
     @property
     def _has_prompt(self) -> bool:
@@ -92,11 +105,11 @@ class Player:
 
     @property
     def stage(self) -> Stage:
-        """The stage of the current session. After a switch, the old one's view is forgotten."""
+        """The stage of the current session. A new stage makes the player forget its last view."""
         if self._stage is not self.controller.stage:
             self._stage = self.controller.stage
             self._last_view = None
-            self._has_switched = False
+            self._has_switched_picture = False
         return self.controller.stage
 
     # --- drawing --------------------------------------------------------------------------------
@@ -107,7 +120,14 @@ class Player:
         `is_guided`: a lesson or a lecture gives the instructions, and may ask what comes next.
         """
         if on_call := self.controller.on_call:
-            return self._on_call_state(on_call, is_guided=is_guided)
+            return self._catch_up_with_incident(on_call, is_guided=is_guided)
+        view = self._update_view()
+        self._update_selection(is_guided=is_guided)
+        self._update_left_scene_at(view)
+        return self.animated_state(self._build_state(view, is_guided=is_guided))
+
+    def _update_view(self) -> StageView:
+        """Remember and return the view to show, which lags behind the session during a replay."""
         view = self.stage.view()
         if self._replay:
             view = replace(view, beat=self._replay[0])
@@ -115,26 +135,7 @@ class Player:
         if self.shows_code:
             view = replace(view, beat=replace(view.beat, code=self.stage.code(view.beat)))
         self._last_view = view
-        self._update_selection(is_guided=is_guided)
-        hint = self._left_scene_hint(view)
-        if not hint and not is_guided:
-            hint = self._hint(view)
-        session = self.controller.session
-        state = StageState(
-            view,
-            hint=hint,
-            hides_future=is_guided,
-            is_live=session.is_live,
-            is_read_only=not isinstance(session, Session),
-            has_switched=self._has_switched,
-            goals=self.stage.goals(),
-            has_prompt=self._has_prompt,
-            offers_loss=self.shows_why and what_if.offers_loss(self.controller),
-        )
-        if console := self.open_console:
-            step = view.beat.last if self._replay else None
-            state = replace(state, console=console.state(self.controller.prompt, step))
-        return self.animated_state(state)
+        return view
 
     def _start_beat_if_new(self, view: StageView) -> None:
         """Restart the animation, and close what the user opened on the previous beat."""
@@ -142,10 +143,10 @@ class Player:
         if old and (view.beat.last, view.beat.kind) == (old.beat.last, old.beat.kind):
             return
         should_animate = self._animates_next
-        self._has_ended = False
+        self._has_stepped_to_end = False
         if old and view.beat.first == old.beat.last + 1:
             should_animate = True
-            self._has_ended = view.at_end and not old.at_end and view.stops == old.stops
+            self._has_stepped_to_end = view.at_end and not old.at_end and view.stops == old.stops
         self._is_animating = self.animates and should_animate and not self.controller.running
         self._animates_next = False
         self._elapsed_s = 0.0
@@ -162,7 +163,34 @@ class Player:
         if controller.follows_leader and not is_guided:
             controller.member = self._default_member().id
 
-    def _on_call_state(self, on_call: OnCall, *, is_guided: bool) -> StageState:
+    def _update_left_scene_at(self, view: StageView) -> None:
+        if not view.has_left_scene or self.open_console:  # the prompt covers the hint
+            self._left_scene_at = None
+        elif self._left_scene_at is None:
+            self._left_scene_at = view.number
+
+    def _build_state(self, view: StageView, *, is_guided: bool) -> StageState:
+        hint = self._left_scene_hint(view)
+        if not hint and not is_guided:
+            hint = self._hint(view)
+        session = self.controller.session
+        state = StageState(
+            view,
+            hint=hint,
+            hides_future=is_guided,
+            is_live=session.is_live,
+            is_read_only=not isinstance(session, Session),
+            has_switched=self._has_switched_picture,
+            goals=self.stage.goals(),
+            has_prompt=self._has_prompt,
+            offers_loss=self.shows_why and what_if.offers_loss(self.controller),
+        )
+        if console := self.open_console:
+            step = view.beat.last if self._replay else None
+            state = replace(state, console=console.state(self.controller.prompt, step))
+        return state
+
+    def _catch_up_with_incident(self, on_call: OnCall, *, is_guided: bool) -> StageState:
         """Return an incident's state. A new one opens the prompt, unless a lesson has the keys."""
         from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
 
@@ -181,12 +209,14 @@ class Player:
             can_go_back=False,
             at_end=False,
         )
-        console = self.console.state(self.controller.prompt, None)
+        console = self.console.state(self.controller.prompt, step=None)
         is_typing = self.console.is_open
         return StageState(view, console=console, has_prompt=is_typing, on_call=on_call.view())
 
+    # --- timing -----------------------------------------------------------------------------------
+
     def animated_state(self, state: StageState) -> StageState:
-        """The same state at the current instant."""
+        """Return the state at the current instant, and end the animation if its time is up."""
         if self._elapsed_s >= duration_s(state.view.beat):
             self._is_animating = False
         elapsed_s = self._elapsed_s if self._is_animating else None
@@ -202,7 +232,7 @@ class Player:
 
     def tick(self, seconds: float) -> bool:
         """Let time pass, and return whether play has moved on to another beat."""
-        self._elapsed_s += seconds * SPEEDS[self._speed]
+        self._elapsed_s += seconds * self._speed
         if self._replay and self._elapsed_s >= duration_s(self._replay[0]) + REPLAY_READING_S:
             del self._replay[0]
             self._elapsed_s = 0.0
@@ -210,24 +240,24 @@ class Player:
             return True
         if not self.is_playing or self._last_view is None:
             return False
-        beat = self._last_view.beat
-        is_hurried = self.controller.session.is_live and _has_waiting_client(beat)
-        length_s = HURRIED_S * SPEEDS[self._speed] if is_hurried else duration_s(beat) + READING_S
-        if self._elapsed_s < length_s:
+        if self._elapsed_s < self._play_duration_s(self._last_view.beat):
             return False
         self._play_beat()
         return True
 
+    def _play_duration_s(self, beat: Beat) -> float:
+        """How long play stays on a beat, as measured by `_elapsed_s`."""
+        if self.controller.session.is_live and _has_waiting_client(beat):
+            return HURRIED_S * self._speed  # the same real time at every speed
+        return duration_s(beat) + READING_S
+
+    # --- hints ------------------------------------------------------------------------------------
+
     def _left_scene_hint(self, view: StageView) -> str:
         """The hint that the run has left its scene. It lasts two beats once the prompt closes."""
+        if self._left_scene_at is None or view.number > self._left_scene_at + 1:
+            return ""
         session = self.controller.session
-        if not view.has_left_scene or self.open_console:
-            self._left_scene_at = None
-            return ""
-        if self._left_scene_at is None:
-            self._left_scene_at = view.number
-        if view.number > self._left_scene_at + 1:
-            return ""
         if session.script():
             return LEFT_SCENE.format("r to restart the scene")
         if len(session.branches()) > 1:
@@ -242,7 +272,7 @@ class Player:
             return ""
         if self.is_touring and not session.view().scene:
             return tour.next_tour_hint(view.beat.after)
-        if self._has_ended and session.view().scene:
+        if self._has_stepped_to_end and session.view().scene:
             return END_OF_SCENE
         if not isinstance(session, Session):
             hint = "These servers run on their own. Press I for their events."
@@ -273,15 +303,6 @@ class Player:
             return f"In another terminal:{gap}{session.invitation[0]}"
         return ""
 
-    def _default_member(self) -> Member:
-        """Return the member that keys act on: the latest leader, or else preferably a live one."""
-        members = self._members()
-        return max(members, key=lambda member: (member.role == "leader", member.up, member.term))
-
-    def _members(self) -> tuple[Member, ...]:
-        frame = (self._last_view or self.stage.view()).beat.after
-        return tuple(member for member in frame.members if member.has_started)
-
     # --- moving ---------------------------------------------------------------------------------
 
     def next(self) -> None:
@@ -310,7 +331,7 @@ class Player:
         if switch is None:
             self.controller.notice = "This run has only the picture of Raft so far."
         elif self.move(lambda: self.stage.show(switch.picture)):
-            self._has_switched = True
+            self._has_switched_picture = True
             self._last_view = None
 
     def run_line(self, line: str) -> None:
@@ -322,7 +343,7 @@ class Player:
             return
         view = self.stage.view()
         self._animates_next = view.beat.first > step
-        if self.animates and timeline.world.now - started_at >= 1000:
+        if self.animates and timeline.world.now - started_at >= MIN_REPLAYED_MS:
             beats = self.stage.beats(view.number - MAX_REPLAYED_BEATS, view.number - 1)
             self._replay = [
                 beat for beat in beats if beat.first > step and beat.kind != "heartbeat"
@@ -347,8 +368,9 @@ class Player:
 
     def change_speed(self, by: int) -> None:
         """Animate and play faster or slower."""
-        self._speed = max(0, min(len(SPEEDS) - 1, self._speed + by))
-        self.controller.notice = f"Speed: {SPEEDS[self._speed]:g}x."
+        index = SPEEDS.index(self._speed) + by
+        self._speed = SPEEDS[max(0, min(len(SPEEDS) - 1, index))]
+        self.controller.notice = f"Speed: {self._speed:g}x."
 
     def move(self, action: Callable[[], object]) -> bool:
         """Pause and run an action on the stage. If it is impossible, the notice says why."""
@@ -411,24 +433,24 @@ class Player:
 
     def prepare_key_defaults(self, key: Key) -> Key:
         """Aim a key at a member for which it makes sense, and give its prompt a default."""
-        controller = self.controller
         members = self._members()
-        suitable = []
-        if key.action == "restart":
-            suitable = [member.id for member in members if not member.up]
-        elif key.action == "time_out":
-            suitable = [member.id for member in members if member.timer is not None]
-        if suitable and controller.member not in suitable and self.selected is None:
-            controller.member = suitable[0]
+        suitable = _suitable_members(key.action, members)
+        if suitable and self.controller.member not in suitable and self.selected is None:
+            self.controller.member = suitable[0]
         if key is KEYS_BY_NAME["P"]:
-            value = f"x={self._highest_value_of_x() + 1}"
-            return replace(key, argument=value, prompt=f"type key=value, or just Enter for {value}")
+            return _with_default_write(key, self._highest_value_of_x() + 1)
         if key is KEYS_BY_NAME["C"] and len(members) > 1:
-            others = "".join(str(member.id) for member in members if member.id != controller.member)
-            groups = f"{controller.member}|{others}"
-            prompt = f"type groups such as 1|23, or just Enter to isolate S{controller.member}"
-            return replace(key, argument=groups, prompt=prompt)
+            return _with_default_partition(key, self.controller.member, members)
         return key
+
+    def _default_member(self) -> Member:
+        """Return the member that keys act on: the latest leader, or else preferably a live one."""
+        members = self._members()
+        return max(members, key=lambda member: (member.role == "leader", member.up, member.term))
+
+    def _members(self) -> tuple[Member, ...]:
+        frame = (self._last_view or self.stage.view()).beat.after
+        return tuple(member for member in frame.members if member.has_started)
 
     def _highest_value_of_x(self) -> int:
         highest = 0
@@ -436,6 +458,26 @@ class Player:
             if match := re.match(r"put x=(\d{1,9}) ", client.text):
                 highest = max(highest, int(match[1]))
         return highest
+
+
+def _suitable_members(action: str, members: tuple[Member, ...]) -> list[int]:
+    """Return the members that an action prefers. Most actions prefer none."""
+    if action == "restart":
+        return [member.id for member in members if not member.up]
+    if action == "time_out":
+        return [member.id for member in members if member.timer is not None]
+    return []
+
+
+def _with_default_write(key: Key, value: int) -> Key:
+    write = f"x={value}"
+    return replace(key, argument=write, prompt=f"type key=value, or just Enter for {write}")
+
+
+def _with_default_partition(key: Key, isolated: int, members: tuple[Member, ...]) -> Key:
+    others = "".join(str(member.id) for member in members if member.id != isolated)
+    prompt = f"type groups such as 1|23, or just Enter to isolate S{isolated}"
+    return replace(key, argument=f"{isolated}|{others}", prompt=prompt)
 
 
 def _has_waiting_client(beat: Beat) -> bool:

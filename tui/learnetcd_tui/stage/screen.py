@@ -1,4 +1,14 @@
-"""The whole stage: a title, the picture, the caption, a scrubber and the keys."""
+"""The whole stage: a title, the picture, the caption, a scrubber and the keys.
+
+    header      the title, and any goals
+    picture     the cluster, a board or code, in the rows that the other parts leave
+    caption     the beat's sentence, and a hint, an explanation or a question
+    scrubber    a clickable track of all beats
+    footer      the keys
+
+An open console takes the place of everything below the sentence. The parameter `picture` is not the
+drawing, but the `Picture` that holds the state of the whole TUI.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +23,7 @@ from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
 from learnetcd_tui.stage.code import draw_code
 from learnetcd_tui.stage.grid import Grid, clip_text
-from learnetcd_tui.stage.keys import ETCDCTL, HELP, film_keys, footer_keys, selection_keys
+from learnetcd_tui.stage.keys import ETCDCTL, HELP, KeyHint, film_keys, footer_keys, selection_keys
 from learnetcd_tui.stage.logs import METER_ROWS, draw_panel
 from learnetcd_tui.stage.network import draw_network
 from learnetcd_tui.stage.state import StageState, duration_s
@@ -28,9 +38,17 @@ TEXT_ROWS = 6
 MIN_SCRUBBER_HEIGHT = 20
 """A stage with fewer rows has no scrubber."""
 
+MIN_ROOMY_HEIGHT = 30
+"""From this height on, a blank row follows the header."""
+
+TITLE_ROWS = 1
+SCRUBBER_ROWS = 2
+FOOTER_ROWS = 1
+MIN_CONSOLE_ROWS = 3
 MIN_PICTURE_ROWS = 7
 MAX_TEXT_WIDTH = 130
 MIN_NETWORK_ROWS = 12
+MAX_COLUMNS_PER_BEAT = 8
 
 MIN_SPLIT_WIDTH = 100
 """A narrower stage has no room for the picture beside the code."""
@@ -55,44 +73,40 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         from learnetcd_tui.stage.on_call import draw_on_call  # lazy: it needs `ctl`
 
         return draw_on_call(picture, state, width, height)
-    room = min(width - 2 * MARGIN, MAX_TEXT_WIDTH)
-    goals = [] if _has_goals_as_title(state) else _draw_goals(state, width)
-    goals += [Line(clip_text(f" {goal.why}", width), "warn") for goal in state.goals if goal.why]
-    top = [_draw_title(picture, state, width), *goals]
-    if height >= 30:
-        top.append(Line())
+    text_width = _text_width(width)
+    goals = _draw_goal_rows(state, width)
+    header = [_draw_title(picture, state, width), *goals]
+    if height >= MIN_ROOMY_HEIGHT:
+        header.append(Line())
     if state.console:
         from learnetcd_tui.stage.console import draw_console  # lazy: it needs `ctl`
 
-        text = _rows(picture.notice, room, "warn") or draw_sentence(state, room)
-        text = [*text, Line()][:2]  # two rows, so that the picture does not jump
-        free = max(3, height - len(top) - len(text) - MIN_PICTURE_ROWS)
-        bottom = draw_console(state.console, width, height * 3 // 10, free)
+        text = _draw_brief_caption(picture, state, text_width)
+        usual_rows = height * 3 // 10
+        max_rows = max(MIN_CONSOLE_ROWS, height - len(header) - len(text) - MIN_PICTURE_ROWS)
+        footer = draw_console(state.console, width, usual_rows, max_rows)
     else:
-        text = _draw_caption(picture, state, room, height)
-        text = text[: height - 2 - MIN_PICTURE_ROWS - len(goals)]
-        bottom = [_draw_footer(picture, state, width, (width - room) // 2 - 1)]
-    rows = height - len(top) - len(text) - len(bottom)
-    return [*top, *draw_picture(state, width, rows), *_centered(text, room, width), *bottom]
+        max_rows = height - TITLE_ROWS - len(goals) - MIN_PICTURE_ROWS - FOOTER_ROWS
+        text = _draw_caption(picture, state, text_width, height)[:max_rows]
+        footer = [_draw_footer(picture, state, width)]
+    drawing = draw_picture(state, width, height - len(header) - len(text) - len(footer))
+    return [*header, *drawing, *_centered(text, text_width, width), *footer]
 
 
 def draw_film(state: StageState, width: int, height: int) -> list[Line]:
     """All rows of the stage for a run that can only be watched."""
-    beat = state.view.beat
-    room = min(width - 2 * MARGIN, MAX_TEXT_WIDTH)
-    title = Line(" learnetcd  ", "dim").add(state.view.title, "strong")
-    if beat.after.violation:
-        title = Line(" ").add(f" ✗ {beat.after.violation} ", "bad")
-    text = draw_sentence(state, room)
-    if state.shows_why:
-        text += _rows(beat.why, room, "")
-    text = text[: max(1, height - 4 - MIN_PICTURE_ROWS)]
-    text_rows = height // 12 if state.shows_code else height // 4
-    text += [Line()] * (min(TEXT_ROWS - 1, text_rows) - len(text))
-    text += _draw_progress_track(state.view, room, hides_future=False)
-    text.append(draw_key_hints("", film_keys(state), room))
-    rows = max(MIN_PICTURE_ROWS, height - 1 - len(text))
-    return [title, *draw_picture(state, width, rows), *_centered(text, room, width)]
+    text_width = _text_width(width)
+    text = [
+        *_draw_film_caption(state, text_width, height),
+        *_draw_scrubber(state.view, text_width, hides_future=False),
+        draw_key_hints("", film_keys(state), text_width),
+    ]
+    drawing = draw_picture(state, width, max(MIN_PICTURE_ROWS, height - TITLE_ROWS - len(text)))
+    return [_draw_film_title(state.view), *drawing, *_centered(text, text_width, width)]
+
+
+def _text_width(width: int) -> int:
+    return min(width - 2 * MARGIN, MAX_TEXT_WIDTH)
 
 
 def _centered(lines: list[Line], block_width: int, width: int) -> list[Line]:
@@ -100,15 +114,18 @@ def _centered(lines: list[Line], block_width: int, width: int) -> list[Line]:
     return [Line(indent).append(line) for line in lines]
 
 
+# --- the header -----------------------------------------------------------------------------------
+
+
+def _draw_film_title(view: StageView) -> Line:
+    if violation := view.beat.after.violation:
+        return Line(" ").add(f" ✗ {violation} ", "bad")
+    return Line(" learnetcd  ", "dim").add(view.title, "strong")
+
+
 def _draw_title(picture: Picture, state: StageState, width: int) -> Line:
     violation = state.view.beat.after.violation
-    keys = [("I", "I", "inspect"), HELP]
-    has_room = width_of(state.view.title) + 50 <= width and not (state.view.beat.board or violation)
-    if state.has_prompt and has_room and not state.hides_future:
-        keys.insert(0, ETCDCTL)
-    corner = draw_key_hints("", keys, width).add(" ")
-    if state.view.beat.board:
-        corner = draw_cluster_badge(state.view.beat.after).add("   ").append(corner)
+    corner = _draw_corner(state, width)
     badge = f"   {picture.cluster_mode.value}" if picture.cluster_mode.value else ""
     prefix = " " if violation else " learnetcd  "
     line = Line(prefix, "dim")
@@ -116,11 +133,33 @@ def _draw_title(picture: Picture, state: StageState, width: int) -> Line:
     if violation:
         line.add(clip_text(f" ✗ {violation} ", room), "bad")
     elif _has_goals_as_title(state):
-        line.append(*_draw_goals(state, room))
+        line.append(_draw_goals(state, room))
     elif not (state.hides_future or picture.card):  # a scene's title may be the answer
         line.add(clip_text(state.view.title, room), "strong")
     line.add(badge, "warn").pad_to(width - corner.width)
     return line.append(corner)
+
+
+def _draw_corner(state: StageState, width: int) -> Line:
+    """The right end of the title row: a few keys and, above a board, the members' roles."""
+    beat = state.view.beat
+    keys = [("I", "I", "inspect"), HELP]
+    is_title_long = width_of(state.view.title) > width - 50  # the rest is for the name and the keys
+    is_crowded = is_title_long or beat.board or beat.after.violation
+    if state.has_prompt and not is_crowded and not state.hides_future:
+        keys.insert(0, ETCDCTL)
+    hints = draw_key_hints("", keys, width).add(" ")
+    if beat.board:
+        return draw_cluster_badge(beat.after).add("   ").append(hints)
+    return hints
+
+
+def _draw_goal_rows(state: StageState, width: int) -> list[Line]:
+    """The rows below the title: the goals, unless the title shows them, and any notes on them."""
+    notes = [Line(clip_text(f" {goal.why}", width), "warn") for goal in state.goals if goal.why]
+    if not state.goals or _has_goals_as_title(state):
+        return notes
+    return [_draw_goals(state, width), *notes]
 
 
 def _has_goals_as_title(state: StageState) -> bool:
@@ -128,11 +167,9 @@ def _has_goals_as_title(state: StageState) -> bool:
     return bool(state.goals) and state.hides_future and not state.view.beat.after.violation
 
 
-def _draw_goals(state: StageState, width: int) -> list[Line]:
+def _draw_goals(state: StageState, width: int) -> Line:
     """One row: all goals if they fit, and otherwise the first one that is still open."""
     goals = state.goals
-    if not goals:
-        return []
     open_goals = [goal for goal in goals if not goal.is_reached]
     if not open_goals:
         label = "Done"
@@ -154,28 +191,27 @@ def _draw_goals(state: StageState, width: int) -> list[Line]:
             line.add(clip_text(f"   ✓ {goal.text}", room), "good")
         else:
             line.add(clip_text(f"   ○ {goal.text}", room))
-    return [line]
+    return line
+
+
+# --- the picture ----------------------------------------------------------------------------------
 
 
 def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
     """The picture, and any code: beside the members and logs, or else in their place."""
-    if not (state.shows_code or state.view.beat.code):
-        return _draw_cluster(state, width, height)
-    frame = state.frame
-    logs_height = len(frame.members) + 1 + METER_ROWS
-    if width < MIN_SPLIT_WIDTH:
-        strip = [_draw_members_in_a_row(frame)]
-        code = strip + draw_code(state.view.beat.code, width - 1, height - 1, state.code_scroll)
-        return fill(code, height)
-    side = min(width * 2 // 5, 56)
-    if height - logs_height >= MIN_NETWORK_ROWS:
-        left = draw_network(state, side, height - logs_height)
-        left += draw_panel(state, side, logs_height)
-    else:
-        left = draw_network(state, side, height)
-    code = draw_code(state.view.beat.code, width - side - 4, height, state.code_scroll)
-    rows = zip(fill(left, height), fill(code, height), strict=False)
-    return [Line(" ").append(a).pad_to(side + 2).add("│", "rule").append(b) for a, b in rows]
+    beat = state.view.beat
+    if state.shows_code or beat.code:
+        if width < MIN_SPLIT_WIDTH:
+            return _draw_code_below_members(state, width, height)
+        return _draw_code_beside_cluster(state, width, height)
+    if beat.board:
+        return _draw_centered_board(state, width, height)
+    return _draw_cluster(state, width, height)
+
+
+def _draw_code_below_members(state: StageState, width: int, height: int) -> list[Line]:
+    code = draw_code(state.view.beat.code, width - 1, height - 1, state.code_scroll)
+    return fill([_draw_members_in_a_row(state.frame), *code], height)
 
 
 def _draw_members_in_a_row(frame: Frame) -> Line:
@@ -186,15 +222,38 @@ def _draw_members_in_a_row(frame: Frame) -> Line:
     return line
 
 
-def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
+def _draw_code_beside_cluster(state: StageState, width: int, height: int) -> list[Line]:
+    cluster_width = min(width * 2 // 5, 56)
+    cluster = _draw_narrow_cluster(state, cluster_width, height)
+    code = draw_code(state.view.beat.code, width - cluster_width - 4, height, state.code_scroll)
+    return [
+        Line(" ").append(left).pad_to(cluster_width + 2).add("│", "rule").append(right)
+        for left, right in zip(fill(cluster, height), fill(code, height), strict=False)
+    ]
+
+
+def _draw_narrow_cluster(state: StageState, width: int, height: int) -> list[Line]:
+    """The members, and below them their logs if there is room."""
+    panel_height = 1 + len(state.frame.members) + METER_ROWS  # the first row has the indexes
+    network_height = height - panel_height
+    if network_height < MIN_NETWORK_ROWS:
+        return draw_network(state, width, height)
+    return draw_network(state, width, network_height) + draw_panel(state, width, panel_height)
+
+
+def _draw_centered_board(state: StageState, width: int, height: int) -> list[Line]:
     beat = state.view.beat
-    if beat.board:
-        room = min(width - 2, MAX_TEXT_WIDTH)
-        progress = 1.0
-        if state.elapsed_s is not None:
-            progress = state.elapsed_s / (duration_s(beat) or 1)
-        lines = draw_board(beat.board, room, height, beat.board_before, progress, beat.subjects)
-        return _centered(lines, room, width)
+    assert beat.board is not None
+    board_width = min(width - 2, MAX_TEXT_WIDTH)
+    progress = 1.0
+    if state.elapsed_s is not None:
+        progress = state.elapsed_s / (duration_s(beat) or 1)  # a beat without arrows takes no time
+    lines = draw_board(beat.board, board_width, height, beat.board_before, progress, beat.subjects)
+    return _centered(lines, board_width, width)
+
+
+def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
+    """The members, and beside them their logs."""
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
     network_width = width - panel_width - 4
     network = draw_network(state, network_width, height)
@@ -205,48 +264,73 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     ]
 
 
-def _draw_caption(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
-    """The caption, and below it the one thing that matters most right now."""
-    beat = state.view.beat
-    is_short = height < MIN_SCRUBBER_HEIGHT
+# --- the caption ----------------------------------------------------------------------------------
+
+
+def _draw_brief_caption(picture: Picture, state: StageState, width: int) -> list[Line]:
+    """A notice, or else the sentence: in two rows, so that the picture does not jump."""
+    lines = _draw_text(picture.notice, width, "warn") or draw_sentence(state, width)
+    return [*lines, Line()][:2]
+
+
+def _draw_film_caption(state: StageState, width: int, height: int) -> list[Line]:
     lines = draw_sentence(state, width)
-    if is_short:
-        rows = 2 if beat.board else 3
-    else:
-        rows = TEXT_ROWS
-        lines.insert(0, Line())
-    if picture.focus == "explain" and picture.explanation:
-        lines += _rows(picture.explanation.title, width, "title")
-        for symbol, sentence, _ in picture.explanation.lines:
-            lines += _rows(f"{symbol} {sentence}", width, REASON_STYLES.get(symbol, ""))
-    elif state.shows_why:
-        why = f"{beat.why} [{beat.citation}]" if beat.citation else beat.why
-        lines += _rows(why, width, "")
-    elif picture.card:
-        lines += _draw_question(picture, width)
-    else:
+    if state.shows_why:
+        lines += _draw_text(state.view.beat.why, width, "")
+    max_rows = max(1, height - TITLE_ROWS - MIN_PICTURE_ROWS - SCRUBBER_ROWS - FOOTER_ROWS)
+    usual_rows = height // 12 if state.shows_code else height // 4
+    return _padded(lines[:max_rows], min(TEXT_ROWS - 1, usual_rows))
+
+
+def _draw_caption(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
+    """The sentence, the one thing that matters most right now, and the scrubber if it fits."""
+    lines = draw_sentence(state, width)
+    details = _draw_details(picture, state, width)
+    if details is None:
         lines += _draw_guidance(picture, state, width)
-        if not is_short and len(lines) <= rows - 2:
-            lines += [Line()] * (rows - 2 - len(lines))
-            lines += _draw_progress_track(state.view, width, hides_future=state.hides_future)
-    if len(lines) > rows and not is_short:
-        del lines[0]  # the blank row gives way before the picture does
-    return lines + [Line()] * (rows - len(lines))
+    else:
+        lines += details
+    if height < MIN_SCRUBBER_HEIGHT:
+        min_rows = 2 if state.view.beat.board else 3
+        return _padded(lines, min_rows)
+    if len(lines) < TEXT_ROWS:  # the blank row gives way before the picture does
+        lines.insert(0, Line())
+    rows_above_scrubber = TEXT_ROWS - SCRUBBER_ROWS
+    if details is None and len(lines) <= rows_above_scrubber:
+        scrubber = _draw_scrubber(state.view, width, hides_future=state.hides_future)
+        return _padded(lines, rows_above_scrubber) + scrubber
+    return _padded(lines, TEXT_ROWS)
+
+
+def _draw_details(picture: Picture, state: StageState, width: int) -> list[Line] | None:
+    """The open explanation or question, or None if there is neither."""
+    if picture.focus == "explain" and picture.explanation:
+        lines = _draw_text(picture.explanation.title, width, "title")
+        for symbol, sentence, _ in picture.explanation.lines:
+            lines += _draw_text(f"{symbol} {sentence}", width, REASON_STYLES.get(symbol, ""))
+        return lines
+    if state.shows_why:
+        beat = state.view.beat
+        why = f"{beat.why} [{beat.citation}]" if beat.citation else beat.why
+        return _draw_text(why, width, "")
+    if picture.card:
+        return _draw_question(picture, width)
+    return None
 
 
 def _draw_guidance(picture: Picture, state: StageState, width: int) -> list[Line]:
     """A notice, or else the keys for the selection, or else a hint."""
     if picture.notice:
-        return _rows(picture.notice, width, "warn")
+        return _draw_text(picture.notice, width, "warn")
     if state.selected:
         return [draw_key_hints(*selection_keys(state), width)]
     if state.hint:
-        return _rows(state.hint, width, "key")
+        return _draw_text(state.hint, width, "key")
     return []
 
 
 def draw_sentence(state: StageState, width: int) -> list[Line]:
-    """The caption. Its nouns look like their objects, which includes being selected."""
+    """The beat's sentence. Its nouns look like their objects, which includes being selected."""
     caption = Sentence(state.view.beat.caption)
     selected = state.selected
     lines = []
@@ -266,17 +350,13 @@ def draw_sentence(state: StageState, width: int) -> list[Line]:
     return lines
 
 
-def _rows(text: str, width: int, style: str) -> list[Line]:
-    return [Line(row, style) for part in text.split("\n") for row in wrap(part, width)]
-
-
 def _draw_question(picture: Picture, width: int) -> list[Line]:
     card = picture.card
     assert card is not None
-    lines = _rows(card.question, width, "title")
+    lines = _draw_text(card.question, width, "title")
     if card.verdict:
         style = "good" if card.is_correct else "wall"
-        return lines + _rows(f"{card.verdict} ({card.score})", width, style)
+        return lines + _draw_text(f"{card.verdict} ({card.score})", width, style)
     lines.append(Line())
     for letter, option in zip(ascii_uppercase, card.options, strict=False):
         if lines[-1].width and lines[-1].width + width_of(option) + 2 > width:
@@ -286,14 +366,25 @@ def _draw_question(picture: Picture, width: int) -> list[Line]:
     return [*lines, Line("Press a letter to answer, or Esc to skip.", "dim")]
 
 
-def _draw_progress_track(view: StageView, width: int, *, hides_future: bool) -> list[Line]:
-    """Draw the scrubber: a clickable track of all beats, with their labels below it."""
+def _draw_text(text: str, width: int, style: str) -> list[Line]:
+    return [Line(row, style) for part in text.split("\n") for row in wrap(part, width)]
+
+
+def _padded(lines: list[Line], min_rows: int) -> list[Line]:
+    return lines + [Line()] * (min_rows - len(lines))
+
+
+# --- the scrubber and the footer ------------------------------------------------------------------
+
+
+def _draw_scrubber(view: StageView, width: int, *, hides_future: bool) -> list[Line]:
+    """Draw a clickable track of all beats, with their labels below it."""
     last = len(view.stops) - 1
     if last == 0:
         return [Line(), Line()]
     count = f"  {view.number} of {last}"
-    length = min(width - len(f"  {last} of {last}"), 8 * last + 1)
-    grid = Grid(width, 2)
+    length = min(width - len(f"  {last} of {last}"), MAX_COLUMNS_PER_BEAT * last + 1)
+    grid = Grid(width, SCRUBBER_ROWS)
     columns = [round(number * (length - 1) / last) for number in range(last + 1)]
     for x in range(length):
         target = Target("beat", index=round(x * last / (length - 1)))
@@ -329,8 +420,11 @@ def _draw_stops(grid: Grid, view: StageView, columns: list[int], *, hides_future
         grid.put(x, 1, label, "dim", target)
 
 
-def _draw_footer(picture: Picture, state: StageState, width: int, indent: int) -> Line:
+def _draw_footer(picture: Picture, state: StageState, width: int) -> Line:
+    """An open prompt, or else the keys, aligned with the caption."""
+    indent = (width - _text_width(width)) // 2
     if picture.prompt is not None:
+        indent -= 1  # a prompt begins with a space
         return Line(" " * indent).append(prompt_line(*picture.prompt, width - indent))
     keys = footer_keys(state, picture.member)
     is_hint_covered = state.shows_why or state.selected or picture.focus == "explain"
@@ -338,10 +432,10 @@ def _draw_footer(picture: Picture, state: StageState, width: int, indent: int) -
         keys.insert(2, ("backspace", "Backspace", "return"))
     if not state.can_play:
         keys = [(name, label, text) for name, label, text in keys if name != "space"]
-    return Line(" " * (indent + 1)).append(draw_key_hints("", keys, width - indent - 1))
+    return Line(" " * indent).append(draw_key_hints("", keys, width - indent))
 
 
-def draw_key_hints(heading: str, keys: list[tuple[str, str, str]], width: int) -> Line:
+def draw_key_hints(heading: str, keys: list[KeyHint], width: int) -> Line:
     """Clickable keys. If they do not all fit, those before the last one give way."""
     keys = list(keys)
 
