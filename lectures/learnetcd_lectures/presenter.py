@@ -360,17 +360,16 @@ class Presenter(Application):
 
     def act_on_cluster(self, command: PageCommand) -> None:
         """Execute a command, and uncover the cluster if it has changed."""
-        controller = self.controller
         self.close_panes()
-        controller.explanation = None
-        controller.explained_target = None
         self._execute_command(command)
-        if controller.explanation:
+        if self.controller.explanation:
             self.ui.focus_state.focus_pane("explain")
         self.dismiss_overlay()
 
     def _execute_command(self, command: PageCommand) -> None:
         controller = self.controller
+        controller.explanation = None
+        controller.explained_target = None
         if command.target:
             self.bridge.execute(
                 {"do": command.action, "target": command.target, "words": command.words}
