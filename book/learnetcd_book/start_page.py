@@ -187,7 +187,7 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
 
 def _simplify_member(member: Member, earlier: Member) -> Member:
     """Keep a member's role and writes. Note the latest write of `earlier` if it is gone."""
-    # A tile is the picture of a log entry. That of a write reads `key=value`.
+    # A tile is the picture of a log entry. A write's tile reads `key=value`.
     earlier_writes = [tile for tile in earlier.log if "=" in tile.text]
     writes = [tile for tile in member.log if "=" in tile.text]
     lost_write = earlier_writes[-1].text if len(earlier_writes) > len(writes) else ""

@@ -57,7 +57,8 @@ def check_data(world: World, client: str) -> Problem | None:
     """Check that each key has the client's last acknowledged value, or one that it sent later."""
     puts = [(record, put) for record, put in _puts(world) if _is_from(record, client)]
     allowed = _allowed_values(puts)
-    leases = {put.lease for _, put in puts} | {0}  # the client's own leases, or none
+    leases = {put.lease for _, put in puts}
+    leases.add(0)  # a key without a lease never expires
     stores = _serving_stores(world)
     if not stores:
         return NO_DATA
