@@ -36,17 +36,18 @@ if TYPE_CHECKING:
     from learnetcd import events
     from learnetcd.cluster.cluster import Cluster
     from learnetcd.cluster.entry import Change, Entry
-    from learnetcd.cluster.errors import (
-        OutcomeUnknownError,
-        RequestError,
-        RequestRejectedError,
-        TimeLimitError,
-    )
     from learnetcd.cluster.live import LiveCluster
     from learnetcd.cluster.member import Member
     from learnetcd.cluster.message import Message
     from learnetcd.cluster.request import Request
-    from learnetcd.errors import UserError
+    from learnetcd.errors import (
+        NoSpaceError,
+        OutcomeUnknownError,
+        RequestError,
+        RequestRejectedError,
+        TimeLimitError,
+        UserError,
+    )
     from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
     from learnetcd.simulator.log_tables.search import NoHistoryFoundError
 
@@ -59,6 +60,7 @@ __all__ = [
     "Member",
     "Message",
     "NoHistoryFoundError",
+    "NoSpaceError",
     "OutcomeUnknownError",
     "Request",
     "RequestError",
@@ -77,11 +79,12 @@ _MODULES = {
     "Member": "cluster.member",
     "Message": "cluster.message",
     "NoHistoryFoundError": "simulator.log_tables.search",
-    "OutcomeUnknownError": "cluster.errors",
+    "NoSpaceError": "errors",
+    "OutcomeUnknownError": "errors",
     "Request": "cluster.request",
-    "RequestError": "cluster.errors",
-    "RequestRejectedError": "cluster.errors",
-    "TimeLimitError": "cluster.errors",
+    "RequestError": "errors",
+    "RequestRejectedError": "errors",
+    "TimeLimitError": "errors",
     "UserError": "errors",
 }
 """Where each class is defined. Every command imports this package, so they load on first use."""

@@ -1,4 +1,4 @@
-"""User errors: clear messages for requests that can't be fulfilled.
+"""The errors that programs catch: bad input, and requests that fail.
 
 A `UserError` is an expected outcome rather than a bug. The command line prints its message and
 exits without a traceback, and the interactive interfaces show it on one line. A good message says
@@ -11,7 +11,42 @@ from collections.abc import Iterable
 from difflib import get_close_matches
 
 
-class UserError(Exception):
+class PicklableError(Exception):
+    """An error that can leave a worker process, whatever arguments its constructor takes."""
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """Restore the attributes. By default, pickle would pass the message to the constructor."""
+        return _new_error, (type(self), self.args), vars(self)
+
+
+def _new_error(error_class: type[Exception], args: tuple[object, ...]) -> Exception:
+    return error_class.__new__(error_class, *args)
+
+
+class RequestError(PicklableError):
+    """A request has failed, whether `Cluster`, a Python client or a line of `etcdctl` sent it."""
+
+
+class RequestRejectedError(RequestError):
+    """The request was rejected. Unless this is a `NoSpaceError`, it had no effect."""
+
+
+class NoSpaceError(RequestRejectedError):
+    """The database is full. The write may have been applied nevertheless.
+
+    A member checks its quota again when it applies a write, but cannot undo a committed one.
+    """
+
+
+class OutcomeUnknownError(RequestError):
+    """The client got no result. A write may have taken effect, may do so later, or never."""
+
+
+class TimeLimitError(TimeoutError):
+    """A wait has reached its limit of simulated time."""
+
+
+class UserError(PicklableError):
     """An error whose message is written for the user."""
 
     def _render_traceback_(self) -> list[str]:

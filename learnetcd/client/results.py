@@ -17,6 +17,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from learnetcd import errors
 from learnetcd.core.store.errors import (
     COMPARE_FAILED,
     EVENT_INDEX_CLEARED,
@@ -26,9 +27,8 @@ from learnetcd.core.store.errors import (
 )
 from learnetcd.fast_dataclass import fast_dataclass
 
-
-class ClientError(Exception):
-    """Base class for errors: the request failed, or its outcome is unknown."""
+ClientError = errors.RequestError
+OutcomeUnknownError = errors.OutcomeUnknownError
 
 
 class ClusterUnreachableError(ClientError):
@@ -39,12 +39,8 @@ class NotEtcdError(ClusterUnreachableError):
     """The server is not an etcd member that serves the v2 API. Nothing changed."""
 
 
-class OutcomeUnknownError(ClientError):
-    """The outcome is unknown: a write may have been applied, or may be applied later."""
-
-
-class RequestRejectedError(ClientError):
-    """The cluster rejected the request, and nothing changed."""
+class RequestRejectedError(errors.RequestRejectedError):
+    """The cluster rejected the request with one of etcd's error codes."""
 
     def __init__(self, code: int, message: str, cause: str, etcd_index: int) -> None:
         """Initialize the exception from the fields of etcd's error response."""

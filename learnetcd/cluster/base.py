@@ -11,13 +11,12 @@ from typing import TYPE_CHECKING, Any, TypeVar, overload
 from learnetcd.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.cluster.arguments import Duration
 from learnetcd.cluster.client import ClientMethods
-from learnetcd.cluster.errors import RequestRejectedError, TimeLimitError
 from learnetcd.cluster.hooks import ALL_EVENTS, EventTypes, Hook, check_function, parse_event_types
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.message import Message
 from learnetcd.cluster.request import LIMIT_MS, Request
 from learnetcd.cluster.results import WhyResult
-from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.histories.linearizability import Linearizable

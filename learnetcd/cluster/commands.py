@@ -8,11 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from learnetcd.cluster.errors import RequestError
 from learnetcd.cluster.request import LIMIT_MS, Request
 from learnetcd.cluster.results import Output
 from learnetcd.cluster.runner import Runner
-from learnetcd.errors import UserError
+from learnetcd.errors import RequestError, UserError
 from learnetcd.simulator import load
 from learnetcd.simulator.decisions import Submit
 from learnetcd.simulator.language import conditions, limits, scene_commands

@@ -7,7 +7,6 @@ why they exist.
 from __future__ import annotations
 
 from learnetcd.cluster import leaders
-from learnetcd.cluster.errors import RequestRejectedError, TimeLimitError
 from learnetcd.cluster.request import LIMIT_MS, Request
 from learnetcd.cluster.runner import Runner
 from learnetcd.cluster.settings import MAX_MEMBERS
@@ -16,7 +15,7 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
-from learnetcd.errors import UserError
+from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Crash, StartMember
 

@@ -6,13 +6,19 @@ from typing import TYPE_CHECKING, Generic, Literal, Self, TypeAlias, TypeVar, ca
 
 from learnetcd.cluster.arguments import no_attribute_error
 from learnetcd.cluster.entry import Change, decode_change
-from learnetcd.cluster.errors import OutcomeUnknownError, RequestError, RequestRejectedError
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome, V3MemberResponse
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb import kv, lease
+from learnetcd.core.wire.rpcpb.errors import NO_SPACE
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
-from learnetcd.errors import UserError
+from learnetcd.errors import (
+    NoSpaceError,
+    OutcomeUnknownError,
+    RequestError,
+    RequestRejectedError,
+    UserError,
+)
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cancel
 from learnetcd.simulator.formatting import request_text
@@ -166,6 +172,9 @@ def error_of(record: ClientRecord) -> RequestError | None:
     if status not in ("rejected", "unknown"):
         return None
     request = f"`{request_text(record.request)}` at {member_name(record.member)}"
+    refusal = record.answer.refused if isinstance(record.answer, V3MemberResponse) else None
+    if refusal is not None and refusal.status == NO_SPACE:
+        return NoSpaceError(f"{request} failed, but may have been applied: {refusal}.")
     if status == "rejected":
         return RequestRejectedError(f"{request} was rejected: {_failure_reason(record)}.")
     return OutcomeUnknownError(f"The outcome of {request} is unknown: {_failure_reason(record)}.")

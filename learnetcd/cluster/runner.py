@@ -19,12 +19,11 @@ from contextlib import contextmanager
 from typing import Any, TypeVar
 
 from learnetcd.cluster import arguments, leaders
-from learnetcd.cluster.errors import TimeLimitError
 from learnetcd.cluster.event_table import events_of
 from learnetcd.cluster.hooks import EventTypes, Hook, Hooks
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.observer import Observer
-from learnetcd.errors import UserError
+from learnetcd.errors import TimeLimitError, UserError
 from learnetcd.events import Event
 from learnetcd.session.cursor import ListenerError
 from learnetcd.session.run_tree import History, Position

@@ -28,6 +28,7 @@ from learnetcd.client.v3.lease import Lease
 from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.client.v3.results import Change, KeyValueResult, LeaseNotFoundError, Pair, TxnResult
 from learnetcd.client.v3.watch import Watch
+from learnetcd.errors import NoSpaceError
 from learnetcd.net.credentials import Credentials
 
 __all__ = [
@@ -42,6 +43,7 @@ __all__ = [
     "KeyValueResult",
     "Lease",
     "LeaseNotFoundError",
+    "NoSpaceError",
     "NotEtcdError",
     "OutcomeUnknownError",
     "Pair",

@@ -5,8 +5,8 @@
                                                                {"result":{...}}     response
 
 If a member fails after receiving a request, its error does not reveal the outcome: a write may have
-been applied, or may be applied later (`OutcomeUnknownError`). Any other error means that nothing
-changed.
+been applied, or may be applied later (`OutcomeUnknownError`). Any other error except
+`NoSpaceError` means that nothing changed.
 
 The client sends the password once, in exchange for a token that accompanies later requests.
 

@@ -8,7 +8,7 @@
     found.value                  "green"; None if there is no such key
 
 This client raises the same errors as the v2 client (`learnetcd.client.results`), plus
-`LeaseNotFoundError`.
+`LeaseNotFoundError` and `NoSpaceError`.
 
 etcd stores keys and values as bytes, which this client decodes as UTF-8. Invalid bytes become lone
 surrogates, as they do in Python file names, and `to_bytes` restores them.
@@ -29,11 +29,13 @@ from learnetcd.core.wire.rpcpb.errors import (
     AUTH_FAILED,
     COMPACTED,
     LEASE_NOT_FOUND,
+    NO_SPACE,
     PERMISSION_DENIED,
     USER_EMPTY,
     Status,
 )
 from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.errors import NoSpaceError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import bytes_to_text, text_to_bytes
 
@@ -138,7 +140,7 @@ class Change:
 
 
 class V3RejectedError(RequestRejectedError):
-    """The cluster rejected the request, and nothing changed."""
+    """The cluster rejected a v3 request."""
 
     def __init__(self, message: str, status: Status) -> None:
         """Store a message for the user, along with etcd's original `code` and `cause`."""
@@ -161,12 +163,17 @@ class V3PermissionDeniedError(V3RejectedError, PermissionDeniedError):
     """The user does not have permission for this operation."""
 
 
+class V3NoSpaceError(V3RejectedError, NoSpaceError):
+    """The database is full. The write may have been applied nevertheless."""
+
+
 V3_ERROR_CLASSES: dict[str, tuple[type[V3RejectedError], str]] = {
     LEASE_NOT_FOUND.message: (LeaseNotFoundError, "the lease does not exist; it may have expired"),
     COMPACTED.message: (
         RevisionCompactedError,
         "this revision has been compacted; read a later one",
     ),
+    NO_SPACE.message: (V3NoSpaceError, "database space exceeded; the write may have been applied"),
     PERMISSION_DENIED.message: (V3PermissionDeniedError, "the user does not have permission"),
     USER_EMPTY.message: (V3PermissionDeniedError, "the cluster requires a user name and password"),
     AUTH_FAILED.message: (V3PermissionDeniedError, "the user name or password is incorrect"),
