@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from statistics import median
 
 from learnetcd import Cluster, events
-from learnetcd.bench.figure import Figure, at_least
+from learnetcd.bench.figure import Figure, at_least, at_most
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.timeline import Timeline
@@ -53,6 +53,28 @@ def time_traced_simulator(timeline: Timeline) -> float:
     for decision in decisions:
         world.next_decision()  # a new run has to find each step, too
         world.decide(decision)
+    return time.process_time() - began
+
+
+def measure_growth() -> Iterator[Figure]:
+    """How much longer ten times as many puts take, with all invariants checked."""
+    short = median(time_new_keys(1_000) for _ in range(3))
+    long = time_new_keys(10_000)
+    ratio = long / short
+    name = "10,000 puts of new keys, 1,000 puts = 1"
+    details = f"{long:.1f} s and {short:.2f} s, in a Cluster of three"
+    yield Figure(
+        name, f"{ratio:.1f} x", details, is_ratio=True, missed_goal=at_most(ratio, 12, "x")
+    )
+
+
+def time_new_keys(count: int) -> float:
+    """CPU seconds to put this many different keys."""
+    cluster = Cluster(3)
+    gc.collect()  # the previous run's objects
+    began = time.process_time()
+    for number in range(count):
+        cluster.put(f"key{number}", "1")
     return time.process_time() - began
 
 

@@ -359,6 +359,9 @@ class World:
             self.panic(member, str(failure))
             return
         except WriteFailedError as failure:
+            # The step may have completed a sync and sent messages before its write failed.
+            if self.judge is not None:
+                self.judge.after_step(self.step, member, input, effects)
             self._tracer(member.id, MemberStopped(str(failure)))
             self.crash(member.id, failure.kept)
             return

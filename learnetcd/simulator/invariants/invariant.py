@@ -27,6 +27,7 @@ import re
 from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING, Any, ClassVar, Self
 
+from learnetcd.core.mvcc.sorted_map import SortedMap
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.tracing import member_name
 from learnetcd.fast_dataclass import fast_dataclass
@@ -71,7 +72,7 @@ class Invariant(ABC):
     """One property, the code that checks it, and the ghost state that the check needs.
 
     Instance attributes are the ghost state. `fork` requires them to be numbers, immutable values,
-    dicts of those, or `Chunks` for state that grows with the run.
+    dicts of those, or `Chunks` or a `SortedMap` for state that grows with the run.
     """
 
     id: ClassVar[str]
@@ -106,6 +107,6 @@ class Invariant(ABC):
 
 def fork_ghost_state(ghost: Any) -> Any:  # noqa: ANN401  # what comes in goes out
     """Copy a piece of ghost state for a fork, unless it is immutable."""
-    if isinstance(ghost, Chunks):
+    if isinstance(ghost, Chunks | SortedMap):
         return ghost.fork()
     return ghost.copy() if isinstance(ghost, dict) else ghost

@@ -23,6 +23,7 @@ from __future__ import annotations
 
 from learnetcd.core.member.effects import NotifyWatcher
 from learnetcd.core.member.namespace import to_client_path
+from learnetcd.core.mvcc.sorted_map import SortedMap
 from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.core.store.event import Event
 from learnetcd.core.store.watch import Watcher
@@ -30,8 +31,10 @@ from learnetcd.core.tracing import member_name
 from learnetcd.simulator.invariants.invariant import Invariant
 from learnetcd.simulator.invariants.step import APPLIED, DURABLE, STARTED, WATCHED, Step
 from learnetcd.simulator.invariants.v3 import (
+    LeasedKeys,
     check_notifications,
     find_orphaned_key,
+    keys_to_recheck,
     revisions_since,
     start_revision,
 )
@@ -42,7 +45,7 @@ MAX_DIGESTS = 200
 
 class StoreConsistency(Invariant):
     """Ghost state: the first digest seen at each index and v3 revision, with the member that
-    produced it, and the progress of each member's v3 store.
+    produced it, the progress of each member's v3 store, and the keys of each lease.
     """
 
     id = "G9"
@@ -62,6 +65,7 @@ class StoreConsistency(Invariant):
         """By v3 revision: its changes, and the first member that made them."""
         self.last_checked: dict[int, tuple[int, int]] = {}
         """By member: the last entry and the last revision of its v3 store."""
+        self.leased: LeasedKeys = SortedMap()
 
     def check(self, step: Step) -> str:
         """Compare a store with the others at this index."""
@@ -81,7 +85,8 @@ class StoreConsistency(Invariant):
         for number, content in revisions_since(store, revision):
             if conflict := describe_conflicting_member(self.revisions, number, content, step.id):
                 return f"its v3 store at revision {number} differs from {conflict}"
-        return find_orphaned_key(store)
+        keys = keys_to_recheck(step, index, revision, self.leased)
+        return find_orphaned_key(store, keys, self.leased)
 
     def handle_crash(self, member: int) -> None:
         """Reset the member's progress, since it will restart from its disk."""

@@ -21,15 +21,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.core.member.command import decode_command
 from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.rules import format_bytes
+from learnetcd.core.mvcc.sorted_map import SortedMap
 from learnetcd.core.mvcc.watch import Watcher, build_event
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.core.wire.rpcpb.values import EventType, KeyValue
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.invariants.step import Step
+
+LeasedKeys = SortedMap[tuple[int, bytes], bytes]
+"""Every key that any member has had with a lease, by lease ID and key."""
 
 
 def revisions_since(store: Mvcc, after: int) -> Iterator[tuple[int, str]]:
@@ -41,11 +48,40 @@ def revisions_since(store: Mvcc, after: int) -> Iterator[tuple[int, str]]:
         yield revision, str(changes)
 
 
-def find_orphaned_key(store: Mvcc) -> str:
-    """Describe the first key that outlived its lease, or return "" if there is none."""
-    for key, record in store.keys.newest:
-        lease = record.kv.lease
-        if lease and (lease not in store.leases or not store.leases.attached.get((lease, key))):
+def keys_to_recheck(step: Step, index: int, revision: int, leased: LeasedKeys) -> list[bytes]:
+    """The keys that were written, or whose lease was revoked, after this index and revision."""
+    store = step.member.v3.store
+    log = step.log
+    has_entries = log.snapshot_index <= index < store.consistent_index <= log.last_index
+    if not has_entries or not store.keys.has_changes_from(revision + 1):
+        return [key for key, _ in store.keys.newest]
+    keys = [record.kv.key for record in store.keys.changes(revision + 1)]
+    if len(leased):
+        for entry in log.entries(index + 1, store.consistent_index):
+            command = v3_command_of(entry)
+            if command is not None and isinstance(command.request.message, LeaseRevokeRequest):
+                lease = command.request.message.ID
+                keys += leased.values((lease, b""), (lease + 1, b""))
+    return keys
+
+
+def v3_command_of(entry: Entry) -> V3Command | None:
+    """Decode an entry, unless it holds something other than a v3 request."""
+    if not isinstance(entry.payload, bytes) or not entry.payload:
+        return None
+    command = decode_command(entry.payload)
+    return command if isinstance(command, V3Command) else None
+
+
+def find_orphaned_key(store: Mvcc, keys: list[bytes], leased: LeasedKeys) -> str:
+    """Describe the first of these keys that outlived its lease, if any, and update `leased`."""
+    for key in keys:
+        kv = store.keys.get(key)
+        if kv is None or not kv.lease:
+            continue
+        lease = kv.lease
+        leased[lease, key] = key
+        if lease not in store.leases or not store.leases.attached.get((lease, key)):
             return f"its key {format_bytes(key)} still exists, but the key's lease {lease} does not"
     return ""
 
