@@ -227,7 +227,9 @@ class BaseCluster(ClientMethods):
         changes: list[decisions.Decision] = []
         if latency_ms is not None:
             latency = arguments.duration_range("latency_ms", latency_ms)
-            for sender, receiver in permutations(world.member_ids, 2):
+            # A sole member has no link from which the second could inherit its latency.
+            ends = world.member_ids if len(self) > 1 else (1, 2)
+            for sender, receiver in permutations(ends, 2):
                 changes.append(decisions.Delay(sender, receiver, *latency))
         if fsync_ms is not None:
             duration = arguments.duration_range("fsync_ms", fsync_ms)

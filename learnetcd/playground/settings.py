@@ -7,7 +7,7 @@ them just as a click does.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import (
@@ -20,8 +20,8 @@ from learnetcd.simulator.decisions import (
     SetWeather,
     SlowDisk,
 )
+from learnetcd.simulator.defaults import default_setup
 from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.text import count
@@ -86,15 +86,10 @@ class Settings:
     def start(self) -> Timeline:
         """A short run that elects the leader, and then gets the other settings and the load."""
         ids = tuple(member.id for member in self.members)
-        knobs = {
-            "election_ticks": max(5, self.election_ms // 100),
-            "step_down_on_removal": True,
-            "wait_for_disk": True,
-            "snapshot_entries": 200,
-            "keep_entries": 100,
-        }
-        setup = Setup(ids, profile="etcd-3.5", knobs=tuple(knobs.items()), network_ms=(5, 5))
-        timeline = Timeline(setup.interactive())
+        setup = default_setup(profile="etcd-3.5").with_knobs(
+            election_ticks=max(5, self.election_ms // 100), snapshot_entries=200, keep_entries=100
+        )
+        timeline = Timeline(replace(setup, members=ids, network_ms=(5, 5)))
         leader = self.leader if self.leader in ids else ids[0]
         for line in (f"elect S{leader}", "settle"):
             for decision in scene_commands.parse(line).plan(timeline.world):

@@ -52,12 +52,9 @@ def open_scene(
     scene = current_scene_name(scene or "")
     scene_seed = 1 if seed is None else seed
     loaded = library.load_scene(scene, scene_seed) if scene else None
-    setup = loaded.setup if loaded else Setup()
-    # Only our own setups get these defaults: a user's scene may expect a write to be dropped.
-    if not scene or scene in library.scene_names():
-        setup = setup.with_hold_proposals()
-        if not api:
-            setup = replace(setup, api=V2)  # as existing programs expect
+    setup = loaded.setup if loaded else _plain_setup(api)
+    if scene in library.scene_names() and not api:
+        setup = replace(setup, api=V2)  # as existing programs expect
     if student_code is not None and "apply" in student_code.functions:
         api = V2  # their store replaces only the v2 store
     setup = _with_overrides(setup, members, profile, seed, api)
@@ -85,6 +82,13 @@ def replay_with_student_code(
     history = History(timeline, Origin(recording.title))
     history.truncation_reason = reason
     return history
+
+
+def _plain_setup(api: str | None) -> Setup:
+    """The setup without a scene. A program that names no API expects only one correction."""
+    if api:
+        return Setup().with_corrections()
+    return Setup().with_knobs(hold_proposals=True)
 
 
 def _with_overrides(

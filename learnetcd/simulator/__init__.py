@@ -21,7 +21,7 @@ events, replay it, try a different outcome, and inspect it without disturbing it
 | `language` | typed commands, conditions and scene files |
 
 Modules, in reading order: `request_syntax`, `setup`, `network`, `machine`, `clients`, `load`,
-`world`, `transitions`, `interventions`, `files`, `defaults`,
+`world`, `transitions`, `interventions`, `environment`, `defaults`,
 `schedule`, `world_queries`, `digest`, `timeline`,
 `step_sizes`, `class_vote`, `recording`, `share`, `plaintext_secrets`, `live_recorder`,
 `formatting`, `statelines`, `sentences`, `calls`, `gateway`.

@@ -3,24 +3,16 @@
     setup = default_setup(5, seed=7)
     setup = with_timeouts(setup, election_timeout_ms=(150, 300), heartbeat_ms=75)
 
-It follows the paper, as chapters 1 and 3 describe it. A plain `Setup()` does not in every detail,
-and cannot change, because recordings and scenes omit the settings that they leave at its values.
+It has every correction, and behaves as its profile's name says. A plain `Setup()` does not, and
+cannot change, because recordings and scenes omit the settings that they leave at its values.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.setup import V3, SettingValue, Setup
-
-DEFAULT_SETTINGS: Mapping[str, SettingValue] = {
-    "hold_proposals": True,
-    "ask_again_ms": 500,
-    "empty_entry": True,
-    "paper_timer": True,
-}
-"""What a new cluster adds to the profile `paper`. The other profiles keep etcd's timer."""
+from learnetcd.simulator.setup import V3, Setup, profile_settings
 
 MAX_TIMEOUT_MS = 100_000
 """etcd accepts an `--election-timeout` of up to 50 s, and waits up to twice as long."""
@@ -30,8 +22,8 @@ def default_setup(size: int = 3, *, seed: int = 1, profile: str = "paper") -> Se
     """Return the setup of a new cluster."""
     if not 1 <= size <= 7:
         raise UserError(f"A cluster must have 1 to 7 members, not {size}.")
-    setup = Setup(members=tuple(range(1, size + 1)), seed=seed, api=V3)
-    return setup.with_knobs(**DEFAULT_SETTINGS).with_profile(profile)
+    setup = Setup(members=tuple(range(1, size + 1)), seed=seed, profile=profile, api=V3)
+    return setup.with_corrections().with_knobs(empty_entry=True, **profile_settings(profile))
 
 
 def with_timeouts(

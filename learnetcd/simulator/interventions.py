@@ -33,7 +33,6 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.etcd.peer import messages
-from learnetcd.simulator import files
 from learnetcd.simulator.decisions import (
     AppendNoOp,
     Campaign,
@@ -73,6 +72,7 @@ from learnetcd.simulator.decisions import (
     TypeLine,
 )
 from learnetcd.simulator.decisions.files import FileDecision
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, FLIPPED, STARTUP_FAULTS
 from learnetcd.simulator.machine import GATES

@@ -303,6 +303,10 @@ class Network:
         """Make a link faster or slower for new messages."""
         self._delays = {**self._delays, link: (low, high)}  # forks share the old one
 
+    def has_own_delay(self, link: Link) -> bool:
+        """Whether a link's latency was set, rather than being the network's."""
+        return link in self._delays
+
     def delay(self, link: Link) -> tuple[int, int]:
         """The minimum and maximum latency of a link."""
         return self._delays.get(link, self._default_delay)

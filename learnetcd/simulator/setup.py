@@ -29,7 +29,7 @@ from functools import cache
 from typing import Any
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
-from learnetcd.core.raft.config import PROFILES, UNLIMITED, Config, ReadOption
+from learnetcd.core.raft.config import CORRECTIONS, PROFILES, UNLIMITED, Config, ReadOption
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Snapshot, StoredState
 from learnetcd.core.raft.overrides import Overrides
@@ -63,14 +63,9 @@ EXAMPLES = (
     "others outside",
     "wall-clock 1500000000000",
     "api v3",
+    "corrections on",
 )
 """An example of each line of a setup."""
-
-HOLD_PROPOSALS = ("hold_proposals", True)
-"""The setting that makes a member hold writes until it knows the leader, as a server does.
-
-It cannot be the default, because recordings and scenes that omit it were made without it.
-"""
 
 V2, V3 = "v2", "v3"
 """The two APIs, which have separate stores."""
@@ -167,27 +162,41 @@ class Setup:
         """Return this setup with these settings added or replaced."""
         return replace(self, knobs=tuple((dict(self.knobs) | settings).items()))
 
+    def with_defaults(self, **settings: SettingValue) -> Setup:
+        """Return this setup with those of these settings added that it does not have."""
+        own = dict(self.knobs)
+        missing = {name: value for name, value in settings.items() if name not in own}
+        return self.with_knobs(**missing)
+
+    def with_corrections(self) -> Setup:
+        """Return this setup with every correction, except those that it sets itself."""
+        return self.with_defaults(**CORRECTIONS)
+
     def with_profile(self, profile: str) -> Setup:
-        """Return this setup with another profile. If it sets `paper_timer`, that changes too."""
-        setup = replace(self, profile=profile)
-        if profile != self.profile and "paper_timer" in dict(self.knobs):
-            return setup.with_knobs(paper_timer=profile == "paper")
-        return setup
-
-    def with_hold_proposals(self) -> Setup:
-        """Return this setup with `HOLD_PROPOSALS` added, unless it already has that setting."""
-        if "hold_proposals" in dict(self.knobs):
+        """Return this setup with another profile. A new cluster's `profile_settings` follow it."""
+        if profile == self.profile:
             return self
-        return replace(self, knobs=(*self.knobs, HOLD_PROPOSALS))
-
-    def interactive(self) -> Setup:
-        """Return this setup as the prompt needs it: it holds proposals and uses v3."""
-        return replace(self.with_hold_proposals(), api=V3)
+        setup = replace(self, profile=profile)
+        settings = profile_settings(profile)
+        own = dict(self.knobs)
+        if all(name in own for name in settings):
+            return setup.with_knobs(**settings)
+        if "paper_timer" in own:  # in the recordings of 0.4.0, only this one follows
+            return setup.with_knobs(paper_timer=settings["paper_timer"])
+        return setup
 
     @property
     def is_strict(self) -> bool:
-        """Whether members join and leave at the prompt as they do in etcd."""
+        """Whether the prompt takes no shortcuts, such as starting a member that was added."""
         return bool(dict(self.knobs).get("strict_reconfig_check"))
+
+    @property
+    def rejects_unsafe_changes(self) -> bool:
+        """Whether members reject a membership change that endangers the quorum."""
+        own = dict(self.knobs)
+        if "strict_reconfig_check" in own:
+            return self.is_strict
+        return bool(own.get("reject_unsafe_changes"))
 
     def config(self, member: int, profile: str = "") -> Config:
         """Build one member's `Config` from `profile`, which defaults to the setup's own."""
@@ -270,7 +279,20 @@ class Setup:
             values["beginnings"] = initial_disk.parse(disk_lines)
         except ValueError as error:
             raise UserError(f"Cannot read the initial contents of a disk: {error}") from None
-        return Setup(**values)  # type: ignore[arg-type]  # `_read_line` made them of the right types
+        has_corrections = values.pop("corrections", False)
+        setup = Setup(**values)  # type: ignore[arg-type]  # `_read_line` made them of the right types
+        # `lines` lists them one by one, so that a later correction cannot change a recording.
+        return setup.with_corrections() if has_corrections else setup
+
+
+def profile_settings(profile: str) -> dict[str, SettingValue]:
+    """What a new cluster adds to a profile, in order to behave as the profile's name says."""
+    is_etcd = profile != "paper"
+    return {
+        "paper_timer": not is_etcd,
+        "wait_for_disk": is_etcd,
+        "reject_unsafe_changes": is_etcd,
+    }
 
 
 def is_setup_line(line: str) -> bool:
@@ -359,6 +381,8 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
             add("knobs", (name, _parse_setting(value)))
         case ["knob", name, value, owner]:
             add("member_knobs", (_parse_member(owner), name, _parse_setting(value)))
+        case ["corrections", "on" | "off" as state]:
+            values["corrections"] = state == "on"
         case ["broken", rule]:
             add("broken_rules", rule)
         case ["timer", owner, ticks]:

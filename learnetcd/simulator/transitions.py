@@ -164,7 +164,7 @@ def _set_wall_clock(world: World, machine: Machine, wall_ms: int) -> None:
 
 def _measure_database(world: World, machine: Machine, size: int) -> None:
     world.begin_step(world.now)
-    machine.database = DatabaseFile(size)
+    machine.database = DatabaseFile(size, consistent_index=machine.database.consistent_index)
     world.feed(machine, DatabaseMeasured(machine.clock(world.now), size))
 
 

@@ -39,6 +39,7 @@ from learnetcd.core.raft.entry import StoredState
 from learnetcd.core.tracing import Tracer, discard, member_name
 from learnetcd.core.tracing.storage import MemberPanicked
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator import environment
 from learnetcd.simulator.clients import ClientRecord, Clients
 from learnetcd.simulator.decisions import (
     Decision,
@@ -53,7 +54,7 @@ from learnetcd.simulator.digest import RECENT_ENTRIES, checkpoint_digest, digest
 from learnetcd.simulator.disks.disk import Disk, DiskWriteError, ValueDisk
 from learnetcd.simulator.disks.disk_faults import SOUND, MemberStopped, WriteFailedError
 from learnetcd.simulator.disks.file_disk import FileDisk
-from learnetcd.simulator.files import File, publish
+from learnetcd.simulator.disks.files import File, close_database, publish
 from learnetcd.simulator.incidents.node import Layer
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.load import Load, next_write
@@ -433,6 +434,8 @@ class World:
         machine = Machine(member, self.setup, self._new_disk(member, begin))
         if member in self._machines:
             machine.inherit_from(self._machines[member])
+        elif machine.config.inherit_environment and member not in machine.origin.members.members:
+            environment.inherit(self, machine)
         self._machines = dict(sorted({**self._machines, member: machine}.items()))
         self._shared.discard(member)
 
@@ -459,6 +462,7 @@ class World:
     def crash(self, member: int, kept: int, torn: int = 0) -> None:
         """Kill a member. Its `kept` oldest unsynced records still reach the disk."""
         machine = self.writable_machine(member)
+        close_database(self, machine)
         machine.crash(kept, torn)
         machine.update_next_due()
         self.network.discard_reports(member)

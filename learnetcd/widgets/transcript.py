@@ -45,14 +45,14 @@ class Transcript:
             f"title: {self.title}",
             "claim: The commands of a chapter run on a simulated cluster.",
             f"setup: members {names}",
-            f"setup: profile {PROFILE}; api v3",
+            f"setup: profile {PROFILE}; api v3; corrections on",
             f"picture: {self.picture}",
             "start: elect S1; settle",
             *self.header,
             *(f"goal: {goal}" for goal in self.goals),
         )
         scene = parse("transcript", "\n".join(header))
-        return Session(start_history(scene.setup.with_hold_proposals(), Origin.of(scene)))
+        return Session(start_history(scene.setup, Origin.of(scene)))
 
     def progress(self, lines: Iterable[PromptLine]) -> tuple[int, dict[str, str]]:
         """The index of the next command, and the real ID for each example ID seen so far.

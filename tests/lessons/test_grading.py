@@ -301,7 +301,7 @@ def test_a_sheet_that_is_not_utf8_is_reported(lessons_dir: Path):
 
 def test_holding_proposals_does_not_count_as_a_changed_setup(lessons_dir: Path):
     setup = parse("stub", folder.path_of(lessons_dir, "3.2").read_text()).setup
-    assert not describe_setup_change(Run(setup.with_hold_proposals(), []), Run(setup, []))
+    assert not describe_setup_change(Run(setup.with_corrections(), []), Run(setup, []))
 
 
 @pytest.mark.parametrize("name", ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "a;=1"])

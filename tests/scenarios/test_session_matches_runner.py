@@ -13,7 +13,7 @@ ONE_OF_EACH_TOPIC = sorted({info.topic: info.name for info in scenes()}.values()
 def test_a_session_plays_the_run_that_was_tested(name):
     scene = load_scene(name)
     runner, session = (
-        SceneRunner(scene.setup.with_hold_proposals()),
+        SceneRunner(scene.setup),
         Session.open(name, api="scene"),
     )
     for command in scene.start:

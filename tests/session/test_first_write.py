@@ -1,12 +1,8 @@
 """A write to a member that knows no leader yet waits for one, as at a real server."""
 
-from dataclasses import replace
-
 import pytest
 
 from learnetcd.session.session import Session, StepSize
-from learnetcd.simulator.language import library
-from learnetcd.simulator.language.scene_runner import play
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import make_share_code
 from learnetcd.simulator.timeline import Timeline
@@ -33,9 +29,3 @@ def test_an_old_share_code_without_the_setting_still_drops_the_write():
     session.put(1, "x", "1")
     session.forward(StepSize.CHANGE)
     assert session.run_until("c1 unknown").came_true
-
-
-@pytest.mark.parametrize("name", library.scene_names())
-def test_library_scenes_pass_when_proposals_are_held(name: str):
-    scene = library.load_scene(name)
-    assert play(replace(scene, setup=scene.setup.with_hold_proposals())).ok

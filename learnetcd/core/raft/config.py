@@ -3,9 +3,11 @@
 No code checks a profile's name. It checks an individual setting, so each difference between the
 paper and etcd is one line here, and one lesson.
 
-    paper      the extended Raft paper; a new cluster also enables `empty_entry` and `paper_timer`
+    paper      the extended Raft paper
     etcd-3.3   adds a no-op entry at the start of each term, check-quorum, a persisted commit index
     etcd-3.5   adds pre-vote
+
+Recordings depend on these, so a new cluster adds its settings in `learnetcd.simulator.defaults`.
 """
 
 from __future__ import annotations
@@ -117,8 +119,7 @@ class Config:
     """A compaction keeps the deletes at its own revision, for watchers that start there. Otherwise
     they miss those deletes, as in etcd before 3.4.34.
 
-    Differs: a server's compaction keeps the deletes at its revision, unlike etcd before 3.4.34. A
-    simulated cluster needs `knob keep_tombstones on`, so that old recordings replay unchanged.
+    Differs: a server's compaction keeps the deletes at its revision, unlike etcd before 3.4.34.
     """
     count_nested_puts: bool = False
     """The quota also covers puts in nested transactions, as it has since etcd 3.5.33."""
@@ -132,21 +133,27 @@ class Config:
     Otherwise it keeps working, and withholds only the messages that depend on the fsync.
 
     Differs: a server keeps working during an fsync, so a slow disk on its leader neither delays
-    writes nor causes an election. A simulated cluster waits as etcd does with
-    `knob wait_for_disk on`.
+    writes nor causes an election. A new simulated cluster with an etcd profile waits as etcd does.
     """
     alarm_on_apply: bool = False
     """A member whose database is full raises NOSPACE when it applies any write, as in etcd.
     Otherwise, it does so only for the writes of its own clients."""
     strict_reconfig_check: bool = False
-    """The prompt of a simulated cluster rejects membership changes that endanger the quorum, and
-    leaves it to the operator to start an added member."""
+    """A simulated cluster is operated as in an incident: `etcdctl` has one default endpoint, and
+    the operator starts an added member. If it is given, it overrides `reject_unsafe_changes`."""
     paper_timer: bool = False
     """The election timer keeps running when a member rejects a candidate or loses an election (Raft
     Figure 2). Otherwise every change of term or role restarts it, as in etcd, so a candidate that
     cannot win delays those that can."""
     max_election_ticks: int = 0
     """The maximum election timeout. With 0, it is just under twice the minimum, as in etcd."""
+    reject_unsafe_changes: bool = False
+    """A simulated member rejects membership changes that endanger the quorum, as etcd does."""
+    inherit_environment: bool = False
+    """A simulated member that is added is subject to the partitions and delays of the others."""
+    durable_database: bool = False
+    """A simulated member's database keeps what it has applied, for `--force-new-cluster` and for
+    copies. Otherwise, those get only the entries up to the commit index in the WAL."""
 
     @property
     def longest_election_ticks(self) -> int:
@@ -186,7 +193,7 @@ PROFILES = {
     "etcd-3.5": Config(check_quorum=True, pre_vote=True),
 }
 
-SERVER_SETTINGS: Mapping[str, Any] = {
+_SERVER_CORRECTIONS: Mapping[str, Any] = {
     "hold_proposals": True,
     "ask_again_ms": 500,
     "confirm_renewals": True,
@@ -195,6 +202,18 @@ SERVER_SETTINGS: Mapping[str, Any] = {
     "alarm_on_apply": True,
     "fast_renewals": True,
     "fair_catch_up": True,
+}
+
+CORRECTIONS: Mapping[str, Any] = {
+    **_SERVER_CORRECTIONS,
+    "step_down_on_removal": True,  # a server exits instead
+    "inherit_environment": True,
+    "durable_database": True,
+}
+"""What every new simulated cluster has. They are settings so that old recordings still replay."""
+
+SERVER_SETTINGS: Mapping[str, Any] = {
+    **_SERVER_CORRECTIONS,
     "step_work": 2000,  # about 10 ms of computing
 }
 """What every server adds to its profile. The swarm and the model checker run with these too."""

@@ -13,8 +13,8 @@ from learnetcd.prompt.cluster import endpoints, startup
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.file_system import WAL, FileError, Inode, Stored, Tree
 from learnetcd.prompt.shell.scheduler import Steps
-from learnetcd.simulator import files
 from learnetcd.simulator.decisions import RemoveFile, RestoreBackup, SaveBackup
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.world import World
 from learnetcd.text import text_to_bytes

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from learnetcd.core.tracing import member_name
 from learnetcd.prompt.cluster import endpoints, roster
 from learnetcd.prompt.shell.context import Context
-from learnetcd.simulator import files
 from learnetcd.simulator.decisions import Configure
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:

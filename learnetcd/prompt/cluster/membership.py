@@ -1,7 +1,7 @@
 """The member commands on a simulated cluster, which the server's own rules check.
 
-Without the setting `strict_reconfig_check`, a change may endanger the quorum, and `member add` also
-starts the new member.
+Outside incidents, `member add` also starts the new member. In the profile `paper` and in most
+scenes, a change may endanger the quorum.
 """
 
 from __future__ import annotations
@@ -129,7 +129,7 @@ def _new_id(world: World, new: ClusterMember, members: tuple[ClusterMember, ...]
 def _server_info(world: World, member: int) -> ServerInfo:
     """Return what etcd's check of a change needs: whether it is on, and who is connected."""
     flag = startup.typed_flags(world, member).get("strict-reconfig-check", "true")
-    is_checked = world.setup.is_strict and flag.lower() in ("true", "t", "1")
+    is_checked = world.setup.rejects_unsafe_changes and flag.lower() in ("true", "t", "1")
 
     def connected_for_s(peer: int) -> float:
         if peer not in world_queries.reachable_voters(world, member):

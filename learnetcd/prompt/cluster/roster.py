@@ -21,7 +21,7 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.store.tree import find, node_of
 from learnetcd.core.tracing import member_name
 from learnetcd.prompt.cluster import endpoints
-from learnetcd.simulator import files
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:

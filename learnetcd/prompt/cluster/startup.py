@@ -37,8 +37,8 @@ from learnetcd.prompt.cluster.member_flags import (
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
-from learnetcd.simulator import files
 from learnetcd.simulator.decisions import CreateData, CreateDatabase, ForceNewCluster
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:

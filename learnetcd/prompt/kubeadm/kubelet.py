@@ -27,7 +27,7 @@ from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Pipe, Transcript
 from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.prompt.shell.utilities import format_time
-from learnetcd.simulator import files
+from learnetcd.simulator.disks import files
 from learnetcd.simulator.incidents.node import MEMBER
 from learnetcd.simulator.world import World
 

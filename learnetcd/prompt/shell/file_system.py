@@ -1,7 +1,7 @@
 """The prompt's files: one tree, with the shell's folders and text files, and the world's files.
 
     /root/notes.txt                 text, which the shell keeps
-    /root/backup.db                 the world's `backup.db` (see `learnetcd.simulator.files`)
+    /root/backup.db                 the world's `backup.db` (see `learnetcd.simulator.disks.files`)
     /root/S1.etcd/member/snap/db    the world's `S1.etcd`, together with member/wal
     /root/member.old/snap/db        the world's `member.old/`: a `member` folder with another name
 
@@ -24,8 +24,8 @@ from learnetcd.core.tracing import member_name
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.prompt.shell.streams import Pipe
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
-from learnetcd.simulator import files
 from learnetcd.simulator.decisions import CopyFile, MoveData, RemoveFile
+from learnetcd.simulator.disks import files
 
 HOME = "/root"
 FOLDERS = ("/", HOME, "/etc", "/home", "/mnt", "/opt", "/tmp", "/var", "/var/lib")

@@ -35,9 +35,10 @@ SUPPORTED_FIELDS = {
 def real_scene(name: str) -> Scene:
     """Load a scene for real members; raise `UserError` if a setup line is unsupported."""
     scene = library.load_scene(name)
-    default = Setup()
+    setup = scene.setup.with_corrections()  # real members need none
+    default = Setup().with_corrections()
     for field in fields(Setup):
-        is_default = getattr(scene.setup, field.name) == getattr(default, field.name)
+        is_default = getattr(setup, field.name) == getattr(default, field.name)
         if not is_default and field.name not in SUPPORTED_FIELDS:
             what = field.name.replace("_", " ")
             raise UserError(

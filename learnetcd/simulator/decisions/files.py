@@ -1,4 +1,4 @@
-"""An operator's changes to files and command lines (see `learnetcd.simulator.files`).
+"""An operator's changes to files and command lines (see `learnetcd.simulator.disks.files`).
 
 Besides its `form`, each has a `sentence` that describes it to users. `{name}` is the member's name.
 """

@@ -27,6 +27,8 @@ class DatabaseFile:
     revision: int = 0
     records: int = 0
     """The number of records at `revision`."""
+    consistent_index: int = 0
+    """The last log entry that the file held when its member last went down."""
 
     def measured(self, member: Member) -> DatabaseFile:
         """Measure the file again. Unless records were removed, only the new ones are read."""
@@ -34,7 +36,8 @@ class DatabaseFile:
         added = list(keys.changes(self.revision + 1))
         has_only_grown = len(keys.records) == self.records + len(added)
         in_use = self.in_use + _size(added) if has_only_grown else estimate_bytes_in_use(member)
-        return DatabaseFile(max(self.size, in_use), in_use, keys.revision, len(keys.records))
+        size = max(self.size, in_use)
+        return DatabaseFile(size, in_use, keys.revision, len(keys.records), self.consistent_index)
 
 
 def database_sizes(member: Member) -> tuple[int, int]:

@@ -20,7 +20,7 @@ from learnetcd.etcd.disk import v3_recovery
 from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.simulator import load, world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.files import DATABASE, Backup, readable_part
+from learnetcd.simulator.disks.files import DATABASE, Backup, readable_part
 from learnetcd.simulator.incidents.problem import Problem
 from learnetcd.simulator.world import World
 from learnetcd.text import count, join_with_and

@@ -23,7 +23,7 @@ from typing import TypeVar
 
 from learnetcd.core.raft.config import SERVER_SETTINGS
 from learnetcd.core.raft.seeded_random import draw
-from learnetcd.simulator.defaults import DEFAULT_SETTINGS
+from learnetcd.simulator.defaults import default_setup
 from learnetcd.simulator.setup import FILES, VALUES, SettingValue, Setup
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.file import StudentCode
@@ -372,8 +372,7 @@ def add_shipped_settings(plan: SwarmPlan) -> None:
         if plan.disks == VALUES and plan.features != ("healthy",):
             v3(plan)  # most of these settings affect only v3
     elif rng.one_in(2):
-        plan.settings.update(DEFAULT_SETTINGS)
-        plan.settings["paper_timer"] = plan.profile == "paper"
+        plan.settings.update(default_setup(profile=plan.profile).knobs)
 
 
 def v3(plan: SwarmPlan) -> None:

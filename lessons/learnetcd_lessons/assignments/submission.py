@@ -255,8 +255,9 @@ def is_edited(id_: str, text: str) -> bool:
     if handout.is_sheet(id_):
         return any(answer.strip() for _, answer in answer_sheet.ANSWER.findall(text))
     comments = re.compile(r'""".*?"""|#[^\n]*', re.DOTALL)
-    original = folder.stub(*exercise_by_id(id_))
-    return comments.sub("", text).split() != comments.sub("", original).split()
+    stubs = folder.stub_versions(folder.stub(*exercise_by_id(id_)))
+    words = comments.sub("", text).split()
+    return all(words != comments.sub("", stub).split() for stub in stubs)
 
 
 def classify(path: PurePosixPath, text: str, assigned: Sequence[str]) -> str:

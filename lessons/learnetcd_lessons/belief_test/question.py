@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd_lessons.checks.exercise import Option, Round, with_default_api
+from learnetcd_lessons.checks.exercise import Option, Round, with_course_defaults
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ class BeliefRound(Round):
 
     def __post_init__(self) -> None:
         """Use the v3 API, unless the setup says `api v2`."""
-        object.__setattr__(self, "setup", with_default_api(self.setup))
+        object.__setattr__(self, "setup", with_course_defaults(self.setup))
 
 
 @dataclass(frozen=True, slots=True)

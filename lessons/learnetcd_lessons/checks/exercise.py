@@ -190,7 +190,7 @@ class Round:
     question: str
     options: tuple[Option, ...]
     setup: str = ""
-    """Semicolon-separated lines of a `Setup`. In the course's own chapters, `api v3` is implied."""
+    """Semicolon-separated lines of a `Setup`. The course's own get `with_course_defaults`."""
     start: str = ""
     """Semicolon-separated commands to run before the question."""
     then: str = "run until leader"
@@ -201,11 +201,11 @@ class Round:
     """The picture that the question is about, as in a scene's header. The learner cannot switch."""
 
 
-def with_default_api(setup: str) -> str:
-    """Add `api v3` to the setup of a round, unless it names an API."""
-    if "api v" in setup:
-        return setup
-    return f"{setup}; api v3".removeprefix("; ")
+def with_course_defaults(setup: str) -> str:
+    """Add the corrections to the setup of a round, and `api v3` unless it names an API."""
+    if "api v" not in setup:
+        setup = f"{setup}; api v3".removeprefix("; ")
+    return f"{setup}; corrections on"
 
 
 @dataclass(frozen=True, slots=True)

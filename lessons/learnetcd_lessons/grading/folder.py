@@ -210,7 +210,14 @@ def reset(folder: Path, id_: str) -> Path | None:
 def is_untouched(folder: Path, id_: str) -> bool:
     """Whether an exercise's file is missing or still has its initial contents."""
     path = path_of(folder, id_)
-    return not path.is_file() or path.read_bytes() == initial_text(id_).encode()
+    if not path.is_file():
+        return True
+    return any(path.read_bytes() == text.encode() for text in stub_versions(initial_text(id_)))
+
+
+def stub_versions(text: str) -> tuple[str, str]:
+    """Return a stub as it is now, and as it is in the folders of earlier versions."""
+    return text, text.replace("; corrections on", "")
 
 
 def back_up(path: Path, extension: str = "") -> Path:

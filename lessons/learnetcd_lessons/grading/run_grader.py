@@ -16,7 +16,7 @@ from learnetcd.simulator.decisions import ChangeSettings, Decision, Note, SetRul
 from learnetcd.simulator.invariants import catalogue, name_of, title_of
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.log_tables.history import FIRST_NOTE
-from learnetcd.simulator.setup import HOLD_PROPOSALS
+from learnetcd.simulator.setup import SettingValue, Setup
 from learnetcd.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
@@ -132,39 +132,42 @@ def reveal_hidden_rule(rule: str, run: Run) -> str:
 
 
 @cache
-def initial_run(
-    chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None, api: str = ""
-) -> Run:
+def initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, setup: Setup | None = None) -> Run:
     """Return the run up to where the learner takes over. Its commands are not counted."""
     stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
-    stub = replace(stub, setup=replace(stub.setup, api=api or stub.setup.api))
-    if seed is not None:
-        stub = replace(stub, setup=replace(stub.setup, seed=seed))
-    return Run.from_scene(stub, exercise.hidden_rule)
+    return Run.from_scene(replace(stub, setup=setup or stub.setup), exercise.hidden_rule)
 
 
 def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Run:
     """Return the exercise's start as the learner's run has it, or else as the stub has it.
 
-    The learner may change the seed, and a file from an earlier version may start with v2 requests.
+    The learner may change the seed. A file from an earlier version may lack corrections, and may
+    start with v2 requests.
     """
-    for api in ("", run.setup.api):  # "" keeps the stub's API
+    original = initial_run(chapter, exercise)
+    setup = replace(original.setup, seed=run.setup.seed)
+    if _settings_of(run.setup) == _settings_of(setup):
+        setup = replace(setup, knobs=run.setup.knobs)
+    for api in (setup.api, run.setup.api):
         with suppress(UserError):  # the start commands fail with this seed or API
-            start_run = initial_run(chapter, exercise, run.setup.seed, api)
+            start_run = initial_run(chapter, exercise, replace(setup, api=api))
             if run.decisions[: len(start_run.decisions)] == start_run.decisions:
                 return start_run
-    return initial_run(chapter, exercise)
+    return original
+
+
+def _settings_of(setup: Setup) -> dict[str, SettingValue]:
+    """The settings by which setups are compared. Leaving out a correction is no change."""
+    return dict(setup.with_corrections().knobs)
 
 
 def describe_setup_change(actual: Run, expected: Run) -> str:
     """Describe how a run's start differs from the exercise's."""
-    setup = actual.setup
-    if HOLD_PROPOSALS not in expected.setup.knobs:  # the TUI adds it to the runs that it opens
-        knobs = tuple(setting for setting in setup.knobs if setting != HOLD_PROPOSALS)
-        setup = replace(setup, knobs=knobs)
-    for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
-        if getattr(setup, name) != getattr(expected.setup, name):
+    for name in ("members", "learners", "profile", "member_knobs", "disks"):
+        if getattr(actual.setup, name) != getattr(expected.setup, name):
             return f"Keep the exercise's setup: you changed its {name.replace('_', ' ')}."
+    if _settings_of(actual.setup) != _settings_of(expected.setup):
+        return "Keep the exercise's setup: you changed its knobs."
     if actual.decisions[: len(expected.decisions)] != expected.decisions:
         return "Keep the exercise's setup: you changed its 'start' commands."
     return ""

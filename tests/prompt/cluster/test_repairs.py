@@ -14,7 +14,9 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 from learnetcd.stage import Stage
 
-SETUP = Setup(profile="etcd-3.5", knobs=(("strict_reconfig_check", True),)).interactive()
+SETUP = Setup(
+    profile="etcd-3.5", knobs=(("strict_reconfig_check", True),), api="v3"
+).with_corrections()
 PEERS = {number: f"http://127.0.0.1:{2378 + 2 * number}" for number in range(1, 6)}
 
 
@@ -141,7 +143,9 @@ def test_a_failed_start_leaves_the_member_down_with_the_reason_in_its_log(operat
     assert error in operator.types("logs S2 -n 1")
 
 
-@pytest.mark.parametrize(("setup", "reached"), [(SETUP, 1), (Setup().interactive(), 3)])
+@pytest.mark.parametrize(
+    ("setup", "reached"), [(SETUP, 1), (Setup(api="v3").with_corrections(), 3)]
+)
 def test_only_an_incident_has_the_default_endpoint_of_etcdctl(setup, reached):
     operator = Operator(setup)
     assert operator.types("defrag").count("Finished") == reached
@@ -222,7 +226,7 @@ def test_etcd_finds_a_restored_directory_by_its_name(operator):
 
 
 def test_without_the_setting_start_keeps_the_disk_of_a_stopped_member():
-    operator = Operator(Setup().interactive())
+    operator = Operator(Setup(api="v3").with_corrections())
     operator.succeeds("stop S2", "start S2", "start S4")
     assert operator.world.member(2).raft.log.last_index > 0
     assert operator.world.alive_ids == (1, 2, 3, 4)
@@ -251,13 +255,13 @@ def test_any_repair_can_be_replayed_rewound_and_drawn(operator, seed):
 
 @pytest.mark.parametrize(("fault", "keeps_disk"), [("stop S2", True), ("crash S2", False)])
 def test_start_keeps_its_meaning_from_scenes_unless_the_member_was_stopped(fault, keeps_disk):
-    operator = Operator(Setup(profile="etcd-3.5").interactive())
+    operator = Operator(Setup(profile="etcd-3.5", api="v3").with_corrections())
     operator.succeeds(fault, "partition 2|13", "start S2")
     assert (world_queries.last_index(operator.world, 2) > 0) == keeps_disk
 
 
 def test_a_stopped_member_keeps_data_that_was_moved_away_and_back():
-    operator = Operator(Setup().interactive())
+    operator = Operator(Setup(api="v3").with_corrections())
     operator.succeeds("stop S3", "mv S3.etcd b", "mv b S3.etcd", "partition 12|3", "start S3")
     assert operator.world.member(3).raft.log.last_index > 0
 

@@ -8,7 +8,7 @@ from learnetcd.simulator.setup import Setup
 from tests.prompt.cluster.test_repairs import SETUP, Operator
 
 
-@pytest.fixture(params=[SETUP, Setup().interactive()], ids=["incident", "plain"])
+@pytest.fixture(params=[SETUP, Setup(api="v3").with_corrections()], ids=["incident", "plain"])
 def operator(request):
     operator = Operator(request.param)
     operator.succeeds("export ETCDCTL_API=2")

@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
-from learnetcd.simulator import files
+from learnetcd.simulator.disks import files
 from tests.prompt.cluster.test_repairs import Operator
 
 

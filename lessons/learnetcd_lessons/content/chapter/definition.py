@@ -12,7 +12,13 @@ from importlib.resources import files
 from math import inf
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.checks.exercise import Exercise, Predict, Quiz, Statement, with_default_api
+from learnetcd_lessons.checks.exercise import (
+    Exercise,
+    Predict,
+    Quiz,
+    Statement,
+    with_course_defaults,
+)
 from learnetcd_lessons.content.chapter.chapter import Chapter, position_in_text
 from learnetcd_lessons.content.first_edition import first_edition_chapter
 
@@ -47,7 +53,7 @@ def read_chapter(
         return position_in_text(package, quiz)
 
     if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning
-        exercises = tuple(map(_with_default_api, exercises))
+        exercises = tuple(map(_with_course_defaults, exercises))
     return Chapter(
         number=int(heading[1]),
         package=package,
@@ -60,8 +66,10 @@ def read_chapter(
     )
 
 
-def _with_default_api(exercise: Exercise) -> Exercise:
+def _with_course_defaults(exercise: Exercise) -> Exercise:
     if not isinstance(exercise, Predict):
         return exercise
-    rounds = (replace(round_, setup=with_default_api(round_.setup)) for round_ in exercise.rounds)
+    rounds = (
+        replace(round_, setup=with_course_defaults(round_.setup)) for round_ in exercise.rounds
+    )
     return replace(exercise, rounds=tuple(rounds))

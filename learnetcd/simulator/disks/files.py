@@ -11,6 +11,7 @@ no longer checked once a member has been given other data.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import permutations
 from typing import TYPE_CHECKING, TypeAlias, assert_never
@@ -19,6 +20,7 @@ from learnetcd.core.member import namespace, standalone
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import HardState, Snapshot, StoredState
+from learnetcd.core.raft.messages import AppendEntries
 from learnetcd.core.store.store import Store
 from learnetcd.core.tracing import member_name
 from learnetcd.fast_dataclass import fast_dataclass
@@ -38,6 +40,7 @@ from learnetcd.simulator.decisions.files import (
 )
 from learnetcd.simulator.disks.database_file import DatabaseFile
 from learnetcd.simulator.disks.disk import CorruptDiskError
+from learnetcd.simulator.environment import initial_config
 from learnetcd.simulator.machine import Machine, Origin
 from learnetcd.simulator.setup import are_valid_ids, with_settings
 
@@ -93,12 +96,14 @@ def find(world: World, path: str) -> File | None:
     """The backup, data directory or database at a path."""
     if member := user_of(world, path):
         machine = world.machine(member)
-        return DataDirectory(member, machine.origin, readable_part(machine), machine.database)
+        database = _current_database(world, machine)
+        return DataDirectory(member, machine.origin, readable_part(machine), database)
     if path.endswith(DATABASE):
         data_dir = path.removesuffix(DATABASE)
         directory = find(world, data_dir)
         if isinstance(directory, DataDirectory):
-            store = standalone.replay_log(directory.stored).v3.store
+            stored = _commit_through_database(directory.stored, directory.database)
+            store = standalone.replay_log(stored).v3.store
             is_in_use = user_of(world, data_dir) in world.alive_ids
             return Backup(store, has_checksum=False, is_live_copy=is_in_use)
     return world.files.get(path)
@@ -164,6 +169,45 @@ def readable_part(machine: Machine) -> StoredState:
         return error.stored
 
 
+def close_database(world: World, machine: Machine) -> None:
+    """Note what a member's database holds, just before the member goes down."""
+    machine.database = _current_database(world, machine)
+
+
+def _current_database(world: World, machine: Machine) -> DatabaseFile:
+    """A machine's database, which holds each durable entry that its member knows to be committed.
+
+    A commit index that is already on its way counts too. No simulated time passes between `put` and
+    `crash`, whereas a real operator is far slower than that message.
+    """
+    if machine.member is None or not machine.config.durable_database:
+        return machine.database
+    log = machine.member.raft.log
+    commit_index = log.commit_index
+    for message in _arriving_appends(world, machine.id):
+        if log.matches(message.previous_index, message.previous_term):
+            commit_index = max(commit_index, min(message.commit_index, message.previous_index))
+    index = max(machine.database.consistent_index, min(commit_index, log.durable_index))
+    return replace(machine.database, consistent_index=index)
+
+
+def _arriving_appends(world: World, member: int) -> Iterator[AppendEntries]:
+    if world.is_delivery_suspended(member):
+        return
+    for packet in world.packets():
+        is_stopped = packet.lost or packet.held or world.network.blocked(packet)
+        is_arriving = packet.receiver == member and not is_stopped
+        if is_arriving and isinstance(packet.message, AppendEntries):
+            yield packet.message
+
+
+def _commit_through_database(stored: StoredState, database: DatabaseFile) -> StoredState:
+    """Mark the database's entries as committed. The commit index in the WAL may lag behind them."""
+    last_index = stored.snapshot.index + len(stored.entries)  # the WAL may be damaged
+    index = max(stored.hard_state.commit_index, min(database.consistent_index, last_index))
+    return replace(stored, hard_state=replace(stored.hard_state, commit_index=index))
+
+
 def _require(world: World, path: str) -> File:
     if (file := find(world, path)) is None:
         raise ImpossibleDecisionError(f"There is no file {path!r}.")
@@ -204,7 +248,8 @@ def _create_data(world: World, decision: CreateData) -> None:
 def _force_new_cluster(world: World, member: int) -> None:
     """Make a stopped member the only member of its cluster, keeping its data."""
     machine = _stopped_machine(world, member)
-    stored = standalone.commit_sole_voter_entries(readable_part(machine), member)
+    stored = _commit_through_database(readable_part(machine), machine.database)
+    stored = standalone.commit_sole_voter_entries(stored, member)
     term = max(stored.hard_state.term, 1)  # a founding member starts in term 1
     stored = replace(stored, hard_state=replace(stored.hard_state, term=term))
     origin = replace(machine.origin, forced_in=world.step + 1)  # this step has not begun yet
@@ -251,7 +296,7 @@ def _configure(world: World, decision: Configure) -> None:
     is_new = member not in world.member_ids
     if is_new and not are_valid_ids([member]):
         raise ImpossibleDecisionError(f"Expected a member from S1 to S7, found S{member}.")
-    config = world.setup.config(member) if is_new else _stopped_machine(world, member).config
+    config = initial_config(world, member) if is_new else _stopped_machine(world, member).config
     config = with_settings(config, decision.settings)
     if is_new:
         _leave_without_data(world, member)
