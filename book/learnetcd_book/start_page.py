@@ -27,6 +27,7 @@ from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
 from learnetcd.source_lookup import source_of
 from learnetcd.stage import Beat, Flight, Frame, Member, Stage, to_json
+from learnetcd.stage.model import map_frames
 from learnetcd.stage.nouns import STATUS_LOOKS, link_words
 from learnetcd.stage.sentence import Look, Noun
 from learnetcd.verification.mutation.mutant import LEADER_COMPLETENESS, Mutant
@@ -115,27 +116,25 @@ def last_act(parts: list[str]) -> list[Beat]:
 
 def simplify(beat: Beat, opening: Frame) -> Beat:
     """Reduce a beat to writes and votes. `opening` is the first frame of its act."""
-    ready = simplify_frame(beat.ready, opening)
-    after = simplify_frame(beat.after, opening)
-    flights = list(_simplify_flights(beat, after))
-    caption = link_words(str(beat.caption), nouns(after), links_numbers=True)
+    beat = map_frames(beat, lambda frame: simplify_frame(frame, opening))
+    flights = list(_simplify_flights(beat))
+    caption = link_words(str(beat.caption), nouns(beat.after), links_numbers=True)
     senders = (f"member-{flight.message.sender}" for flight in flights)
     return replace(
         beat,
-        before=ready,
-        ready=ready,
-        after=after,
         flights=tuple(flights),
         caption=caption,
         subjects=(*caption.elements, *senders),
     )
 
 
-def _simplify_flights(beat: Beat, after: Frame) -> Iterator[Flight]:
+def _simplify_flights(beat: Beat) -> Iterator[Flight]:
     """Yield the messages to animate. An AppendEntries is labeled with the leader's value."""
-    labels = {("entry", member.id): member.log[-1].text for member in after.members}
+    hops = beat.hops
     for flight in beat.flights:
         message = flight.message
+        members = hops[flight.moves_in(len(hops))[0]].before.members
+        labels = {("entry", member.id): member.log[-1].text for member in members if member.log}
         label = labels.get((message.kind, message.sender), message.label)
         explains_timeout = flight.fate == "lost" and beat.kind == "timeout"
         is_shown = flight.fate == "arrives" or explains_timeout

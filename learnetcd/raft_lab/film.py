@@ -268,15 +268,12 @@ class Camera:
     def _flights(self, step: Step, arriving: Container[object]) -> list[stage.Flight]:
         """Draw the messages of a step. Those that it sends are lost unless they are `arriving`."""
         received = step.event.packet
-        # An arrival and the departures that it causes take half of the beat each.
-        arrival_ends = 0.5 if step.sent else 1
-        departure_starts = 0.5 if received else 0
         flights = []
         if received:
-            flights.append(arrival(self._draw(received), arrival_ends))
+            flights.append(arrival(self._draw(received)))
         for packet in step.sent:
             is_lost = packet not in arriving
-            flights.append(departure(self._draw(packet), is_lost, departure_starts))
+            flights.append(departure(self._draw(packet), is_lost))
         return flights
 
     # -- captions ------------------------------------------------------------------------------

@@ -3,7 +3,8 @@
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
 Modules, in reading order: `sentence`, `palette`, `model`, `labels`, `meters`, `frames`, `steps`,
-`spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `beats`, `foreground`,
+`spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `journeys`, `hops`,
+`waypoints`, `beats`, `foreground`,
 `board`, `live_board`, `passage`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`,
 `stage`, `repair_film`.
 """

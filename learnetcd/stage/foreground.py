@@ -11,8 +11,7 @@ from dataclasses import replace
 
 from learnetcd.session.run_tree import BackgroundActivity
 from learnetcd.simulator.decisions import Cancel, TellUnreachable
-from learnetcd.stage.beats import map_frames
-from learnetcd.stage.model import Beat, Frame
+from learnetcd.stage.model import Beat, Frame, map_frames
 from learnetcd.stage.spans import Span
 
 

@@ -139,6 +139,17 @@ class Memory:
         return self.idle_rounds
 
 
+class BeatPart:
+    """One cause and its effect in Raft: a span, with the memory of the parts before it."""
+
+    def __init__(self, span: Span, memory: Memory) -> None:
+        """`memory` is as it was before the span."""
+        self.span = span
+        self.last = span.after.step
+        self.memory = memory
+        self.memory_after = memory.after(span)
+
+
 def _confirmed_read(span: Span) -> Meter | None:
     meter = None
     for step in span.steps:
@@ -162,11 +173,15 @@ def _forgotten_commits(span: Span) -> set[_EntryCopy]:
 
 
 def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -> Member:
-    if not committed:
+    """Mark the remembered commits and all earlier entries, of which the disk may have more."""
+    known = [
+        tile for tile in member.log if _EntryCopy(member.id, tile.index, tile.term) in committed
+    ]
+    if not known:
         return member
     log = []
     for tile in member.log:
-        if tile.state == "disk" and _EntryCopy(member.id, tile.index, tile.term) in committed:
+        if tile.state == "disk" and tile.index <= known[-1].index:
             log.append(replace(tile, state="committed"))
         else:
             log.append(tile)

@@ -1,9 +1,10 @@
 """The data that a view of the stage draws: frames, flights and beats.
 
 A *frame* is the cluster at one step. A *beat* is one cause and its effect: the frames before and
-after it, the messages that travel in between, and one caption.
+after it, the messages that travel in between, and one caption. It plays in *hops*, each of which
+ends with a state that the run really had (see `hops`).
 
-    before --(timers drain)--> ready --(flights travel)--> after
+    before --(timers drain, flights travel)--> waypoint --> ... --> after
 
 Everything here is immutable and contains only numbers, strings and tuples, so `to_json` can send it
 to a browser. The words in a picture are here too, so that all views say the same.
@@ -12,8 +13,11 @@ Members are identified by their ids; `CLIENT` is the id of the client.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields, is_dataclass
-from typing import Any, Literal
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, fields, is_dataclass, replace
+from itertools import pairwise, zip_longest
+from math import sqrt
+from typing import Any, Literal, NamedTuple
 
 from learnetcd.code_view import CodeView
 from learnetcd.stage.board import Board
@@ -25,6 +29,8 @@ CLIENT = 0
 """The sender of a request and the receiver of a response."""
 
 MAX_CAPTION_WORDS = 16
+
+UNHURRIED_HOPS = 3
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 EntryState = Literal["memory", "disk", "committed"]
@@ -271,12 +277,33 @@ class Flight:
     message: Message
     departs: float
     arrives: float
-    """When it starts and stops moving, as fractions of the beat's flight time."""
+    """When it starts and stops moving, as fractions of the beat's hops."""
     start: float
     end: float
     """Where it starts and stops: 0 is the sender, 1 the receiver."""
     fate: Fate
     """With "travels" it is still in flight in the frame after the beat."""
+
+    def moves_in(self, hops: int) -> list[int]:
+        """The hops in which it moves. If others lie between them, it waits halfway."""
+        return sorted({round(self.departs * hops), round(self.arrives * hops) - 1})
+
+
+@dataclass(frozen=True, slots=True)
+class Waypoint:
+    """The cluster between two hops. Its frames have no messages: the flights show those."""
+
+    frame: Frame
+    ready: Frame
+    """Like `frame`, with the timers as they are when the next thing happens."""
+
+
+class Hop(NamedTuple):
+    """The timers drain from `before` to `ready` while messages fly. Then all becomes `after`."""
+
+    before: Frame
+    ready: Frame
+    after: Frame
 
 
 @dataclass(frozen=True, slots=True)
@@ -301,7 +328,7 @@ class Beat:
     """The cluster time between `before` and `ready`."""
     before: Frame
     ready: Frame
-    """Like `before`, with the timers as they are when the cause happens."""
+    """Like `before`, with the timers as they are when the first thing happens."""
     after: Frame
     flights: tuple[Flight, ...]
     board: Board | None = None
@@ -314,6 +341,20 @@ class Beat:
     """The elements that the caption is about (see `sentence`). If any, all others recede."""
     topic: str = ""
     """What the computed caption reports: the kind, or else something like "two-leaders"."""
+    waypoints: tuple[Waypoint, ...] = ()
+    """The states that the animation passes through between `ready` and `after`."""
+
+    @property
+    def hops(self) -> list[Hop]:
+        """The stretches from one state to the next."""
+        starts = [Waypoint(self.before, self.ready), *self.waypoints]
+        ends = [*(waypoint.frame for waypoint in self.waypoints), self.after]
+        return [Hop(start.frame, start.ready, end) for start, end in zip(starts, ends, strict=True)]
+
+    @property
+    def speed(self) -> float:
+        """How many times faster than usual it plays, because it has many hops."""
+        return round(max(1, sqrt((len(self.waypoints) + 1) / UNHURRIED_HOPS)), 2)
 
     @property
     def sentence(self) -> tuple[str | Noun, ...]:
@@ -359,15 +400,55 @@ class StageView:
     """The run has departed from the scene's script, so the remaining captions are not shown."""
 
 
+def map_frames(beat: Beat, change: Callable[[Frame], Frame]) -> Beat:
+    """Make the same change to every frame of a beat."""
+    waypoints = (Waypoint(change(point.frame), change(point.ready)) for point in beat.waypoints)
+    return replace(
+        beat,
+        before=change(beat.before),
+        ready=change(beat.ready),
+        waypoints=tuple(waypoints),
+        after=change(beat.after),
+    )
+
+
 def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
-    """Convert any value of this module to dicts and lists, with the same field names."""
+    """Convert any value of this module to dicts and lists, with the same field names.
+
+    To keep pages small, each frame of a beat's waypoints is a list of changes to the previous one,
+    starting from `ready`: `[["members.1.role", "candidate"], ...]`.
+    """
+    if isinstance(value, Beat):
+        names = [name for name in _json_names(value) if name != "waypoints"]
+        frames = [frame for point in value.waypoints for frame in (point.frame, point.ready)]
+        changes = [list(_changes(*pair)) for pair in pairwise([value.ready, *frames])]
+        return {name: to_json(getattr(value, name)) for name in names} | {"waypoints": changes}
     if is_dataclass(value):
-        names = [field.name for field in fields(value)]
-        if isinstance(value, Member | Client):
-            names.append("status")
-        if isinstance(value, Beat):
-            names.append("sentence")
-        return {name: to_json(getattr(value, name)) for name in names}
+        return {name: to_json(getattr(value, name)) for name in _json_names(value)}
     if isinstance(value, tuple | list):
         return [to_json(item) for item in value]
     return str(value) if isinstance(value, Sentence) else value
+
+
+def _json_names(value: object) -> list[str]:
+    assert is_dataclass(value)
+    names = [field.name for field in fields(value)]
+    if isinstance(value, Member | Client):
+        names.append("status")
+    if isinstance(value, Beat):
+        names += ["sentence", "speed"]
+    return names
+
+
+def _changes(old: object, new: object, *path: str) -> Iterator[list[Any]]:
+    """The paths at which two values differ, each with its new value."""
+    if old == new:
+        return
+    if is_dataclass(old) and is_dataclass(new):
+        for name in _json_names(new):
+            yield from _changes(getattr(old, name), getattr(new, name), *path, name)
+    elif isinstance(old, tuple) and isinstance(new, tuple) and len(old) <= len(new):
+        for index, items in enumerate(zip_longest(old, new)):
+            yield from _changes(*items, *path, str(index))
+    else:
+        yield [".".join(path), to_json(new)]

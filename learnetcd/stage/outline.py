@@ -22,8 +22,8 @@ from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 from learnetcd.stage.foreground import only_closes_connections
-from learnetcd.stage.memory import Memory
-from learnetcd.stage.passage import FAULTS, HEADLINES, NEWS, BeatPart, Passage
+from learnetcd.stage.memory import BeatPart, Memory
+from learnetcd.stage.passage import FAULTS, HEADLINES, NEWS, Passage
 from learnetcd.stage.pictures.catalog import (
     PICTURES,
     RAFT,

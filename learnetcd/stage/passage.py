@@ -13,10 +13,8 @@ from functools import cached_property
 
 from learnetcd.simulator.language.storyboard import Caption, Labels
 from learnetcd.stage.beats import (
-    abridge_flights,
     build_beat,
     build_still_beat,
-    map_frames,
     name_clients,
 )
 from learnetcd.stage.board import Board
@@ -25,13 +23,12 @@ from learnetcd.stage.captions.endings import ending_caption, is_uneventful
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.labels import label_members, label_rows
-from learnetcd.stage.memory import Memory
-from learnetcd.stage.model import Beat, Client, Frame
+from learnetcd.stage.memory import BeatPart
+from learnetcd.stage.model import Beat, Client, Frame, map_frames
 from learnetcd.stage.nouns import link_words, names_on_board
 from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.sentence import Sentence
-from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd.stage.subjects import focus_beat, jargon_in
 
@@ -60,17 +57,6 @@ HEADLINES = (
 
 FAULTS = frozenset({"crash", "restart", "partition", "action"})
 """A written beat that covers one of these is about it too."""
-
-
-class BeatPart:
-    """One cause and its effect in Raft: a span, with the memory of the parts before it."""
-
-    def __init__(self, span: Span, memory: Memory) -> None:
-        """`memory` is as it was before the span."""
-        self.span = span
-        self.last = span.after.step
-        self.memory = memory
-        self.memory_after = memory.after(span)
 
 
 class Passage:
@@ -173,13 +159,10 @@ class Passage:
         situation = self.situation
         if not self.parts:
             return build_still_beat(frame_from_world(situation.world), self.text)
-        span = Span(situation.before, situation.steps, situation.world)
         text = self._ending() or self.text
-        beat = build_beat(span, text, self.parts[0].memory, self.parts[-1].memory_after)
+        beat = build_beat(self.parts, text, has_board=self.board is not None)
         if situation.typed_since:
             beat = map_frames(beat, self._without_earlier_responses)
-        if len(self.parts) > 1:
-            beat = replace(beat, flights=abridge_flights(beat.flights))
         return beat
 
     def _ending(self) -> BeatText | None:

@@ -125,6 +125,8 @@ class Step:
     sentence: str
     """What Inspect says about an action."""
     cause: Cause | None
+    changes_member: bool
+    """Whether it changed the role, the term or the last entry of its member."""
 
     def has(self, kind: type[TraceEvent]) -> bool:
         """Whether an event of this class happened."""
@@ -151,7 +153,10 @@ class Tracer:
         is_manual = is_drop and not world_queries.is_automatic(world, decision)
         sentence = intervention_sentence(world, decision) if type(decision) in ACTIONS else ""
         earlier_violations = len(world_queries.violations(world))
+        member = world_queries.member_of(decision)
+        earlier_state = _role_term_and_log(world, member)
         world.decide(decision)
+        has_changed = _role_term_and_log(world, member) != earlier_state
         cause = self._classify_cause(decision)
         if world.judge and len(world.judge.violations) > earlier_violations:
             cause = Cause("violation", world.judge.violations[-1].member, subject=world.step)
@@ -160,7 +165,9 @@ class Tracer:
             cause = Cause("lost", packet.sender, subject=subject)
         sent = tuple(in_flight for in_flight in world.packets() if in_flight.sent_in == world.step)
         events = tuple(self._events)
-        return Step(world.step, world.now, decision, events, packet, sent, sentence, cause)
+        return Step(
+            world.step, world.now, decision, events, packet, sent, sentence, cause, has_changed
+        )
 
     def _is_notable_loss(self, packet: Packet) -> bool:
         """Whether the loss of a message is news.
@@ -249,6 +256,13 @@ class Tracer:
                 return None
             case _:
                 return self.world.step
+
+
+def _role_term_and_log(world: World, member: int) -> Hashable:
+    if not world.alive(member):
+        return None
+    raft = world.member(member).raft
+    return raft.role.name, raft.term, raft.log.last_index, raft.log.last_term
 
 
 def _has_quorum(world: World, member: int) -> bool:

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from learnetcd.core.tracing import TraceEvent, clients, membership
 from learnetcd.core.tracing import replication as log
 from learnetcd.core.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stage.model import CLIENT, Beat, Frame, Member, Message
+from learnetcd.stage.model import CLIENT, Beat, Frame, Member, Message, map_frames
 from learnetcd.stage.nouns import colored, element_looks, link_words, names_in_frame
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
@@ -110,8 +111,8 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
 
     `listed` has the names in the author's `*` line, and `jargon` is that of all captions so far.
     """
-    members = tuple(_with_changes(member, beat.before) for member in beat.after.members)
-    after = replace(beat.after, members=members, arrived=_arrivals(beat, members))
+    beat = map_frames(beat, partial(_mark_changes, before=beat.before))
+    after = replace(beat.after, arrived=_arrivals(beat, beat.after.members))
     names = names_in_frame(after, beat.subjects)
     looks = element_looks(after)
     caption = Sentence(beat.caption)
@@ -127,13 +128,12 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [_link_id(message.sender, message.receiver) for message in lost]
     drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
+    beat = map_frames(beat, lambda frame: _declutter(frame, subjects, jargon))
     return replace(
         beat,
         caption=colored(caption, looks),
         subjects=tuple(subject for subject in dict.fromkeys(subjects) if subject in drawn),
-        before=_declutter(beat.before, subjects, jargon),
-        ready=_declutter(beat.ready, subjects, jargon),
-        after=replace(_declutter(after, subjects, jargon), lost=lost, arrived=arrived),
+        after=replace(beat.after, lost=lost, arrived=arrived),
     )
 
 
@@ -174,15 +174,23 @@ def _conflict(frame: Frame) -> Iterator[str]:
             yield f"meter-votes-{leader}"
 
 
+def _mark_changes(frame: Frame, before: Frame) -> Frame:
+    if frame.step == before.step:
+        return frame
+    return replace(frame, members=tuple(_with_changes(member, before) for member in frame.members))
+
+
 def _with_changes(member: Member, before: Frame) -> Member:
     """The member with the role, term and entries that it had before the beat, where they differ."""
     old = next((other for other in before.members if other.id == member.id), member)
     terms = {tile.index: tile.term for tile in member.log}
     replaced = {tile.index: tile.text for tile in old.log if terms.get(tile.index) != tile.term}
-    tiles = (replace(tile, was=replaced.get(tile.index, tile.was)) for tile in member.log)
+    tiles = member.log
+    if replaced:
+        tiles = tuple(replace(tile, was=replaced.get(tile.index, tile.was)) for tile in tiles)
     was_term = old.term if old.term != member.term else 0
     was_leader = old.role == "leader" and member.role != "leader"
-    return replace(member, log=tuple(tiles), was_term=was_term, was_leader=was_leader)
+    return replace(member, log=tiles, was_term=was_term, was_leader=was_leader)
 
 
 def _declutter(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:

@@ -23,6 +23,7 @@ from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
 from learnetcd.stage.labels import Label
+from learnetcd.stage.model import map_frames
 from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
@@ -59,12 +60,9 @@ class Spoilers:
         if self.is_voting:
             beat = replace(beat, caption="", why="", citation="", subjects=())
         return replace(
-            beat,
+            map_frames(beat, self._remove_from_frame),
             board_before=self._remove_from_board(beat.board_before),
             board=self._remove_from_board(beat.board),
-            before=self._remove_from_frame(beat.before),
-            ready=self._remove_from_frame(beat.ready),
-            after=self._remove_from_frame(beat.after),
         )
 
     def _remove_from_board(self, board: Board | None) -> Board | None:

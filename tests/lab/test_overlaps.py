@@ -66,7 +66,8 @@ def distinct_frames(scripts: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
 def board_script(script: dict[str, Any]) -> dict[str, Any]:
     """Only what the check needs, since most of a script is its frames."""
     beats = [
-        beat | {"before": frame, "ready": frame, "after": frame, "board_before": None}
+        beat
+        | {"before": frame, "ready": frame, "after": frame, "waypoints": [], "board_before": None}
         for beat in script["beats"]
         for frame in [beat["after"] | {"members": [], "links": [], "messages": []}]
     ]

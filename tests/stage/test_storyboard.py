@@ -18,7 +18,7 @@ from learnetcd.simulator.language.scene_runner import play
 from learnetcd.simulator.language.storyboard import Storyboard, build_storyboard
 from learnetcd.simulator.share import read_code
 from learnetcd.stage import CLIENT, Stage, scripts
-from learnetcd.stage.beats import MAX_WAVES
+from learnetcd.stage.hops import OUTER_HOPS
 from learnetcd_book.storyboards import storyboard_from_json, storyboard_to_json
 from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lessons.terminal.pages import played
@@ -233,7 +233,7 @@ def test_a_written_beat_shows_a_few_hops_and_takes_its_most_important_label():
     assert beats[1].label.endswith("leads")
     for earlier, beat in pairwise(beats):
         assert beat.before.step == earlier.after.step
-        assert 0 < len({flight.departs for flight in beat.flights}) <= MAX_WAVES + 1
+        assert 0 < len({flight.departs for flight in beat.flights}) <= 2 * OUTER_HOPS
     messages = [flight.message for flight in beats[3].flights]
     assert CLIENT in {message.sender for message in messages}
     assert CLIENT in {message.receiver for message in messages}

@@ -22,7 +22,7 @@ def story(acts: list[list[Beat]]) -> str:
     """The start page's story as one SVG. A caption replaces the page's last button."""
     *safe, broken = acts
     deletion = "Now delete the line of code that made S3 refuse."
-    pause = replace(safe[-1][-1], caption=deletion, flights=(), subjects=())
+    pause = replace(safe[-1][-1], caption=deletion, flights=(), waypoints=(), subjects=())
     beats = [*(beat for act in safe for beat in act), pause, *broken]
     poster = replace(beats[-1], caption="With one line of code deleted, the confirmed 42 is lost.")
     return animate_beats(beats, poster=poster) + "\n"

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from learnetcd.errors import UserError
 from learnetcd.figures.stage.board_animation import BoardAnimationBuilder
@@ -44,14 +44,17 @@ from learnetcd.figures.stage.stage_still import (
 )
 from learnetcd.figures.svg import Markup, element
 from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Flight, Stage
+from learnetcd.stage import Beat, Flight, Frame, Stage
+from learnetcd.stage.model import Hop
 
 WIDTH = 800
 MAX_BEATS = 60
 DRAIN_MS = 1800
 """How long a full timer takes to run out."""
-HOLD_MS = 600
-"""How long a new majority or a lost message stays in view."""
+HOLD_MS = 450
+"""How long a lost message stays in view."""
+MIN_TIMER_CHANGE = 0.02
+"""A smaller fraction of a timer is not worth animating."""
 
 
 def animation(
@@ -92,8 +95,8 @@ def animate_beats(
         poster = poster or beats[-1]
         frame = film.still(beats.index(poster))
     else:
-        frames = [frame for beat in beats for frame in (beat.ready, beat.after)]
-        del frames[0]  # only the end of the first beat is shown
+        hops = [hop for beat in beats[1:] for hop in beat.hops]
+        frames = [beats[0].after, *(frame for hop in hops for frame in (hop.ready, hop.after))]
         film = AnimationBuilder(lay_out(frames, WIDTH), longest_timeout(frames), beats[0])
         for beat in beats[1:]:
             film.play(beat)
@@ -148,37 +151,32 @@ class AnimationBuilder(KeyframeAnimation):
                 sprite = self._make_unique(draw_message(message, layout))
                 self.messages[message.id] = sprite
                 self._fade_in(sprite, 0, resting[message.id])
-        self._swap_sprites(opening, arrivals={}, begins=0)
+        self._change_to(opening.after, opening.subjects, ms=0)
         self._end_beat(opening, layout, ends=0)
 
     def play(self, beat: Beat) -> None:
-        """Timers drain, messages travel, and each member changes when its message arrives."""
-        begins = self._drain_timers(beat)
-        arrivals: dict[int, float] = {}
-        ends = [begins]
-        for flight in sorted(beat.flights, key=lambda flight: flight.departs):
-            message = flight.message
-            if {message.sender, message.receiver} <= self.layout.positions.keys():
-                # A message that departs later in the beat reacts to one that its sender received.
-                departs = arrivals.get(message.sender, begins) if flight.departs else begins
-                if not flight.start:
-                    departs += self._pause_at_majority(beat, message.sender)
-                ends.append(self._move_message(beat, flight, departs + 2 * FADE_MS))
-                if flight.fate == "arrives":
-                    arrivals[message.receiver] = ends[-1]
-        ends.append(self._swap_sprites(beat, arrivals, begins))
-        self._end_beat(beat, self.layout, max(ends))
+        """In each hop, timers drain and messages travel, and then the cluster changes."""
+        hops = beat.hops
+        drawn = self.layout.positions.keys()
+        ms = self.now
+        for number, hop in enumerate(hops):
+            ends = [self._drain_timers(hop, ms, beat.speed)]
+            for flight in beat.flights:
+                is_drawn = {flight.message.sender, flight.message.receiver} <= drawn
+                if is_drawn and number in flight.moves_in(len(hops)):
+                    ends.append(self._move_message(beat, flight, number, ms))
+            ms = self._change_to(hop.after, beat.subjects, max(ends))
+        self._end_beat(beat, self.layout, ms)
 
-    def _drain_timers(self, beat: Beat) -> float:
-        """Show the time that passes before a beat's first event, and return when that is done."""
-        before = timers(beat.before, self.longest_ms)
-        ready = timers(beat.ready, self.longest_ms)
+    def _drain_timers(self, hop: Hop, begins: float, speed: float) -> float:
+        """Show the time that passes before a hop's first event, and return when that is done."""
+        before = timers(hop.before, self.longest_ms)
+        ready = timers(hop.ready, self.longest_ms)
         drained = max(left - ready[member] for member, left in before.items())
-        ends = self.now
-        if drained > 0.02:  # less is not worth waiting for
-            ends += DRAIN_MS * drained
-        for member, left in ready.items():
-            self.arcs[member] += [(self.now, before[member]), (ends, left)]
+        if drained <= MIN_TIMER_CHANGE:
+            return begins
+        ends = begins + DRAIN_MS * drained / speed
+        self._move_timers(hop.ready, begins, ends)
         return ends
 
     def _timelines(self) -> list[Timeline]:
@@ -195,70 +193,60 @@ class AnimationBuilder(KeyframeAnimation):
             timelines.append((Layer.TIMER, shape, steps))
         return timelines
 
-    @staticmethod
-    def _pause_at_majority(beat: Beat, member: int) -> int:
-        """Return how long a member waits, so that its new majority is seen before the effect."""
-        old, new = (
-            {(meter.kind, meter.owner, meter.index) for meter in frame.meters if meter.reached}
-            for frame in (beat.ready, beat.after)
-        )
-        has_new_majority = any(owner == member for _, owner, _ in new - old)
-        return HOLD_MS if has_new_majority else 0
-
-    def _move_message(self, beat: Beat, flight: Flight, departs: float) -> float:
-        """Move one message, and return when it stops."""
+    def _move_message(self, beat: Beat, flight: Flight, hop: int, begins: float) -> float:
+        """Move one message during a hop, and return when it stops."""
         message = flight.message
         layout = self.layout
-        arrives = departs + FLIGHT_MS
-        sprite = self.messages.pop(message.id, None)
-        if sprite is None:
+        departs = begins + FADE_MS
+        arrives = departs + FLIGHT_MS / beat.speed
+        if message.id not in self.messages:
             sprite = self._make_unique(draw_message(message, layout))
-            self._fade_in(sprite, departs - FADE_MS, layout.position_on_link(message, flight.start))
-        keys = self.tracks[sprite]
+            self.messages[message.id] = sprite
+            self._fade_in(sprite, begins, layout.position_on_link(message, flight.start))
+        keys = self.tracks[self.messages[message.id]]
         rests = layout.resting_positions(beat.after).get(message.id)
         goal = rests or layout.position_on_link(message, flight.end)
-        keys += [Keyframe(departs, keys[-1].at, opacity=1), Keyframe(arrives, goal, opacity=1)]
+        keys.append(Keyframe(departs, keys[-1].at, opacity=1))
+        if hop < flight.moves_in(len(beat.hops))[-1]:
+            keys.append(Keyframe(arrives, keys[-1].at.toward(goal, 0.5), opacity=1))
+            return arrives
+        keys.append(Keyframe(arrives, goal, opacity=1))
         if flight.fate == "lost":
             mark = self._make_unique(cross(Box(0, 0), 12))
             self._fade_in(mark, arrives, goal)
-            arrives += HOLD_MS
+            arrives += FADE_MS + HOLD_MS / beat.speed
             self._fade_out(mark, arrives, goal)
-        if rests:
-            self.messages[message.id] = sprite
-        else:
-            self._fade_out(sprite, arrives, goal)
+        if not rests:
+            self._fade_out(self.messages.pop(message.id), arrives, goal)
         return arrives
 
-    def _swap_sprites(self, beat: Beat, arrivals: dict[int, float], begins: float) -> float:
-        """Replace the sprites that differ after a beat, and return when the last one has."""
-        after = list(build_sprites(beat.after, self.layout, beat.subjects))
-        latest = begins
+    def _change_to(self, frame: Frame, subjects: Collection[str], ms: float) -> float:
+        """Replace the sprites that differ in a frame, and return when all are in place."""
+        sprites = list(build_sprites(frame, self.layout, subjects))
         tiles = {sprite.at for sprite in self.visible if sprite.depth is Layer.TILE}
-        for sprite in [*sorted(self.visible - set(after)), *after]:
-            ms = begins if sprite.depth is Layer.BACKDROP else arrivals.get(sprite.owner, begins)
-            if sprite.depth in (Layer.MEMBER, Layer.TILE):
-                ms += self._pause_at_majority(beat, sprite.owner)
-            if sprite not in after:
-                self._fade_out(sprite, ms, sprite.at)
-            elif sprite.depth is Layer.TILE and self.visible and sprite.at not in tiles:
+        ends = ms + 2 * FADE_MS
+        self._move_timers(frame, ms, ends)
+        for sprite in sorted(self.visible - set(sprites)):
+            self._fade_out(sprite, ms, sprite.at)
+        for sprite in sprites:
+            if sprite.depth is Layer.TILE and self.visible and sprite.at not in tiles:
+                ends = ms + FADE_MS + LAND_MS
                 self._fade_in(sprite, ms, self.layout.positions[sprite.owner])  # from its member
-                self.tracks[sprite].append(Keyframe(ms + FADE_MS + LAND_MS, sprite.at, opacity=1))
+                self.tracks[sprite].append(Keyframe(ends, sprite.at, opacity=1))
             elif sprite not in self.visible:
                 self._fade_in(sprite, ms, sprite.at)
-            latest = max(latest, ms)
-        self._update_timers(beat, arrivals, begins)
-        self.visible = set(after)
-        return latest
+        self.visible = set(sprites)
+        return ends
 
-    def _update_timers(self, beat: Beat, arrivals: dict[int, float], begins: float) -> None:
-        """Give each member's arc its new length when the member's message arrives."""
-        for member, left in timers(beat.after, self.longest_ms).items():
-            ms = arrivals.get(member, begins) + self._pause_at_majority(beat, member)
+    def _move_timers(self, frame: Frame, begins: float, ends: float) -> None:
+        """Give each member's arc the length that it has in a frame."""
+        for member, left in timers(frame, self.longest_ms).items():
             lengths = self.arcs[member]
-            previous = left
-            if lengths:
-                _, previous = lengths[-1]
-            lengths += [(ms, previous), (ms + LAND_MS, left)]
+            if not lengths:
+                lengths.append((begins, 0 if begins else left))  # a new member has had no arc
+            _, previous = lengths[-1]
+            if abs(left - previous) > MIN_TIMER_CHANGE:
+                lengths += [(begins, previous), (ends, left)]
 
     def _make_unique(self, markup: Markup) -> Sprite:
         """Return a sprite that equals no other, so that it gets a track of its own."""

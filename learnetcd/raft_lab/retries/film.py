@@ -11,8 +11,8 @@ from learnetcd.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.retries.service import NOBODY, Service
 from learnetcd.raft_lab.rules import PropertyError
-from learnetcd.stage.model import CLIENT
-from learnetcd.tiny.raft import Log
+from learnetcd.stage.model import CLIENT, Waypoint
+from learnetcd.tiny.raft import Log, Message
 from learnetcd.verification.tiny.drawing import Animation
 
 HALFWAY = 0.5
@@ -26,6 +26,7 @@ def record(program: Program, failure: RetryFailure) -> Film:
         camera.service.start()
         camera.add(Step("start", NOBODY, opening, why="Only the events that it needs are left."))
         program.around_call = camera.trace
+        camera.service.network.before_delivery = camera.note_delivery
         for event in failure.events:
             camera.service.run(event)
     program.around_call = nullcontext
@@ -58,6 +59,8 @@ class Camera:
         self.code: code_view.CodeView | None = None
         """The code that the next beat will show."""
         self.clients: tuple[stage.Client, ...] = ()
+        self._deliveries: list[tuple[stage.Frame, list[Message]]] = []
+        """The messages of the current step, each set with the cluster that it left."""
         service.on_step = self.add
 
     @contextmanager
@@ -74,6 +77,11 @@ class Camera:
             if (actor or failed) and (call := code_view.most_relevant(failed or calls, "")):
                 view = code_view.view_of(call, actor, "")
                 self.code = view if failed else without_decisive_line(view)
+
+    def note_delivery(self, messages: list[Message]) -> None:
+        """Remember the cluster as it is while some messages are in flight."""
+        if messages:
+            self._deliveries.append((self._frame(), messages))
 
     def add(self, step: Step) -> None:
         """Add a beat. A quiet step only updates the picture of the previous one."""
@@ -95,19 +103,30 @@ class Camera:
                 focus=step.member,
             )
             beats[-1] = replace(beats[-1], code=code)
+            if self._deliveries:
+                beats[-1] = self._with_deliveries(beats[-1])
+                self._deliveries = []
         elif step.member:
             beats[-1] = replace(beats[-1], after=replace(self._frame(), step=len(beats) - 1))
 
+    def _with_deliveries(self, beat: stage.Beat) -> stage.Beat:
+        """Give a beat one hop in which a member acts, and one for each set of messages."""
+        hops = len(self._deliveries) + 1
+        waypoints = []
+        flights = []
+        for hop, (frame, messages) in enumerate(self._deliveries, 1):
+            waypoints.append(Waypoint(frame, frame))
+            for number, message in enumerate(messages):
+                drawn = self.animation.message(message, f"{beat.last}-{hop}-{number}")
+                if drawn.kind == "entry":
+                    drawn = replace(drawn, label="")
+                flights.append(_flight(drawn, hop / hops, (hop + 1) / hops))
+        return replace(beat, waypoints=tuple(waypoints), flights=tuple(flights))
+
     def _flights(self, step: Step) -> Iterator[stage.Flight]:
-        """Yield a step's requests in the first half of its beat, and its replies in the second."""
+        """Yield a client's request in the first hop of a beat, and its response in the second."""
         member = self.animation.ids.get(step.member, 0)
         key = str(len(self.animation.beats))
-        drawn = [self.animation.message(message, key) for message in step.messages]
-        distinct = {message.id: message for message in drawn if message.kind != "heartbeat"}
-        for message in distinct.values():
-            departs = 0 if message.sender == member else HALFWAY
-            label = "" if message.kind == "entry" else message.label
-            yield _flight(replace(message, label=label), departs, arrives=departs + HALFWAY)
         if step.kind == "request" and member:
             text = tile_text(step.append)
             request = stage.Message(f"request-{key}", "request", CLIENT, member, text, text)

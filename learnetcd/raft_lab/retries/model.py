@@ -48,7 +48,6 @@ class Step:
     """The append that this step concerns, which the film shows."""
     response: str | None = None
     is_lost: bool = False
-    messages: list[raft.Message] = field(default_factory=list)
 
 
 @dataclass

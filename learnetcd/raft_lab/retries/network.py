@@ -4,6 +4,7 @@ A round delivers some kinds of message within a group of members, until no more 
 other message is lost.
 """
 
+from collections.abc import Callable
 from random import Random
 
 from learnetcd.raft_lab.retries.model import MEMBERS, Member
@@ -18,37 +19,35 @@ def new_raft(name: str, saved: list[raft.Record]) -> raft.Raft:
 
 
 class Network:
-    """Runs elections and replication. Each round returns the messages that it has delivered."""
+    """Runs elections and replication."""
 
     def __init__(self, members: dict[str, Member]) -> None:
         self._members = members
+        self.before_delivery: Callable[[list[raft.Message]], None] = lambda _: None
+        """Receives each set of messages that are in flight together."""
 
     def can_win(self, name: str) -> bool:
         """Whether some peer's log is no newer. Among three members, that one vote is enough."""
         return any(self._log_end(peer) <= self._log_end(name) for peer in MEMBERS if peer != name)
 
-    def elect(self, name: str, *kinds: type[raft.Body]) -> list[raft.Message]:
+    def elect(self, name: str, *kinds: type[raft.Body]) -> None:
         """Let a member start an election, and run a round among all members."""
         self._members[name].raft.start_election()
-        return self._run_round(MEMBERS, *kinds)
+        self._run_round(MEMBERS, *kinds)
 
-    def replicate(
-        self, leader: str, group: tuple[str, ...], kind: type[raft.Body]
-    ) -> list[raft.Message]:
+    def replicate(self, leader: str, group: tuple[str, ...], kind: type[raft.Body]) -> None:
         """Let the leader send a heartbeat, and run a round within a group."""
         self._drain_outboxes()  # whatever was queued earlier is lost
         self._members[leader].raft.tick()
-        return self._run_round(group, kind)
+        self._run_round(group, kind)
 
-    def _run_round(self, group: tuple[str, ...], *kinds: type[raft.Body]) -> list[raft.Message]:
-        delivered = []
+    def _run_round(self, group: tuple[str, ...], *kinds: type[raft.Body]) -> None:
         while queued := self._drain_outboxes():
-            for message in queued:
-                is_within_group = message.sender in group and message.receiver in group
-                if is_within_group and isinstance(message.body, kinds):
-                    self._members[message.receiver].raft.step(message)
-                    delivered.append(message)
-        return delivered
+            within_group = [sent for sent in queued if {sent.sender, sent.receiver} <= set(group)]
+            arriving = [message for message in within_group if isinstance(message.body, kinds)]
+            self.before_delivery(arriving)
+            for message in arriving:
+                self._members[message.receiver].raft.step(message)
 
     def _drain_outboxes(self) -> list[raft.Message]:
         messages = []

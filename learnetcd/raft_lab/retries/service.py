@@ -60,7 +60,7 @@ class Service:
         self.appends: list[Append] = []
         self.sent: dict[str, Call] = {}
         """The requests, by the ID of the event that sent each. That is its command in the log."""
-        self._network = Network(self.members)
+        self.network = Network(self.members)
         self._oracle = Oracle()
         self.committed = self._oracle.committed
         self.expected = self._oracle.expected
@@ -83,7 +83,7 @@ class Service:
         for name in MEMBERS:
             self._boot(name, [])
         self.tables_at_start = self.shared_tables()
-        self._network.elect("m1", ANY_KIND)
+        self.network.elect("m1", ANY_KIND)
         self._apply_all(is_lost=False)
 
     def run(self, event: Event) -> None:
@@ -100,7 +100,7 @@ class Service:
                 self._copy(name)
             case ["commit", *options] if self.leader:
                 self._commit(without=options)
-            case ["elect", name] if name != self.leader and self._network.can_win(name):
+            case ["elect", name] if name != self.leader and self.network.can_win(name):
                 self._elect(name)
             case ["restart", name]:
                 self._restart(name)
@@ -137,18 +137,18 @@ class Service:
     def _commit(self, without: list[str]) -> None:
         group = tuple(name for name in MEMBERS if name not in without or name == self.leader)
         absent = "".join(f", without {name}" for name in MEMBERS if name not in group)
-        with self._step("commit", self.leader, f"{self.leader} commits its log{absent}.") as step:
-            step.messages = self._network.replicate(self.leader, group, ANY_KIND)
+        with self._step("commit", self.leader, f"{self.leader} commits its log{absent}."):
+            self.network.replicate(self.leader, group, ANY_KIND)
 
     def _copy(self, follower: str) -> None:
         leader = self.leader
         caption = f"{leader} replicates to {follower}, but the acknowledgment is lost."
-        with self._step("stored", leader, caption) as step:
-            step.messages = self._network.replicate(leader, (leader, follower), raft.AppendEntries)
+        with self._step("stored", leader, caption):
+            self.network.replicate(leader, (leader, follower), raft.AppendEntries)
 
     def _elect(self, name: str) -> None:
-        with self._step("elected", name, f"{name} becomes the leader.") as step:
-            step.messages = self._network.elect(name, raft.RequestVote, raft.RequestVoteReply)
+        with self._step("elected", name, f"{name} becomes the leader."):
+            self.network.elect(name, raft.RequestVote, raft.RequestVoteReply)
 
     def _compact(self, name: str) -> None:
         member = self.members[name]

@@ -45,6 +45,11 @@ def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> M
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
     )
+    return with_timer(member, view)
+
+
+def with_timer(member: Member, view: MemberView) -> Member:
+    """Give a member the election timer in a view of it, if that has one."""
     timer = view.timer
     if timer is None or timer.kind != "election":
         return member

@@ -50,7 +50,7 @@ def message_from_packet(packet: Packet, now: int) -> Message:
         term = packet.message.entries[-1].term
     return Message(
         id=message_id(*packet.key),
-        kind=_message_kind(packet.message),
+        kind=message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
         label=_message_label(packet.message),
@@ -68,7 +68,8 @@ def _position(packet: Packet, now: int) -> float:
     return round(_START_POSITION + _TRAVEL * clamped, 3)
 
 
-def _message_kind(message: raft.Message) -> MessageKind:
+def message_kind(message: raft.Message) -> MessageKind:
+    """How a message is drawn."""
     match message:
         case raft.RequestVoteReply(granted=False) | raft.RequestPreVoteReply(granted=False):
             return "crossed-ballot"

@@ -25,9 +25,7 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     if not ids:  # only time has passed, which shows on the countdowns
         ids = [row.id for row in after.rows if row.card and row.card.ring]
     subjects = with_context(after, ids)
-    return replace(
-        beat, caption=caption, flights=(), board=after, board_before=before, subjects=subjects
-    )
+    return replace(beat, caption=caption, board=after, board_before=before, subjects=subjects)
 
 
 def with_context(board: Board, ids: Iterable[str]) -> tuple[str, ...]:

@@ -14,7 +14,7 @@ from itertools import combinations
 from typing import Any, Protocol
 
 from learnetcd import stage
-from learnetcd.stage.model import EntryState, Fate, MessageKind
+from learnetcd.stage.model import EntryState, Fate, MessageKind, Waypoint
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 MAX_TILES = 12
@@ -62,7 +62,10 @@ class Animation:
         label: str,
         focus: str,
     ) -> None:
-        """Append a beat that leads to a frame. The messages without a flight stay in place."""
+        """Append a beat that leads to a frame. The messages without a flight stay in place.
+
+        It has two hops: messages arrive and change the cluster, and then others leave.
+        """
         after = replace(frame, step=len(self.beats))
         before = self.beats[-1].after if self.beats else after
         if kind == "violation" and self.beats:  # the verdict keeps the previous step's evidence
@@ -71,10 +74,13 @@ class Animation:
             after = _with_replaced_entries(after, before)
         moving = {flight.message.id for flight in flights}
         resting = (
-            stage.Flight(message, departs=0, arrives=1, start=MIDWAY, end=MIDWAY, fate="travels")
+            stage.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="travels")
             for message in after.messages
             if message.id not in moving
         )
+        changed = replace(after, messages=())
+        if any(flight.message.kind == "response" for flight in flights):
+            changed = replace(changed, clients=before.clients)
         focus_ids = (self.ids[focus],) if focus else ()
         beat = stage.Beat(
             first=max(1, after.step),
@@ -90,6 +96,7 @@ class Animation:
             ready=before,
             after=after,
             flights=(*flights, *resting),
+            waypoints=(Waypoint(changed, changed),),
         )
         self.beats.append(beat)
 
@@ -171,15 +178,15 @@ class Animation:
         )
 
 
-def departure(message: stage.Message, is_lost: bool, starts: float = 0) -> stage.Flight:
-    """The flight from the sender onto the link, which `starts` after this share of the beat."""
+def departure(message: stage.Message, is_lost: bool) -> stage.Flight:
+    """The flight from the sender onto the link, in a beat's second hop."""
     fate: Fate = "lost" if is_lost else "travels"
-    return stage.Flight(message, departs=starts, arrives=1, start=0, end=MIDWAY, fate=fate)
+    return stage.Flight(message, departs=0.5, arrives=1, start=0, end=MIDWAY, fate=fate)
 
 
-def arrival(message: stage.Message, ends: float = 1) -> stage.Flight:
-    """The flight from the link to the receiver, which `ends` after this share of the beat."""
-    return stage.Flight(message, departs=0, arrives=ends, start=MIDWAY, end=1, fate="arrives")
+def arrival(message: stage.Message) -> stage.Flight:
+    """The flight from the link to the receiver, in a beat's first hop."""
+    return stage.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=1, fate="arrives")
 
 
 def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:

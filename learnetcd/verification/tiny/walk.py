@@ -13,7 +13,7 @@ import trio
 from trio.testing import MockClock
 
 from learnetcd import code_view, stage
-from learnetcd.stage.beats import client_message
+from learnetcd.stage.journeys import client_message
 from learnetcd.tiny.member import TICK_SECONDS
 from learnetcd.verification.tiny.drawing import Animation, arrival, departure
 from learnetcd.verification.tiny.editions import FOLDER
@@ -93,13 +93,14 @@ def flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
     """The messages that arrive between two frames, and then those that leave."""
     for message in before.messages:
         if message not in after.messages:
-            yield arrival(message, ends=0.5)
+            yield arrival(message)
     for message in after.messages:
         if message not in before.messages:
-            yield departure(message, is_lost=False, starts=0.5)
+            yield departure(message, is_lost=False)
     for client in set(after.clients) - set(before.clients):
         if client.state == "waiting":
             message = client_message(client, "request")
+            yield stage.Flight(message, departs=0, arrives=0.5, start=0, end=1, fate="arrives")
         else:
             message = client_message(client, "response")
-        yield stage.Flight(message, departs=0, arrives=1, start=0, end=1, fate="arrives")
+            yield stage.Flight(message, departs=0.5, arrives=1, start=0, end=1, fate="arrives")

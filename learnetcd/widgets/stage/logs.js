@@ -27,7 +27,7 @@ export function logs(moment) {
   const x = (index) => left + 32 + (indexes.indexOf(index) + 0.5) * column;
   const rows = layout.ids.map((id, number) => {
     const y = top + (number + 0.5) * row;
-    const member = find(frameOf(moment, id), id);
+    const member = find(frameOf(moment), id);
     const look = member && { crashed: "down", leader: "leads" }[member.up ? member.role : roleOf(member)];
     return shape("g", { key: id, class: `row ${look ?? ""}` }, [
       shape("g", { class: "owner", transform: place({ x: left + 14, y }), "data-element": `member-${id}` }, [
@@ -73,16 +73,16 @@ function cell(moment, id, index, box) {
   const [before, after] = [beat.ready, beat.after].map((frame) =>
     find(frame, id)?.log.find((one) => one.index === index),
   );
-  const isCompacted = index <= (find(frameOf(moment, id), id)?.snapshot_index ?? 0);
+  const isCompacted = index <= (find(frameOf(moment), id)?.snapshot_index ?? 0);
   const element = after ? undefined : `entry-${id}-${index}`;
   const slot = shape("g", { key: index, class: "slot", transform: place(box), "data-element": element }, [
     rectangle(box.width, box.height, 6, isCompacted ? "compacted" : undefined),
     isCompacted && !after && text(0, 0, "snapshot", "dim"),
   ]);
   if (before && before.term === after?.term) {
-    return [slot, tile(moment, id, time >= schedule.changes(id) ? after : before, box, 1, 1)];
+    return [slot, tile(moment, id, time >= schedule.changes ? after : before, box, 1, 1)];
   }
-  const landed = progress(time, schedule.receives(id), LAND_MS);
+  const landed = progress(time, schedule.changes, LAND_MS);
   const shapes = [slot];
   if (before && landed < 1) {
     const dropped = { ...before, conflicts: before.conflicts || (landed > 0 && !isCompacted) };

@@ -2,7 +2,6 @@
 // crown, a crashed member is hollow and crossed, a cut link has a gap.
 
 import { between, degrees, mix, toward } from "./geometry.js";
-import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
 import { arc, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
@@ -11,7 +10,7 @@ const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
 /** @type {(moment: Moment) => Shape[]} */
 export const members = (moment) =>
   moment.layout.ids.flatMap((id) => {
-    const member = find(frameOf(moment, id), id);
+    const member = find(frameOf(moment), id);
     return member ? [disc(moment, member)] : [];
   });
 
@@ -25,10 +24,10 @@ function disc(moment, member) {
   const { radius } = layout;
   const role = roleOf(member);
   const before = find(beat.ready, member.id);
-  const change = progress(time, schedule.changes(member.id), 2 * CHANGE_MS);
+  const change = progress(time, schedule.changes, 2 * CHANGE_MS);
   const isNew = before !== undefined && roleOf(before) !== role;
   const voted = member.up && member.voted_for !== 0 && member.voted_for !== member.id;
-  const { meters } = frameOf(moment, member.voted_for);
+  const { meters } = frameOf(moment);
   const isElecting = meters.some(({ kind, owner }) => kind === "votes" && owner === member.voted_for);
   const isTiny = radius < 30; // it has no room for the name of the role
   const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
@@ -108,9 +107,9 @@ function timer({ beat, layout, schedule, time, longestTimeout }, member) {
     (frame) => (find(frame, member.id)?.timer_ms ?? member.timer_ms ?? 0) / longestTimeout,
   );
   const left =
-    time < schedule.ready
-      ? mix(before, ready, time / schedule.ready)
-      : mix(ready, after, progress(time, schedule.receives(member.id), 2 * CHANGE_MS));
+    time < schedule.drained
+      ? mix(before, ready, (time - schedule.begins) / (schedule.drained - schedule.begins))
+      : mix(ready, after, progress(time, schedule.changes, CHANGE_MS));
   const r = layout.radius + 7;
   return shape("g", { key: "timer", class: left < 0.2 ? "timer low" : "timer" }, [
     shape("circle", { class: "track", r }),
@@ -119,8 +118,9 @@ function timer({ beat, layout, schedule, time, longestTimeout }, member) {
 }
 
 /** The sides of a network partition, each on a tint of its own. @type {(moment: Moment) => Shape[]} */
-export function sides({ beat, layout, schedule, time }) {
-  const { groups } = time >= schedule.ready ? beat.after : beat.ready;
+export function sides(moment) {
+  const { layout } = moment;
+  const { groups } = frameOf(moment);
   return groups.map((ids, index) => {
     const corners = layout.ids.filter((id) => ids.includes(id)).map(layout.at);
     const d = `M${corners.map(({ x, y }) => `${x},${y}`).join("L")}Z`;
@@ -130,8 +130,8 @@ export function sides({ beat, layout, schedule, time }) {
 
 /** @type {(moment: Moment) => Shape[]} */
 export function links(moment) {
-  const { beat, layout, schedule, time } = moment;
-  const frame = time >= schedule.ready ? beat.after : beat.ready;
+  const { layout } = moment;
+  const frame = frameOf(moment);
   return frame.links.map(({ a, b, a_to_b, b_to_a }) => {
     const from = toward(layout.at(a), layout.at(b), layout.reach + 3);
     const to = toward(layout.at(b), layout.at(a), layout.reach + 3);
@@ -181,9 +181,9 @@ export function clientBox({ client: least }, latest) {
  * @type {(moment: Moment) => Shape[]} */
 export function client(moment) {
   const { beat, layout, schedule, time } = moment;
-  const { clients } = time >= schedule.ready ? beat.after : beat.ready;
+  const { clients } = time >= schedule.drained ? beat.after : beat.ready;
   const latest = clients.at(-1);
-  const isKnown = time >= schedule.changes(CLIENT);
+  const isKnown = time >= schedule.changes;
   const shown = isKnown ? latest : beat.ready.clients.find((one) => one.id === latest?.id);
   const state = latest ? (shown?.state ?? "waiting") : "idle";
   const { rows, box, status } = clientBox(layout, latest && (shown ?? { ...latest, status: "…" }));

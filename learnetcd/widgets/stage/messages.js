@@ -1,6 +1,6 @@
 // Messages: they travel along their links during a beat, and rest on them between beats.
 
-import { between, distance, overlap, touches, toward } from "./geometry.js";
+import { between, distance, overlap, sum, touches, toward } from "./geometry.js";
 import { CLIENT } from "./layout.js";
 import { arrow, obstacles } from "./members.js";
 import { noteBoxes } from "./notes.js";
@@ -13,27 +13,32 @@ const ARROW = 16;
 /** How many places along a link are tried. */
 const ALONG = 13;
 
-/** @type {(moment: Moment) => Shape[]} */
-export function messages(moment) {
-  const { beat, layout, schedule, time } = moment;
+/** A flight can span several hops, so this moment has the frames of the whole beat.
+ * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
+export function messages(moment, { flights, effect }) {
+  const { beat, layout, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout));
-  const moving = new Set(schedule.flights.flatMap(({ message, until }) => (time < until ? message.id : [])));
-  const frame = time >= schedule.ready ? beat.after : beat.ready;
-  const resting = visible(frame).flatMap((message) => {
+  const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
+  const moving = new Set(unfinished.map(({ message }) => message.id));
+  const flown = new Set(flights.map(({ message }) => message.id));
+  const resting = visible(beat.after).flatMap((message) => {
+    if (time < effect && !flown.has(message.id)) return [];
     const box = after.get(message.id) ?? before.get(message.id);
-    const fate = frame.lost?.includes(message) ? "stopped" : "resting";
+    const fate = beat.after.lost?.includes(message) ? "stopped" : "resting";
     return box && !moving.has(message.id) ? [token(moment, message, box, 1, fate)] : [];
   });
-  const flying = schedule.flights.flatMap(({ message, from, until, fate, start, end }) => {
+  const flying = unfinished.flatMap(({ message, moves, fate, start, end }) => {
     const origin = before.get(message.id);
-    if ((time < from && !origin) || time >= until) return [];
+    if (time < moves[0].from && !origin) return [];
+    const { from, until } = moves[moves.length - 1];
     const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
     const source = origin ?? between(sender, receiver, start);
     const goal =
       after.get(message.id) ?? between(sender, receiver, fate === "lost" ? Math.min(end, 0.6) : end);
     // A lost message stops, is crossed out, and fades.
     const stop = fate === "lost" ? from + (until - from) / 2 : until;
-    const part = progress(time, from, stop - from);
+    const done = moves.map((move) => progress(time, move.from, Math.min(move.until, stop) - move.from));
+    const part = sum(done) / moves.length;
     const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout);
     const fades = fate === "lost" && !after.has(message.id);
     const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;

@@ -2,7 +2,7 @@
 // same meter, because an election and a commit need the same majority.
 
 import { between } from "./geometry.js";
-import { LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
+import { frameOf, LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
 import { fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 const FULL = 78;
@@ -13,14 +13,11 @@ const ROW = 25;
 /** @type {(moment: Moment) => Shape[]} */
 export function meters(moment) {
   const { beat, layout, schedule, time } = moment;
-  /** @type {(frame: Frame) => Meter[]} */
-  const current = (frame) =>
-    frame.meters.filter(
-      (meter) =>
-        (layout.hasLogs || meter.kind === "votes") &&
-        frame === (time >= schedule.receives(meter.owner) ? beat.after : beat.ready),
-    );
-  const all = [...current(beat.after), ...current(beat.ready)];
+  // Votes land in a meter before its owner acts on them.
+  const isCounting = schedule.receives <= time && time < schedule.changes;
+  const all = frameOf(moment)
+    .meters.filter((meter) => layout.hasLogs || meter.kind === "votes")
+    .map((meter) => (isCounting && sameMeter(beat.after, meter)) || meter);
   const { top, height } = layout.meters;
   const shown = all
     .slice(0, Math.max(1, Math.floor(height / ROW)))
@@ -53,7 +50,7 @@ function draw(moment, meter, top, room) {
   const landed = (id) =>
     before && [...before.yes, ...before.no].includes(id)
       ? 1
-      : progress(time, schedule.receives(meter.owner), LAND_MS);
+      : progress(time, before ? schedule.receives : schedule.changes, LAND_MS);
   const origin = layout.at(meter.owner);
   /** @type {(id: number, slot: number, look: string) => Shape | false} */
   const chip = (id, slot, look) =>

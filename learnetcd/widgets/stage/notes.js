@@ -10,7 +10,7 @@ import { block, LINE, wrap } from "./typesetting.js";
 export const notes = (moment) =>
   moment.layout.ids.flatMap((id) => {
     const { layout } = moment;
-    const box = noteBoxes(frameOf(moment, id), layout).get(id);
+    const box = noteBoxes(frameOf(moment), layout).get(id);
     if (!box) return [];
     return shape("g", { key: id, class: "trouble" }, [
       line(toward(layout.at(id), box, layout.radius), box),

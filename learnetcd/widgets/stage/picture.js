@@ -90,7 +90,7 @@ export class Picture {
     const advance = () => {
       const passed = prefersStillness()
         ? planned.end
-        : (performance.now() - began) * (backward ? BACKWARD_SPEED : 1);
+        : (performance.now() - began) * (beat.speed ?? 1) * (backward ? BACKWARD_SPEED : 1);
       const elapsed = Math.min(passed, planned.end);
       this.#shown = { beat, schedule: planned, time: backward ? planned.end - elapsed : elapsed };
       this.element.ariaBusy = String(elapsed < planned.end);
@@ -111,13 +111,17 @@ export class Picture {
 
   draw() {
     if (!this.#shown || !this.#size.width || !this.#size.height) return;
-    const { ready, after, board } = this.#shown.beat;
-    if (board) return this.#drawBoard(board, this.#shown.beat, this.#shown.time);
-    const ids = [...new Set([...after.members, ...ready.members].map((member) => member.id))];
+    const { beat, time, schedule: planned } = this.#shown;
+    const { after, board } = beat;
+    if (board) return this.#drawBoard(board, beat, time);
+    const hop = planned.hops.findLast(({ times }) => times.begins <= time) ?? planned.hops[0];
+    const everyState = planned.hops.flatMap(({ frames }) => [
+      ...frames.ready.members,
+      ...frames.after.members,
+    ]);
+    const ids = [...new Set([...after.members, ...everyState].map((member) => member.id))];
     const { width, height } = this.#clusterSize(ids.length);
-    const timeouts = [...ready.members, ...after.members].map(({ timer, timer_ms }) =>
-      timer && timer_ms ? timer_ms / timer : 0,
-    );
+    const timeouts = everyState.map(({ timer, timer_ms }) => (timer && timer_ms ? timer_ms / timer : 0));
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
     const lengths = after.members.flatMap(({ log }) => log.map(({ text }) => text.length));
     this.longestEntry = Math.max(this.longestEntry, ...lengths);
@@ -129,7 +133,9 @@ export class Picture {
     this.element.style.setProperty("--cluster-width", `${(100 * layout.cluster.width) / width}%`);
     /** @type {Moment} */
     const moment = {
-      ...this.#shown,
+      beat: { ...beat, ...hop.frames },
+      schedule: hop.times,
+      time,
       longestTimeout: this.longestTimeout,
       layout,
       button: (target, label) =>
@@ -142,7 +148,7 @@ export class Picture {
       links(moment),
       layout.showsClient(after) ? client(moment) : [],
       notes(moment),
-      messages(moment),
+      messages({ ...moment, beat }, planned),
       members(moment),
       layout.hasLogs ? logs(moment) : [],
       this.layers.includes("values") ? values(moment) : [],

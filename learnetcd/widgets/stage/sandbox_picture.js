@@ -56,7 +56,7 @@ export function sandboxShapes(state, layout, flights, now) {
   const moment = /** @type {Moment} */ (
     /** @type {unknown} */ ({
       beat: { before: frame, ready: frame, after: frame },
-      schedule: { ready: 0, changes: () => 0, receives: () => 0 },
+      schedule: { begins: 0, drained: 0, receives: 0, changes: 0 },
       time: Infinity,
       longestTimeout: 2 * state.sliders.election,
       layout,

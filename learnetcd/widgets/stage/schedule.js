@@ -1,6 +1,6 @@
-// The schedule of a beat: when each thing moves, in milliseconds. A cause always precedes its effect:
+// The schedule of a beat: when each thing moves, in milliseconds. It plays in hops (see `hops.py`):
 //
-//     timers drain -> a message arrives -> it lands in a log or a meter -> the member changes -> it replies
+//     timers drain and messages fly -> votes land in a meter -> the cluster changes -> the next hop
 //
 // The picture is a function of the beat and the time, so playing backward needs no code of its own.
 
@@ -14,47 +14,83 @@ export const CHANGE_MS = 250;
 /** A meter that has reached the majority is shown for this long before its effect. */
 const HOLD_MS = 600;
 
+/** A lost message also needs time to be crossed out. */
+const LOSS_MS = 1400;
+
 /** @param {Beat} beat */
 export function schedule(beat) {
-  const drained = beat.before.members.map(
-    (member) => (member.timer ?? 0) - (find(beat.ready, member.id)?.timer ?? member.timer ?? 0),
+  const frames = framesOf(beat);
+  const count = (frames.length - 1) / 2;
+  /** @type {TimedFlight[]} */
+  const flights = beat.flights.map((flight) => ({ ...flight, moves: [] }));
+  /** @type {Hop[]} */
+  const hops = [];
+  let begins = 0;
+  for (let number = 0; number < count; number++) {
+    const [before, ready, after] = frames.slice(2 * number);
+    const drained = begins + drainMs(before, ready);
+    let receives = drained;
+    for (const flight of flights.filter((one) => movesIn(one, count).includes(number))) {
+      const until = begins + flightMs(flight);
+      flight.moves.push({ from: begins, until });
+      const onlyRests = flight.start > 0 && flight.fate === "travels";
+      if (!onlyRests) receives = Math.max(receives, until);
+    }
+    const hasNewMajority = after.meters.some(
+      (meter) => meter.reached && sameMeter(ready, meter)?.reached === false,
+    );
+    const changes = hasNewMajority ? receives + LAND_MS + HOLD_MS : receives;
+    hops.push({ frames: { before, ready, after }, times: { begins, drained, receives, changes } });
+    begins = changes + settlingMs(ready, after);
+  }
+  const end = Math.max(begins, ...flights.flatMap(({ moves }) => moves.map(({ until }) => until)));
+  const decisive = hops.find((hop) => hop.frames.after.step === beat.after.step) ?? hops[count - 1];
+  return { hops, flights, effect: decisive.times.changes, end };
+}
+
+/** A beat's frames in order: `before` and `ready` for each hop, and then `after`. @param {Beat} beat */
+function framesOf({ before, ready, waypoints = [], after }) {
+  const frames = [before, ready];
+  for (const changes of waypoints) {
+    const frame = structuredClone(frames[frames.length - 1]);
+    for (const [path, value] of changes) {
+      const keys = path.split(".");
+      const owner = keys.slice(0, -1).reduce((part, key) => Reflect.get(part, key), frame);
+      Reflect.set(owner, keys[keys.length - 1], value);
+    }
+    frames.push(frame);
+  }
+  return [...frames, after];
+}
+
+/** The hops in which a message moves, as in `Flight.moves_in`. @type {(flight: Flight, count: number) => number[]} */
+const movesIn = ({ departs, arrives }, count) => [
+  Math.round(departs * count),
+  Math.round(arrives * count) - 1,
+];
+
+/** @param {Flight} flight */
+const flightMs = ({ start, end, fate }) =>
+  (fate === "lost" ? LOSS_MS : FLIGHT_MS) * Math.max(0.6, Math.sqrt(Math.abs(end - start)));
+
+/** @type {(before: Frame, ready: Frame) => number} */
+function drainMs(before, ready) {
+  const drained = before.members.map(
+    ({ id, timer }) => (timer ?? 0) - (find(ready, id)?.timer ?? timer ?? 0),
   );
   const most = Math.max(0, ...drained);
-  const ready = most < 0.02 ? 0 : Math.max(300, DRAIN_MS * most);
+  return most < 0.02 ? 0 : Math.max(300, DRAIN_MS * most);
+}
 
-  /** The time from an arrival until the member changes. @param {number} id */
-  const reaction = (id) => {
-    const meter = beat.after.meters.find((one) => one.owner === id);
-    if (!meter?.reached || sameMeter(beat.ready, meter)?.reached) return 0;
-    return LAND_MS + HOLD_MS;
-  };
-
-  /** @type {(Flight & {from: number, until: number})[]} */
-  const flights = [];
-  /** @type {(id: number, before?: number) => number[]} */
-  const arrivals = (id, before = 1) =>
-    flights
-      .filter((one) => one.fate === "arrives" && one.message.receiver === id && one.arrives <= before + 1e-6)
-      .map((one) => one.until);
-  for (const flight of beat.flights.toSorted((one, other) => one.departs - other.departs)) {
-    const { sender } = flight.message;
-    const cause = Math.max(ready, ...arrivals(sender, flight.departs));
-    const from =
-      flight.start > 0
-        ? ready + flight.departs * FLIGHT_MS
-        : Math.max(ready + flight.departs * FLIGHT_MS, cause + reaction(sender) + CHANGE_MS);
-    const haste = Math.min(1, 2.4 * (flight.arrives - flight.departs)); // the more hops, the faster
-    const length = haste * FLIGHT_MS * Math.max(0.6, Math.sqrt(Math.abs(flight.end - flight.start)));
-    flights.push({ ...flight, from, until: from + length * (flight.fate === "lost" ? 1.6 : 1) });
-  }
-
-  /** When the last message reaches a member or the client. @param {number} id */
-  const receives = (id) => Math.max(ready, ...arrivals(id));
-  /** When it takes on the state that it has after the beat. @param {number} id */
-  const changes = (id) => receives(id) + reaction(id);
-  const effect = Math.max(...beat.after.members.map((member) => changes(member.id)));
-  const end = Math.max(effect + LAND_MS, ...flights.map((one) => one.until + CHANGE_MS));
-  return { ready, flights, receives, changes, effect, end };
+/** How long a change takes to be drawn, before any message may leave. @type {(ready: Frame, after: Frame) => number} */
+function settlingMs(ready, after) {
+  /** @param {Frame} frame */
+  const landing = ({ members, meters }) =>
+    JSON.stringify([
+      members.map(({ status, log }) => [status, log.map(({ index, term }) => [index, term])]),
+      meters.map(({ yes, no }) => [yes, no]),
+    ]);
+  return landing(ready) === landing(after) ? CHANGE_MS : LAND_MS;
 }
 
 /** How much of a movement is done, from 0 to 1, with a soft start and stop.
@@ -80,6 +116,5 @@ export const sameMeter = (frame, meter) =>
       one.group === meter.group,
   );
 
-/** The frame that shows a member or the client at this moment. @type {(moment: Moment, id: number) => Frame} */
-export const frameOf = ({ beat, schedule, time }, id) =>
-  time >= schedule.changes(id) ? beat.after : beat.ready;
+/** The state that the picture shows at this moment. @type {(moment: Moment) => Frame} */
+export const frameOf = ({ beat, schedule, time }) => (time >= schedule.changes ? beat.after : beat.ready);

@@ -112,6 +112,9 @@ interface Beat {
   ready: Frame;
   after: Frame;
   flights: Flight[];
+  /** Each frame in between, as changes to the previous one. */
+  waypoints?: [path: string, value: unknown][][];
+  speed?: number;
   board?: Board | null;
   board_before?: Board | null;
   code?: CodeView | null;
@@ -368,6 +371,17 @@ interface Shape {
 }
 
 type Layout = ReturnType<typeof import("./layout.js").layOut>;
+interface Hop {
+  frames: Pick<Beat, "before" | "ready" | "after">;
+  /** When it begins, its timers have drained, its messages have arrived, and the cluster changes. */
+  times: { begins: number; drained: number; receives: number; changes: number };
+}
+
+interface TimedFlight extends Flight {
+  /** Each covers an equal share of its way. */
+  moves: { from: number; until: number }[];
+}
+
 type Schedule = ReturnType<typeof import("./schedule.js").schedule>;
 
 type Grid = ReturnType<typeof import("./board_grid.js").gridOf>;
@@ -453,9 +467,10 @@ interface Sheet extends Pick<BoardLayout, "areas" | "strokes" | "blocks"> {
 
 /** One instant of a beat: everything that the drawing functions need. */
 interface Moment {
+  /** With the frames of the current hop. */
   beat: Beat;
   layout: Layout;
-  schedule: Schedule;
+  schedule: Hop["times"];
   /** Milliseconds since the beat began. */
   time: number;
   /** A full ring. All timers share it, so they drain at one speed and the shortest arc fires first. */

@@ -6,13 +6,13 @@ import { CHARACTER, place, rectangle, shape, text } from "./shapes.js";
 /** @type {(moment: Moment) => Shape[]} */
 export function values(moment) {
   const { beat, layout, schedule, time } = moment;
-  const logs = layout.ids.map((id) => find(frameOf(moment, id), id)?.log ?? []);
+  const logs = layout.ids.map((id) => find(frameOf(moment), id)?.log ?? []);
   return layout.ids.flatMap((id, number) => {
     const entry = logs[number].at(-1);
     if (!entry) return [];
     const isNew = entry.text !== find(beat.ready, id)?.log.at(-1)?.text;
     const isStale = logs.some((log) => log.length > logs[number].length) && !entry.was;
-    const scale = isNew ? 0.6 + 0.4 * progress(time, schedule.changes(id), LAND_MS / 2) : 1;
+    const scale = isNew ? 0.6 + 0.4 * progress(time, schedule.changes, LAND_MS / 2) : 1;
     const [{ x, y }, width] = [layout.at(id), entry.text.length * CHARACTER + 22];
     const at = number ? { x, y: y + layout.reach + 12 } : { x: x + layout.reach + width / 2, y };
     const look = `tile latest ${entry.state}${isStale ? " stale" : ""}`;

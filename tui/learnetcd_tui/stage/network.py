@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import pairwise, product
+from statistics import fmean
 
 from learnetcd.figures.geometry import interpolate
-from learnetcd.stage import CLIENT, Flight, Frame, Link, Member, Message
+from learnetcd.stage import CLIENT, Frame, Link, Member, Message
 from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.stage.geometry import client_path, member_boxes, route
@@ -179,32 +180,30 @@ def _message_positions(
 ) -> Iterator[tuple[Point, Message, bool]]:
     """The center of each visible message, and whether it is shown as lost."""
     beat = state.view.beat
-    time = state.message_travel_fraction
+    played = state.hops_played
     flights = [flight for flight in beat.flights if _is_drawable(flight.message, boxes)]
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
     ends = _find_free_positions([*beat.after.drawn_messages, *lost], beat.after, boxes, grid)
-    if time is None:  # the animation is over
+    if played is None:  # the animation is over
         for message in beat.after.drawn_messages:
             if message.id in ends:
                 yield ends[message.id], message, message in beat.after.lost
         return
     starts = _find_free_positions(list(beat.before.messages), beat.before, boxes, grid)
+    remaining = {message.id for message in beat.after.drawn_messages}
     for flight in flights:
         message = flight.message
         path = route(boxes[message.sender], boxes[message.receiver])
-        done = _message_progress(flight, time)
-        is_waiting = time < flight.departs and message.id not in starts
-        has_arrived = done == 1 and flight.fate == "arrives"
-        if is_waiting or has_arrived:
+        hops = flight.moves_in(len(beat.hops))
+        done = fmean(min(1.0, max(0.0, played - hop)) for hop in hops)
+        is_waiting = played < hops[0] and message.id not in starts
+        is_gone = done == 1 and message.id not in remaining
+        if is_waiting or is_gone:
             continue
-        start = starts.get(message.id, path[0])
+        start = starts.get(message.id, interpolate(*path, flight.start))
         end = ends.get(message.id, interpolate(*path, flight.end))
-        is_lost = flight.fate == "lost" and done > 0.8  # revealed only near the end of its way
+        is_lost = flight.fate == "lost" and done > 0.6  # revealed only near the end of its way
         yield interpolate(start, end, done), message, is_lost
-
-
-def _message_progress(flight: Flight, time: float) -> float:
-    return min(1.0, max(0.0, (time - flight.departs) / (flight.arrives - flight.departs)))
 
 
 def _find_free_positions(

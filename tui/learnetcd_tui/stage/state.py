@@ -1,7 +1,6 @@
 """The state of the stage at one instant of its animation.
 
-| timers drain | messages fly, wave after wave |  the beat is complete
-0          timer_animation_seconds                         duration_s
+A beat plays hop by hop. During a hop, timers drain and messages fly; then the cluster changes.
 """
 
 from __future__ import annotations
@@ -14,6 +13,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Beat, Frame, Member, StageView
 from learnetcd.stage.board import group_new_arrows
+from learnetcd.stage.model import Hop
 from learnetcd_tui.canvas import Target
 
 if TYPE_CHECKING:
@@ -22,8 +22,11 @@ if TYPE_CHECKING:
 DRAIN_S = 0.8
 """The longest time for which timers are seen draining."""
 
-WAVE_S = 0.55
+FLIGHT_S = 0.6
 """The flight time of one message."""
+
+STILL_S = 0.3
+"""How long a state stays in view if nothing moves before the next one."""
 
 ARROW_S = 0.7
 """The time in which a request or a response travels along an arrow of a board."""
@@ -71,47 +74,51 @@ class StageState:
     """In an incident, `view` is its film."""
 
     @property
-    def message_travel_fraction(self) -> float | None:
-        """The elapsed fraction of the flight time: negative before it, None after it."""
+    def hops_played(self) -> float | None:
+        """How far the animation is: 1.5 in the middle of the second hop, None after the last."""
         if self.elapsed_s is None:
             return None
-        beat = self.view.beat
-        traveled_s = self.elapsed_s - timer_animation_seconds(beat)
-        return traveled_s / max(WAVE_S, message_travel_seconds(beat))
+        left_s = self.elapsed_s
+        for number, seconds in enumerate(hop_seconds(self.view.beat)):
+            if left_s < seconds:
+                return number + left_s / seconds
+            left_s -= seconds
+        return None
 
     @property
     def frame(self) -> Frame:
-        """The members, logs and meters to draw. They change when the first message arrives."""
-        beat = self.view.beat
-        time = self.message_travel_fraction
-        if time is None or self.elapsed_s is None:
-            return beat.after
-        if time < 0:  # the timers are still draining
-            done = self.elapsed_s / timer_animation_seconds(beat)
-            pairs = zip(beat.before.members, beat.ready.members, strict=True)
-            members = tuple(_interpolate_timer(before, ready, done) for before, ready in pairs)
-            return replace(beat.before, members=members)
-        if beat.kind == "timeout":
-            return beat.after
-        arrivals = [flight.arrives for flight in beat.flights if flight.fate == "arrives"]
-        return beat.ready if time < min(arrivals, default=0) else beat.after
+        """The members, logs and meters to draw."""
+        played = self.hops_played
+        if played is None:
+            return self.view.beat.after
+        hop = self.view.beat.hops[int(played)]
+        pairs = zip(hop.before.members, hop.ready.members, strict=True)
+        members = tuple(_interpolate_timer(before, ready, played % 1) for before, ready in pairs)
+        return replace(hop.before, members=members)
 
 
-def timer_animation_seconds(beat: Beat) -> float:
-    """How long the timers drain before the cause of a beat."""
-    if beat.kind == "timeout":
-        return DRAIN_S
-    return min(DRAIN_S, beat.waited_ms / 1000) if beat.waited_ms >= NOTICEABLE_MS else 0.0
-
-
-def message_travel_seconds(beat: Beat) -> float:
-    """How long the messages of a beat fly."""
+def hop_seconds(beat: Beat) -> list[float]:
+    """The length of each hop of a beat."""
+    hops = beat.hops
     moving = [flight for flight in beat.flights if flight.start != flight.end]
-    if not moving:
-        return 0.0
-    # A flight's times are fractions of the whole, and one flight takes `WAVE_S`.
-    share_of_one_wave = moving[0].arrives - moving[0].departs
-    return WAVE_S / share_of_one_wave
+    with_flights = {number for flight in moving for number in flight.moves_in(len(hops))}
+    lengths = []
+    for number, hop in enumerate(hops):
+        seconds = _drain_seconds(hop)
+        if number in with_flights:
+            seconds = max(seconds, FLIGHT_S)
+        elif number > 0:
+            seconds = max(seconds, STILL_S)
+        lengths.append(seconds / beat.speed)
+    return lengths
+
+
+def _drain_seconds(hop: Hop) -> float:
+    pairs = zip(hop.before.members, hop.ready.members, strict=True)
+    if any(before.timer and ready.timer == 0 for before, ready in pairs):
+        return DRAIN_S
+    waited_ms = hop.ready.now_ms - hop.before.now_ms
+    return min(DRAIN_S, waited_ms / 1000) if waited_ms >= NOTICEABLE_MS else 0.0
 
 
 def duration_s(beat: Beat) -> float:
@@ -120,7 +127,7 @@ def duration_s(beat: Beat) -> float:
         groups = group_new_arrows(beat.board_before or beat.board, beat.board)
         waves = [arrows for arrows in groups if arrows]
         return ARROW_S * len(waves)
-    return timer_animation_seconds(beat) + message_travel_seconds(beat)
+    return sum(hop_seconds(beat))
 
 
 def _interpolate_timer(before: Member, ready: Member, done: float) -> Member:
