@@ -16,10 +16,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import wraps
+from io import BytesIO
 from pathlib import Path
 from typing import ParamSpec, TypeVar
 
 from learnetcd.errors import UserError
+
+MAX_FILE_BYTES = 1_200_000_000
+"""The largest file that is read. A server stops recording once it has written 1 GiB."""
 
 Params = ParamSpec("Params")
 Item = TypeVar("Item")
@@ -42,7 +46,29 @@ def read_text(path: Path, kind: str) -> str:
     """
     if path.is_dir():
         raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
-    data = path.read_bytes()
+    try:
+        return _decode(_read_limited(path, kind), path, kind)
+    except MemoryError:
+        raise UserError(f"{path} does not fit into this computer's memory.") from None
+
+
+def _read_limited(path: Path, kind: str) -> bytes:
+    too_large = UserError(
+        f"{path} is too large: the {kind} may have at most {MAX_FILE_BYTES / 1e9:g} GB. "
+        "Check the name."
+    )
+    if path.stat().st_size > MAX_FILE_BYTES:
+        raise too_large
+    data = BytesIO()
+    with path.open("rb") as file:
+        while chunk := file.read(1 << 20):  # a pipe has no size, and may never end
+            data.write(chunk)
+            if data.tell() > MAX_FILE_BYTES:
+                raise too_large
+    return data.getvalue()
+
+
+def _decode(data: bytes, path: Path, kind: str) -> str:
     if is_binary(data):
         raise UserError(f"{path} is a binary file, but the {kind} must be text. Check the name.")
     if is_utf_16(data):

@@ -11,5 +11,5 @@ Programs import these classes from `learnetcd`, and the events from `learnetcd.e
 
 Modules, in reading order: `cluster`, `base`, `member`, `client`, `request`, `message`, `entry`,
 `runner`, `hooks`, `observer`, `event_table`, `leaders`, `commands`, `membership`, `explanations`,
-`drawing`, `settings`, `arguments`, `results`, `notebook`, `live`, `breakpoints`.
+`script`, `drawing`, `settings`, `arguments`, `results`, `notebook`, `live`, `breakpoints`.
 """

@@ -141,7 +141,7 @@ class BaseCluster(ClientMethods):
     def _run_until_event(
         self, types: EventTypes, where: Callable[[Any], object] | None, limit_ms: int
     ) -> Event:
-        _check_filter(where)
+        check_filter(where)
         names = " or ".join(sorted(event_type.__name__ for event_type in types))
         failure = f"There was no new {names}"
         if where is not None:
@@ -305,7 +305,7 @@ class BaseCluster(ClientMethods):
             function = types[-1]
             types = types[:-1]
         event_types = parse_event_types(types)
-        _check_filter(where)
+        check_filter(where)
 
         def add(hook: Function) -> Function:
             check_function("A hook", hook, "event")
@@ -347,7 +347,7 @@ class BaseCluster(ClientMethods):
 
         This replays the run.
         """
-        _check_filter(where)
+        check_filter(where)
         first_step = self._first_step(since)
         events = self._runner.past_events(
             parse_event_types(types), first_step, self._runner.world.step
@@ -446,6 +446,12 @@ class BaseCluster(ClientMethods):
     def _ipython_display_(self) -> None:
         self.show()
 
+    def _display_(self) -> object:
+        """What marimo displays."""
+        from learnetcd.widgets.display import view_of  # lazy: only notebooks need it
+
+        return view_of(self._runner, None)
+
     def _ipython_key_completions_(self) -> list[str]:
         return [member.name for member in self.members]
 
@@ -457,6 +463,7 @@ class BaseCluster(ClientMethods):
             raise arguments.no_attribute_error(self, name)
 
 
-def _check_filter(where: object) -> None:
+def check_filter(where: object) -> None:
+    """Reject a `where=` that cannot be called with an event."""
     if where is not None:
         check_function("where=", where, "event")

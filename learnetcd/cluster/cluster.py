@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from copy import copy
 from pathlib import Path
 from types import MappingProxyType
-from typing import Any, ClassVar, Self
+from typing import Any, ClassVar, Self, overload
 
 from learnetcd.cluster import arguments, commands, explanations, membership
 from learnetcd.cluster.arguments import Duration
-from learnetcd.cluster.base import BaseCluster
+from learnetcd.cluster.base import BaseCluster, SomeEvent, check_filter
+from learnetcd.cluster.hooks import parse_event_types
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.runner import Runner
+from learnetcd.cluster.script import Script
 from learnetcd.cluster.settings import build_setup
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
 from learnetcd.events import Event
-from learnetcd.session.opening import from_logs, new_cluster
+from learnetcd.session.opening import SCENE_API, from_logs, new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.log_tables.outlook import outlook_of
 from learnetcd.simulator.log_tables.table import parse_table
@@ -92,6 +95,23 @@ class Cluster(BaseCluster):
         return cls._of(session)
 
     @classmethod
+    def from_scene(cls, scene: str | Path, *, seed: int | None = None) -> Self:
+        """Open a scene or an incident at its start, by its name or the path of its file.
+
+        `play` runs the scene's script. A seed selects another variant of an incident.
+        """
+        name = str(scene) if isinstance(scene, Path) else arguments.text("A scene", scene)
+        if not name:
+            raise UserError("Expected a scene such as 'cut-leader', found an empty name.")
+        if seed is not None:
+            seed = arguments.whole_number("seed", seed, high=2**64 - 1)
+        try:
+            session = Session.open(name, seed=seed, api=SCENE_API)
+        except OSError as error:
+            raise UserError(f"Cannot read {name}: {error.strerror}.") from None
+        return cls._of_scene(session)
+
+    @classmethod
     def from_logs(cls, logs: str | Iterable[Iterable[int]], **settings: Any) -> Self:  # noqa: ANN401 (as in `__init__`)
         """Run a history that leads to these logs: for each member, the terms of its entries.
 
@@ -108,11 +128,71 @@ class Cluster(BaseCluster):
         """Wrap an existing session, bypassing `__init__`, which would start a new one."""
         cluster = cls.__new__(cls)
         cluster._runner = Runner(session)
+        if session.history.has_dormant_jobs:
+            from learnetcd.prompt.follower import Follower  # lazy: few runs use the prompt
+
+            session.history.jobs = Follower(session.history)
         return cluster
+
+    @classmethod
+    def _of_scene(cls, session: Session, *, has_poster: bool = False) -> Self:
+        """Wrap a session that is at the start of a scene, and record the script ahead."""
+        cluster = cls._of(session)
+        runner = cluster._runner
+        scene = session.history.origin.scene
+        if scene and scene.commands:
+            runner.script = Script(session, scene.commands)
+        if has_poster:
+            runner.poster_at = runner.cursor.position
+        return cluster
+
+    @property
+    def description(self) -> str:
+        """What its scene claims, or the alert of its incident. Empty for any other cluster."""
+        scene = self._runner.session.history.origin.scene
+        return scene.summary if scene else ""
+
+    @property
+    def goals(self) -> dict[str, bool]:
+        """The goals of its scene, incident or exercise, and whether each has been reached."""
+        from learnetcd.stage import Stage  # lazy: most runs have no goals
+
+        return {goal.text: goal.is_reached for goal in Stage(self._runner.session).goals()}
+
+    @overload
+    def play(self) -> None: ...
+    @overload
+    def play(
+        self, *, until: type[SomeEvent], where: Callable[[SomeEvent], object] | None = None
+    ) -> SomeEvent: ...
+    def play(
+        self, *, until: type[Event] | None = None, where: Callable[[Any], object] | None = None
+    ) -> Event | None:
+        """Run the rest of the scene's script, or stop at an event of a type and return that.
+
+        After you or a hook have intervened, it stops only at the end of one of its commands.
+        """
+        runner = self._runner
+        if runner.script is None:
+            raise UserError("Only a scene has a script to play. To let time pass, use run().")
+        if until is None:
+            if where is not None:
+                raise UserError("where= filters the events of until=, so give that too.")
+            with runner.move():
+                runner.script.play(runner, lambda: False)
+            return None
+        check_filter(where)
+        with runner.move(), runner.collect(parse_event_types((until,)), where) as events:
+            runner.script.play(runner, lambda: len(events) > 0)
+        if not events:
+            raise UserError("The script has ended without that event. Go on with run_until().")
+        return events[0]
 
     def fork(self) -> Self:
         """Return an independent copy, with the same past and seed, but without the hooks."""
-        return self._of(self._runner.copy_session())
+        fork = self._of(self._runner.copy_session())
+        fork._runner.script = copy(self._runner.script)
+        return fork
 
     def back(self, steps: int = 1, *, to: Event | None = None) -> None:
         """Undo some steps, or all those after the step of an event. No hook is called."""

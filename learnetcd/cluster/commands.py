@@ -27,7 +27,9 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
         if command.text.startswith("run "):
             _run(runner, command.text.removeprefix("run "))
             return None
-        step_size = StepSize.EFFECT if runner.is_in_hook else StepSize.MESSAGE
+        step_size = runner.session.history.origin.step_size
+        if runner.is_in_hook:
+            step_size = StepSize.EFFECT
         request: Request[Any] | None = None
         plan = command.plan(runner.world, step_size)
         for decision in runner.stepper.assign_request_ids(plan):
@@ -36,7 +38,7 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
             if isinstance(decision, Submit) and not load.is_write(decision):
                 request = Request(runner, runner.world.clients[decision.request_id])
             if runner.stepper.is_plan_outdated:
-                _finish_without_plan(runner, command.text)
+                finish_without_plan(runner, command.text)
                 break
         return request
 
@@ -51,7 +53,7 @@ def _run(runner: Runner, how_long: str) -> None:
     runner.run_to(runner.world.now + ms, lambda: None)
 
 
-def _finish_without_plan(runner: Runner, command: str) -> None:
+def finish_without_plan(runner: Runner, command: str) -> None:
     """Reach the goal of a command in which a hook has intervened."""
     match command.split():
         case ["settle"]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.errors import unknown_name_error
 from learnetcd.figures import exports
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
+from learnetcd.figures.stage.stage_still import WIDE, captioned_frame, film_strip, select_key_beats
 from learnetcd.session.session import Session
 from learnetcd.simulator.language import scene_header
 from learnetcd.stage import Stage
@@ -26,3 +26,10 @@ def draw(session: Session, picture: str, first_step: int = 1) -> Figure:
     stage = Stage(session)
     view = stage.view() if picture == STAGE else stage.show(picture)
     return Figure(captioned_frame(view.beat, WIDE), view.beat.caption)
+
+
+def preview(session: Session) -> Figure:
+    """Draw three frames of the run that lies ahead, with their captions."""
+    stage = Stage(session)
+    captions = [beat.caption for beat in select_key_beats(stage, 3)]
+    return Figure(film_strip(stage), "\n".join(captions))

@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from learnetcd.cluster import arguments, leaders
 from learnetcd.cluster.event_table import events_of
@@ -31,6 +31,9 @@ from learnetcd.session.session import Session, StepSize, stepper_of
 from learnetcd.simulator.decisions import Decision, PassTime
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
+
+if TYPE_CHECKING:
+    from learnetcd.cluster.script import Script
 
 Value = TypeVar("Value")
 
@@ -52,6 +55,9 @@ class Runner:
         """The client URLs, if the members are real."""
         self.http_requests: dict[int, tuple[str, str]] = {}
         """The method and path of each request that has arrived at one of them, by its ID."""
+        self.script: Script | None = None
+        self.poster_at: Position | None = None
+        """While the cluster is here, its stage opens with a preview of the scene."""
         self.hooks = Hooks()
         self.is_in_hook = False
         self.on_move: list[Callable[[], None]] = []
@@ -78,10 +84,6 @@ class Runner:
             history = self.session.history
             copy = History(history.timeline.fork(), history.origin)
             copy.setup_steps = min(history.setup_steps, copy.timeline.length)
-            if history.jobs is not None:
-                from learnetcd.prompt.follower import Follower  # lazy: few runs use the prompt
-
-                copy.jobs = Follower(copy)
             return Session(copy)
 
     # -- moving -----------------------------------------------------------------------------------
@@ -228,6 +230,12 @@ class Runner:
             return
         step = self._observer.observe(timeline.world, decision, timeline.decide)
         self._queue += events_of(self, step, self.hooks.wanted)
+
+    def observes_replay(self, timeline: Timeline) -> bool:
+        """Whether the next step is the script's, which was recorded before there were hooks."""
+        if self.script is None or not self.hooks.wanted:
+            return False
+        return self.script.includes(timeline, timeline.step + 1)
 
     def react(self) -> bool:
         """Call the hooks for the queued events, and return whether they executed any steps.

@@ -34,6 +34,9 @@ class StepListener(Protocol):
     def decide(self, timeline: Timeline, decision: Decision) -> None:
         """Execute a decision on the timeline, and note what happens."""
 
+    def observes_replay(self, timeline: Timeline) -> bool:
+        """Whether it wants the next recorded step too, because that belongs to a scene's script."""
+
     def react(self) -> bool:
         """React once the step is complete, and return whether that executed further decisions."""
 
@@ -125,7 +128,7 @@ class Cursor:
         step = timeline.step
         is_replay = self.steps_ahead > 0 and decision == timeline.decision(step + 1)
         # A replay bypasses the listener, because its reactions are among the recorded steps.
-        if self.listener is None or is_replay:
+        if self.listener is None or (is_replay and not self.listener.observes_replay(timeline)):
             timeline.decide(decision, tried)
         else:
             self.listener.decide(timeline, decision)

@@ -26,7 +26,7 @@ from learnetcd.session import table_runs
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.class_vote import ClassVote
-from learnetcd.simulator.decisions import Decision, Deliver, Drop, FireTimer
+from learnetcd.simulator.decisions import Decision, Deliver, Drop, FireTimer, TypeLine
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import library
 from learnetcd.simulator.language.scene_commands import SceneCommand
@@ -183,6 +183,13 @@ class History:
     def is_incident(self) -> bool:
         """Whether the scene is an incident, which the user handles from `setup_steps` on."""
         return bool(self.origin.scene and self.origin.scene.incident)
+
+    @property
+    def has_dormant_jobs(self) -> bool:
+        """Whether lines were typed in this run before it was loaded or copied without its shell."""
+        if self.jobs is not None:
+            return False
+        return any(isinstance(decision, TypeLine) for decision in self.timeline.decisions())
 
     @property
     def user_api(self) -> str:

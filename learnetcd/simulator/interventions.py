@@ -227,8 +227,6 @@ def _crash(world: World, decision: Crash) -> None:
         )
     world.begin_step(world.now)
     world.crash(member, decision.kept, decision.torn)
-    if decision.is_clean:
-        world.writable_machine(member).was_stopped = True
 
 
 def _restart(world: World, member: int) -> None:
@@ -340,7 +338,7 @@ def _fail_disk(world: World, decision: FailDisk) -> None:
     if world.machine(member).disk_fault == FLIPPED:
         name = member_name(member)
         raise ImpossibleDecisionError(
-            f"{name}'s WAL is corrupt. Use `start {name}` for an empty disk."
+            f"{name}'s WAL is corrupt. Use `start {name} empty` for an empty disk."
         )
     world.begin_step(world.now)
     world.writable_machine(member).fail_disk(fault)

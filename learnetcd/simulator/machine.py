@@ -134,7 +134,6 @@ class Machine:
         "sync",
         "syncs_after",
         "timer",
-        "was_stopped",
     )
 
     def __init__(self, member_id: int, setup: Setup, disk: Disk) -> None:
@@ -152,8 +151,6 @@ class Machine:
         """Whether the machine is gone for good."""
         self.is_ready = True
         """Whether the member serves clients, which etcd does only once it has found a leader."""
-        self.was_stopped = False
-        """Whether an operator has ever shut the member down."""
         self.disk = disk
         disk.set_rules(self.config.rules)
         self.database = DatabaseFile()
@@ -384,7 +381,6 @@ class Machine:
         self.data_dir = old.data_dir
         self.flags = old.flags
         self.is_lost = old.is_lost
-        self.was_stopped = old.was_stopped
         self.disk.set_rules(self.config.rules)
         self.incarnation = old.incarnation
         self.inputs = old.inputs

@@ -117,4 +117,7 @@ def _unpack(code: str) -> list[str] | None:
 def open_recording(source: str) -> Recording:
     """Open a recording from a file name or a share code. The file may also hold a share code."""
     text = source if is_share_code(source) else read_text(user_path(source), "recording")
-    return read_code(text) if is_share_code(text) else Recording.parse(text)
+    try:
+        return read_code(text) if is_share_code(text) else Recording.parse(text)
+    except MemoryError:
+        raise UserError("This recording does not fit into this computer's memory.") from None

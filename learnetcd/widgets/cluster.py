@@ -15,7 +15,7 @@ unchanged.
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 import traitlets
 
@@ -80,6 +80,14 @@ class Cluster(ClusterMethods, HasStill, Widget):
             if not self.shown.get("running"):
                 self.update_still()
 
+    @property
+    def on(self) -> NoReturn:
+        """Explain where to get hooks, which only `learnetcd.Cluster` has."""
+        raise AttributeError(
+            "This widget has no hooks. Use learnetcd.Cluster, or add hooks=True to Lesson(...) in "
+            "the notebook's first cell."
+        )
+
     def _handle_message(self, _widget: object, message: dict[str, Any], _buffers: object) -> None:
         """Handle a message from the browser."""
         with self.lock:
@@ -127,7 +135,7 @@ class Cluster(ClusterMethods, HasStill, Widget):
     def __dir__(self) -> list[str]:
         """Keep Jupyter's own names, such as `log` and `keys`, out of tab completion."""
         inherited = {name for name in dir(Widget) if not name.startswith("_")} - {"close"}
-        return [name for name in super().__dir__() if name not in inherited]
+        return [name for name in super().__dir__() if name not in inherited and name != "on"]
 
     def __repr__(self) -> str:
         """Describe the cluster's state as text."""

@@ -6,15 +6,25 @@ from importlib.util import find_spec
 
 from learnetcd.cluster import drawing
 from learnetcd.cluster.runner import Runner
-from learnetcd.widgets.still import publish
+from learnetcd.figures.figure import Figure
+from learnetcd.widgets.still import HasStill, publish
 
 
 def display_cluster(runner: Runner, picture: str | None) -> None:
     """Add a cluster to the output of the running cell."""
-    if find_spec("anywidget") is None:
-        figure = drawing.draw(runner.session, picture or drawing.STAGE)
-        publish(figure._repr_mimebundle_())
-        return
-    from learnetcd.widgets.linked_stage import LinkedStage  # needs anywidget, which is optional
+    view = view_of(runner, picture)
+    if isinstance(view, Figure):
+        publish(view._repr_mimebundle_())
+    else:
+        view._ipython_display_()
 
-    LinkedStage(runner, picture)._ipython_display_()
+
+def view_of(runner: Runner, picture: str | None) -> Figure | HasStill:
+    """Return a cluster's stage, or a still if widgets are not installed."""
+    if find_spec("anywidget") is not None:
+        from learnetcd.widgets.linked_stage import LinkedStage  # needs anywidget
+
+        return LinkedStage(runner, picture)
+    if picture is None and runner.script and runner.cursor.steps_ahead:
+        return drawing.preview(runner.session)
+    return drawing.draw(runner.session, picture or drawing.STAGE)

@@ -31,15 +31,26 @@ class LinkedStage(Cluster):
         self.cell = notebook.running_cell()
         self._drawn_position = runner.cursor.position
         self._moved_at = monotonic()
-        if picture is not None:
-            self.bridge.stage.stage.show(picture)
-            self.show()
+        self._choose_first_view(picture)
         runner.on_move.append(self._redraw_after_pause)
         OPEN_STAGES.append(self)
         shell = notebook.running_shell()
+        if shell is None:  # marimo does not report the end of a cell
+            return
         # IPython keeps each callback only once, however many stages register it.
         shell.events.register("post_execute", redraw_stages)
         shell.events.register("pre_run_cell", close_stages_of_cell)
+
+    def _choose_first_view(self, picture: str | None) -> None:
+        """Open on a picture or on a scene's poster. An exercise opens with its prompt."""
+        bridge = self.bridge.stage
+        bridge.prompt.is_open = self.session.history.check_goal is not None
+        if picture is None:
+            bridge.shows_poster = self.runner.poster_at == self.runner.cursor.position
+        else:
+            bridge.stage.show(picture)
+        if picture or bridge.shows_poster or bridge.prompt.is_open:
+            self.show()
 
     def show(self) -> None:
         """Send the current state to the browser."""
@@ -51,6 +62,7 @@ class LinkedStage(Cluster):
         """Show what the program or another stage has done, if anything."""
         with self.lock:
             if self._drawn_position != self.runner.cursor.position:
+                self.bridge.stage.shows_poster = False
                 self._refresh(self.view())
 
     def _redraw_after_pause(self) -> None:

@@ -229,7 +229,7 @@ def test_a_kernel_in_the_parent_folder_finds_the_lessons_or_warns(
     replies += [lesson.check_cell(EXERCISE, SOLUTION, SOLUTION)[1]]
     for reply in replies:
         assert "Not saved" in reply
-        assert 'Lesson(3, folder="raft")' in reply
+        assert 'Lesson(3, folder="raft"' in reply
     assert Lesson(3, folder="other").lessons_dir == other
     notebook = str(folder.chapter_dir(current_folder, CHAPTER) / "03.ipynb")
     monkeypatch.setattr(sys.modules["__main__"], "__vsc_ipynb_file__", notebook, raising=False)

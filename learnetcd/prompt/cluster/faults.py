@@ -1,7 +1,7 @@
 """The plain fault commands, and how the prompt tells other scene commands from etcdctl's.
 
     crash S1    restart S1    pause S1    resume S1    time out S1
-    partition 1|23    cut 1>3    heal
+    partition 1|23    cut 1>3    heal    start S1 empty
 
 The prompt never suggests any other scene command, but it accepts them on a line of their own.
 """
@@ -22,7 +22,6 @@ MEMBER_VERBS = ("crash", "restart", "pause", "resume")
 VERBS = (*MEMBER_VERBS, "partition", "heal")
 FAULT = re.compile(rf"(?:{'|'.join(VERBS)}|time out|cut [0-9Ss]\S*)(?: .*)?")
 EXAMPLES = "`crash S1`, `restart S1`, `pause S1`, `resume S1`, `partition 1|23` or `heal`"
-EMPTY_DISK = "As in a scene, `start` gives the member an empty disk. `restart` keeps its data."
 SHARED_VERBS = {
     "put",
     "get",
@@ -61,13 +60,14 @@ def run(context: Context, words: Sequence[str]) -> Steps[int]:
 
 
 def starts_empty(world: World, member: int) -> bool:
-    """Whether `start S4` gives it an empty disk, as in a scene. After `stop S4`, it does not."""
-    was_stopped = member in world.member_ids and world.machine(member).was_stopped
-    return not (was_stopped or world.alive(member) or world.setup.is_strict)
+    """Whether `start S4` sets up a new machine without needing etcd's flags, as in a scene."""
+    return member not in world.member_ids and not world.setup.is_strict
 
 
 def needs_shell(line: str, world: World) -> bool:
     """Whether a scene command means more at the prompt, as `restart S1` does while S1 runs."""
+    if re.fullmatch(r"\s*start +S[1-7] +empty\s*", line):
+        return True  # so that an incident's debrief reviews it
     found = re.fullmatch(r"\s*(?P<verb>restart|start) +S(?P<member>[1-7])\s*", line)
     if found is None:
         return False
@@ -97,8 +97,6 @@ def is_scene_command(line: str) -> bool:
 
 def ambiguity_note(line: str) -> str:
     """How a scene command was read, if an operator may have meant something else."""
-    if re.fullmatch(r"\s*start +S\d\s*", line):
-        return EMPTY_DISK
     found = re.match(r"\s*(put|get|watch) +(S\d) ", line)
     if found is None:
         return ""

@@ -47,8 +47,8 @@ def control(verb: str, context: Context, arguments: list[str]) -> Steps[int]:
     for member in members:
         world = context.scheduler.world
         name = member_name(member)
-        if verb == "start" and not flags and faults.starts_empty(world, member):
-            context.hint(faults.EMPTY_DISK)
+        is_new = not flags and faults.starts_empty(world, member)
+        if verb == "start" and (is_new or flags == ["empty"]):
             yield from faults.run(context, [verb, name])
         elif verb in ("start", "restart"):
             group = members if member == members[0] else []

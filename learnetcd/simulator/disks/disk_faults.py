@@ -44,8 +44,8 @@ DISK_FAULTS = {
 
 STARTUP_FAULTS = {
     FULL: "its disk is full. Free some space first with `disk {me} sound`",
-    FLIPPED: "a record in its WAL is corrupt. It can start only with an empty disk (`start {me}`), "
-    "and must not vote until it has caught up",
+    FLIPPED: "a record in its WAL is corrupt. It can start only with an empty disk "
+    "(`start {me} empty`), and must not vote until it has caught up",
 }
 """The faults that prevent a member from starting, with the reason for each."""
 

@@ -76,6 +76,11 @@ def _member_number_parser(make: Callable[[int, int], Decision], limit: limits.Ra
     return read
 
 
+def _parse_start(match: re.Match[str]) -> Plan:
+    """The prompt needs the word `empty`, because its own `start` keeps a member's data."""
+    return lambda world: [StartMember(matched_member(match))]
+
+
 def _parse_torn_crash(match: re.Match[str]) -> Plan:
     """Lose power in the middle of writing."""
     crash = Crash(matched_member(match), torn=limits.TEAR.parse(match["torn"]))
@@ -116,7 +121,8 @@ FORMS: tuple[CommandForm, ...] = (
     CommandForm("crash S2", "crash a member (crash S2 keep 1: one unsynced record survives)",
          rf"crash {MEMBER}(?: keep {NUMBER})?", _member_number_parser(Crash, limits.RECORDS)),
     _member_form("restart S2", "restart a member from its disk", Restart),
-    _member_form("start S4", "start a member with an empty disk", StartMember),
+    CommandForm("start S4", "start a member with an empty disk (at the prompt: start S2 empty)",
+         rf"start {MEMBER}(?: empty)?", _parse_start),
     _member_form("pause S2", "freeze a member's process", Pause),
     _member_form("resume S2", "resume a paused member", Resume),
     _member_form("time out S3", "make its election timer expire now", Campaign),

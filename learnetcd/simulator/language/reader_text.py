@@ -267,7 +267,7 @@ RULES: dict[str, Rule] = {
     rf"change {MEMBER} (.+)": _membership_change,
     rf"crash {MEMBER} keep (\d+)": r"\1 crashes, and \2 of its unsynced records reached the disk",
     rf"crash {MEMBER} torn \d+": r"\1 crashes in the middle of a write",
-    rf"start {MEMBER}": r"\1 starts with an empty disk",
+    rf"start {MEMBER}(?: empty)?": r"\1 starts with an empty disk",
     r"start from (.+)": r"The logs have these terms: \1",
     rf"lose entry {MEMBER} (\d+)": r"A new leader overwrites \1's entry \2",
     rf"timer {MEMBER} (\d+)": r"\1's election timeout is set to \2 ticks",

@@ -121,9 +121,9 @@ QUESTIONS = (
         "M10",
         before=BeliefRound(
             "All three election timers fire at once. At that moment, Ann sends x=1 to S1 and "
-            "Bob sends x=2 to S2. Which stores have a new value after three seconds?",
+            "Bob sends x=2 to S2. Which stores have a new value after half a second?",
             start="elect S3; put S3 x=0; settle; run 100 ms; crash S3; restart S3",
-            then="time out S1; time out S2; time out S3; put S1 x=1; put S2 x=2; run 3 s",
+            then="time out S1; time out S2; time out S3; put S1 x=1; put S2 x=2; run 500 ms",
             options=(
                 BeliefOption(
                     "S1 has x=1, and S2 has x=2", "S1 applied x=1 and S2 applied x=2", "M10"
@@ -131,15 +131,15 @@ QUESTIONS = (
                 BeliefOption("none of them", "S1 applied x=0 and S2 applied x=0"),
                 BeliefOption("all three, with x=2", "S1 applied x=2 and S3 applied x=2", "M20"),
             ),
-            why="candidates accept no writes, and a split vote produces no leader",
+            why="candidates append no writes, and a split vote produces no leader",
         ),
         after=BeliefRound(
             "S1 and S4 start elections at once. S2 votes for S1, and S3 for S4. Then Ann "
-            "sends a=1 to S2, and Bob sends b=1 to S3. What do the stores contain after three "
-            "seconds?",
+            "sends a=1 to S2, and Bob sends b=1 to S3. What do the stores contain after half a "
+            "second?",
             setup=f"{FOUR}; link S1 S3 40 40; link S4 S2 40 40",
             start="elect S2; put S2 x=0; settle; run 100 ms; crash S2; restart S2",
-            then="time out S1; time out S4; run 70 ms; put S2 a=1; put S3 b=1; run 3 s",
+            then="time out S1; time out S4; run 70 ms; put S2 a=1; put S3 b=1; run 500 ms",
             options=(
                 BeliefOption(
                     "S1 and S2 have a=1, S3 and S4 have b=1",

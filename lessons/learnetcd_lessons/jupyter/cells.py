@@ -1,6 +1,6 @@
 """The API that the cells of a chapter's notebook call.
 
-    lesson = Lesson(3)
+    lesson = Lesson(3, hooks=True)
     lesson.scene("split")                       the scene, to step through
     lesson.transcript(1)                        the commands of a transcript, ready at a prompt
     lesson.source("learnetcd.core.raft.rules:GRANT_VOTE")
@@ -26,6 +26,7 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
+from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import UserError
 from learnetcd.widgets.stage_page import render_page
 from learnetcd_lessons.checks import configurations
@@ -74,9 +75,16 @@ __all__ = [
 class Lesson(Checker):
     """One chapter, in a notebook."""
 
-    def __init__(self, number: int, folder: str | Path | None = None) -> None:
-        """Open a chapter. Work is saved in `folder`, by default the notebook's lessons folder."""
+    def __init__(
+        self, number: int, folder: str | Path | None = None, *, hooks: bool = False
+    ) -> None:
+        """Open a chapter. Work is saved in `folder`, by default the notebook's lessons folder.
+
+        With `hooks`, `scene` and `open` return a `learnetcd.Cluster`. Without it, they return the
+        widget that the notebooks of earlier versions expect.
+        """
         super().__init__(number, folder)
+        self._has_hooks = hooks
         provide_dot()  # for a Jupyter that `learnetcd lab` did not start
 
     # -- looking ----------------------------------------------------------------------------------
@@ -85,7 +93,10 @@ class Lesson(Checker):
         """A scene at its beginning, with its run ahead."""
         # A poster, the picture on which a scene opens, would give away the answer to a quiz.
         has_poster = name not in lesson.scenes_that_answer_a_quiz(self.chapter.body())
-        return show_cluster(pages.played(self.chapter.scene(name)), has_poster=has_poster)
+        scene = self.chapter.scene(name)
+        if self._has_hooks:
+            return Cluster._of_scene(pages.open_scene_session(scene), has_poster=has_poster)
+        return show_cluster(pages.played(scene), has_poster=has_poster)
 
     def transcript(self, number: int) -> object:
         """A transcript, with its commands ready at the prompt. Without the extra `lab`, text."""
@@ -132,13 +143,16 @@ class Lesson(Checker):
     def open(self, name: str) -> object:
         """An exercise's cluster. It shows its goal, and saves the run that reaches it."""
         exercise = self.chapter.exercise(name)
-        assert isinstance(exercise, MakeIt | BreakIt), f"{name} has no cluster"
+        if not isinstance(exercise, MakeIt | BreakIt):
+            raise UserError(f"{name} has no cluster to open. Solve it in the cell below its task.")
         session = pages.open_exercise_session(exercise, self.saver)
         if self.lessons_dir and isinstance(goal := session.history.check_goal, ExerciseGoal):
             with suppress(OSError, UserError):  # the goal reports this when it saves
                 state = Progress.read(self.lessons_dir).for_exercise(self.chapter.id_of(exercise))
                 if state.done and state.acts is not None:
                     goal.resume(state.acts)
+        if self._has_hooks:
+            return Cluster._of_scene(session)
         return show_cluster(session, has_prompt=True)
 
     def form(self, name: str) -> object:

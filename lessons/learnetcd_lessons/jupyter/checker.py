@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from learnetcd.cluster.base import BaseCluster
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd_lessons.checks.exercise import (
@@ -27,7 +28,12 @@ from learnetcd_lessons.grading.grader import grade, grade_exercise
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.grading.run_grader import feedback_with_reasons, grade_run
+from learnetcd_lessons.grading.run_grader import (
+    describe_setup_change,
+    feedback_with_reasons,
+    grade_run,
+    matching_initial_run,
+)
 from learnetcd_lessons.jupyter import cell_source, workspace
 from learnetcd_lessons.jupyter.cell_output import CellOutput, FailureOutput
 from learnetcd_lessons.terminal.pages import WorkSaver, save_failure_warning, with_note
@@ -81,14 +87,17 @@ class Checker:
 
     def _check_cluster(self, exercise: MakeIt | BreakIt, cluster: object) -> CellOutput:
         name = exercise.name
-        session = getattr(cluster, "session", cluster)  # a widget, or the session itself
-        if not isinstance(session, Session):
+        how = f"Start with {name} = lesson.open({name!r}), and pass that cluster."
+        session = _session_of(cluster)
+        if session is None:
             return CellOutput(f"Pass the cluster: lesson.check({name!r}, {name})")
         scene = session.view().scene
         if scene != name and scene in self.chapter.names():
-            return CellOutput(f"This cluster belongs to {scene!r}. Open the one for {name!r}.")
+            return CellOutput(f"This cluster belongs to {scene!r}. {how}")
         recording = session.recording()
         run = Run(recording.setup, recording.decisions)
+        if describe_setup_change(run, matching_initial_run(self.chapter, exercise, run)):
+            return CellOutput(f"Not yet: This cluster does not start like the exercise's. {how}")
         verdict = grade_run(self.chapter, exercise, run)
         note = ""
         if verdict.passed:
@@ -200,6 +209,13 @@ class Checker:
             return CellOutput("\n".join(levels))
         progress = Progress.read(self.lessons_dir)
         return CellOutput(progress.next_hint(self.chapter.id_of(exercise), levels))
+
+
+def _session_of(cluster: object) -> Session | None:
+    if isinstance(cluster, BaseCluster):
+        return cluster._runner.copy_session()  # without the steps that were undone
+    session = getattr(cluster, "session", cluster)  # a widget, or the session itself
+    return session if isinstance(session, Session) else None
 
 
 def result_text(verdict: ExerciseResult, feedback: str) -> str:

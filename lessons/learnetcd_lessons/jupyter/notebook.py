@@ -17,10 +17,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from learnetcd.cluster import drawing
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.stage import stage_still
-from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.stage import Stage
 from learnetcd.student_code import PARTS
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -104,7 +102,8 @@ def appendix_text() -> str:
             source = [re.sub(r"\blesson\.(?=\w+\()", own, line) for line in cell["source"]]
             all_cells.append(cell | {"source": source})
     numbers = [chapter.number for chapter in v2_appendix.owners()]
-    all_cells.insert(1, code_cell(f"{OPENING}lessons = {{n: Lesson(n) for n in {numbers}}}"))
+    lessons = f"lessons = {{n: Lesson(n, hooks=True) for n in {numbers}}}"
+    all_cells.insert(1, code_cell(OPENING + lessons))
     return serialize_notebook(all_cells)
 
 
@@ -149,7 +148,7 @@ def chapter_cells(chapter: Chapter) -> Iterator[dict[str, Any]]:
     for index, part in enumerate(chapter.body()):
         yield from part_cells(chapter, part)
         if index == 0:
-            yield code_cell(f"{OPENING}lesson = Lesson({chapter.number})")
+            yield code_cell(f"{OPENING}lesson = Lesson({chapter.number}, hooks=True)")
 
 
 def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
@@ -203,7 +202,10 @@ def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str,
     if scene.incident:
         yield code_cell(call, {"text/plain": scene.summary})
         return
-    figure = cells.picture_of_scene(chapter, part) if part.in_strip else static_scene_frames(scene)
+    if part.in_strip:
+        figure = cells.picture_of_scene(chapter, part)
+    else:
+        figure = drawing.preview(pages.played(scene))
     yield markdown_cell(f"*{scene.claim}*")
     yield code_cell(call, {"image/svg+xml": figure.svg, "text/plain": figure.text})
 
@@ -238,13 +240,6 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
             yield code_cell(folder.strip_task_comment(folder.stub(chapter, exercise)))
             function = PARTS[exercise.part].functions[0].name if exercise.part else name
             yield code_cell(f'lesson.check("{name}", {function})')
-
-
-def static_scene_frames(scene: Scene) -> Figure:
-    """For a notebook that is only viewed: three frames of the stage, and their captions."""
-    stage = Stage(pages.played(scene))
-    captions = [beat.caption for beat in stage_still.select_key_beats(stage, 3)]
-    return Figure(svg=stage_still.film_strip(stage), text="\n".join(captions))
 
 
 def static_questions(exercise: Predict) -> Iterator[Bundle]:

@@ -253,10 +253,14 @@ def test_any_repair_can_be_replayed_rewound_and_drawn(operator, seed):
     assert all(beat.caption for beat in Stage(operator.session).beats())
 
 
-@pytest.mark.parametrize(("fault", "keeps_disk"), [("stop S2", True), ("crash S2", False)])
-def test_start_keeps_its_meaning_from_scenes_unless_the_member_was_stopped(fault, keeps_disk):
+@pytest.mark.parametrize("fault", ["stop S2", "crash S2"])
+@pytest.mark.parametrize(("start", "keeps_disk"), [("start S2", True), ("start S2 empty", False)])
+@pytest.mark.parametrize("rest_of_line", ["", "; ps"])
+def test_start_erases_a_disk_only_on_request(fault, start, keeps_disk, rest_of_line):
     operator = Operator(Setup(profile="etcd-3.5", api="v3").with_corrections())
-    operator.succeeds(fault, "partition 2|13", "start S2")
+    operator.succeeds(fault, "partition 2|13")
+    operator.prompt.enter(start + rest_of_line)
+    assert operator.world.alive(2)
     assert (world_queries.last_index(operator.world, 2) > 0) == keeps_disk
 
 

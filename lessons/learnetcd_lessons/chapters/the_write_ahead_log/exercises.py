@@ -169,7 +169,7 @@ S1 and S2 committed x=1 while S3 was partitioned. Then the power failed, and all
 - S3's WAL is intact, but it never received x=1.
 
 Get the cluster running again with x=1, without writing x yourself. `restart S2` starts a member
-from its disk, `start S2` starts it with an empty disk, and `sleep 5` lets time pass.
+from its disk, `start S2 empty` erases its disk first, and `sleep 5` lets time pass.
 Afterward, `etcdctl get x` should print it.
 """,
     hints=Hints(
