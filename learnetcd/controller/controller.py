@@ -196,6 +196,8 @@ class Controller:
         self.since = session.view().step
         if isinstance(session, Session) and session.watch_expression:
             self.expression = session.watch_expression
+        if isinstance(session, Session) and session.history.has_dormant_jobs:
+            self.prompt.lines()  # this rebuilds the shell, whose jobs may have leases to renew
         self.notice = _opening_notice(session)
         self.pending_seek = None
         if self.is_loading:

@@ -1,12 +1,7 @@
 """A cluster in a notebook: the TUI's controller, driven from a browser.
 
-    from learnetcd.widgets import Cluster, LiveCluster
-
-    c = Cluster(3, api="v3", seed=7)             # as the last line of a cell: a cluster to step
-    c.run_until("leader")                        # from another cell: the widget above updates
-    c.why("S1", 1)                               # an explanation in words
-
-    live = LiveCluster(3)                        # real members; a request waits for a step
+This is how a `learnetcd.Cluster` is displayed. The programs of earlier versions use the widgets
+`Cluster` and `LiveCluster` directly, but new ones import those names from `learnetcd`.
 
 The widget offers two views of the same run. The *stage* animates it beat by beat: Python sends the
 beats (`stage_script`), and the ES modules in `stage/` draw them. *Inspect* shows every detail:

@@ -7,7 +7,6 @@ import pytest
 
 from learnetcd.core.raft import (
     PROFILES,
-    UNLIMITED,
     Configuration,
     Entry,
     HardState,
@@ -15,6 +14,7 @@ from learnetcd.core.raft import (
     Snapshot,
     StoredState,
 )
+from learnetcd.core.raft.config import CORRECTIONS
 from learnetcd.core.raft.messages import RequestVote, RequestVoteReply
 from learnetcd.core.tracing.elections import ElectionStarted
 from learnetcd.errors import UserError
@@ -115,19 +115,45 @@ def test_a_profile_cannot_be_changed():
         PROFILES["paper"].pre_vote = True
 
 
+def profile_cell(profile, setting):
+    if getattr(PROFILES[profile], setting):
+        return "yes"
+    return "new" if getattr(default_setup(profile=profile).config(1), setting) else "no"
+
+
 def test_the_manual_lists_what_each_profile_does():
-    configs = [
-        PROFILES["paper"],
-        default_setup().config(1),
-        PROFILES["etcd-3.3"],
-        PROFILES["etcd-3.5"],
-    ]
     expected = {}
-    for field in fields(configs[0]):
-        values = [getattr(config, field.name) for config in configs]
-        if len(set(values)) > 1:
-            expected[field.name] = " | ".join(
-                "no" if value in (False, UNLIMITED) else "yes" for value in values
-            )
+    for field in fields(PROFILES["paper"]):
+        cells = [profile_cell(profile, field.name) for profile in PROFILES]
+        if len(set(cells)) > 1:
+            expected[field.name] = " | ".join(cells)
     manual = (ROOT / "docs" / "scenes.md").read_text("utf-8")
-    assert dict(re.findall(r"`(\w+)` \| ((?:yes|no) \| .*) \|", manual)) == expected
+    assert dict(re.findall(r"`(\w+)` \| ((?:yes|no|new) \| .*) \|", manual)) == expected
+
+
+@pytest.mark.parametrize(("old", "new"), [("paper", "etcd-3.5"), ("etcd-3.3", "paper")])
+def test_switching_the_profile_gives_the_new_cluster_of_that_profile(old, new):
+    assert default_setup(profile=old).with_profile(new) == default_setup(profile=new)
+
+
+def test_switching_the_profile_of_a_stored_run_changes_only_its_timer():
+    setup = Setup.parse(["knob paper_timer on", "knob wait_for_disk off"]).with_profile("etcd-3.5")
+    assert dict(setup.knobs) == {"paper_timer": False, "wait_for_disk": False}
+
+
+def test_a_recording_lists_the_corrections_that_its_scene_did_not_turn_off():
+    setup = Setup.parse(["knob hold_proposals off", "corrections on"])
+    assert dict(setup.knobs) == {**CORRECTIONS, "hold_proposals": False}
+    assert "corrections on" not in setup.lines()
+    assert Setup.parse(setup.lines()) == setup
+
+
+def test_every_bundled_scene_and_exercise_asks_for_the_corrections():
+    headers = {}
+    for folder in ("learnetcd", "lessons", "lectures", "book/learnetcd_book"):
+        for path in (ROOT / folder).rglob("*.txt"):
+            text = path.read_text("utf-8")
+            if re.search(r"^claim:", text, re.M):
+                headers[path] = text
+    assert len(headers) > 200
+    assert [path for path, text in headers.items() if "corrections on" not in text] == []
