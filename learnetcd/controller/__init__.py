@@ -9,5 +9,5 @@ one of them knows all three.
 
 Modules, in reading order: `target`, `view_state`, `keys`, `arguments`, `explanations`, `speed`,
 `score`, `on_call`, `controller`; `lists`, `start_here`, `differences`, `glossary` (what a user
-can select or look up). `acts/` contains the actions.
+can select or look up). `acts/` contains the actions, and `menu/` offers those that are possible.
 """

@@ -10,6 +10,7 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session.views import MemberView, PacketView
 from learnetcd.simulator.language.free_text import OPTION, parse_value, without_comment
 from learnetcd.simulator.language.scene_commands import FORMS
+from learnetcd.simulator.machine import GATES
 
 READS = ("linearizable", "serializable", "watch")
 V2_READS = ("local", "quorum", "index", "stream")
@@ -25,34 +26,31 @@ _KEY_VALUE = re.compile(
     re.DOTALL,
 )
 
-# The groups in the list of extra actions.
-PROCESS = "process"
-GATES = "gates"
-CLOCKS = "clocks"
-MEMBERS = "members"
-MESSAGES = "messages"
-DISKS = "disks"
-OTHERS = "leadership"
-EXTRA_ACTION_EXAMPLES = (
-    ("pause", "suspend its process: it sends and receives nothing, but time passes", PROCESS),
-    ("resume", "resume its process", PROCESS),
-    ("hold synced", "hold its completed disk writes; also: due, received, delivered, committed",
-     GATES),
-    ("open synced", "release the inputs held there", GATES),
-    ("skew 900", "make its clock run slow (900 = 0.9x) or fast (1100 = 1.1x)", CLOCKS),
-    ("timer 12", "fire its election timer in 12 ticks", CLOCKS),
-    ("drop S1>S2 append",
-     "drop the next message of a type on a link; drop all S1>S2 drops them all", MESSAGES),
-    ("delay S1>S2 50 80", "delay messages on a link by 50 to 80 ms", MESSAGES),
-    ("weather 100 0 50", "of every 1,000 messages, drop 100, duplicate 0 and reorder 50", MESSAGES),
-    ("crash S1 keep 1", "crash S1; one of its unsynced records reaches the disk", DISKS),
-    ("crash S1 torn 3", "crash S1 in mid-write, which tears its last record", DISKS),
-    ("add 4", "start a new member S4 and add it as a voter", MEMBERS),
-    ("learner 4", "add S4 as a learner, which receives the log but does not vote", MEMBERS),
-    ("remove 3", "remove S3 from the cluster", MEMBERS),
-    ("transfer 2", "transfer leadership to S2", OTHERS),
-)  # fmt: skip
-"""The actions offered by `Z`, each with an example, a description and a group."""
+_MEMBER = r"[Ss]?\d+"
+_LINK = rf"{_MEMBER}[ >]{_MEMBER}"
+_GATE = rf"({'|'.join(GATES)})( {_MEMBER})?"
+SHORT_FORMS = {
+    "pause": "",
+    "resume": "",
+    "hold": _GATE,
+    "open": _GATE,
+    "skew": r"-?\d+",
+    "timer": r"-?\d+",
+    "delete": r"\S+",
+    "ctl": ".+",
+    "transfer": _MEMBER,
+    "add": _MEMBER,
+    "learner": _MEMBER,
+    "promote": _MEMBER,
+    "remove": _MEMBER,
+    "isolate": _MEMBER,
+    "disconnect": _LINK,
+    "connect": _LINK,
+    "prevote": "on|off",
+    "take": "snapshot",
+    "send": f"snapshot {_MEMBER}",
+}
+"""The commands that are not scene lines, each with the pattern of its argument."""
 
 MESSAGE_LOSS_EXAMPLES = (
     ("3 votes", "an election fails, and another follows in the next term"),
@@ -66,32 +64,8 @@ MESSAGE_LOSS_EXAMPLES = (
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
 """The words that may follow `v3` in a scene command."""
 
-MEMBER_ARGUMENT_ACTIONS = ("transfer", "add", "learner", "remove")
-"""These take a member as their argument, but are sent to the selected member or the leader."""
-
-SELECTED_MEMBER_ACTIONS = (
-    "pause",
-    "resume",
-    "hold",
-    "open",
-    "skew",
-    "timer",
-    "delete",
-    "ctl",
-    *MEMBER_ARGUMENT_ACTIONS,
-)
-"""`Z` accepts a short form of these, which does not name the member that acts."""
-
 SCENE_VERBS = tuple(form.example.partition(" ")[0] for form in FORMS)
 """The first word of each scene command."""
-
-EXTRA_ACTIONS = tuple(
-    dict.fromkeys(example.partition(" ")[0] for example, _, _ in EXTRA_ACTION_EXAMPLES)
-)
-"""The first words of `Z`'s examples, without duplicates."""
-
-UNLISTED_ACTIONS = ("delete", "ctl")
-"""`Z` accepts these, but does not offer them, because the prompt does the same."""
 
 
 def parse_key_value(text: str) -> tuple[str, str, list[str]]:
@@ -163,8 +137,8 @@ def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
 def parse_extra_action(text: str) -> tuple[str, str]:
     """Split text such as `skew 900` into an action and its arguments."""
     action, _, rest = text.strip().partition(" ")
-    if action not in (*EXTRA_ACTIONS, *UNLISTED_ACTIONS):
-        raise unknown_name_error("act", action, EXTRA_ACTIONS)
+    if action not in SHORT_FORMS:
+        raise unknown_name_error("command", action, sorted({*SHORT_FORMS, *SCENE_VERBS}))
     if action != "ctl":  # its command line is passed on as it was typed
         rest = without_comment(f" {rest}")
     if action == "delete" and len(rest.split()) != 1:
@@ -179,10 +153,10 @@ def is_scene_command(text: str) -> bool:
         return bool(rest)  # the short form has no argument
     if action == "transfer":
         return len(without_comment(rest).split()) > 1  # the short form names only the new leader
-    starts_with_member = re.match(r"S\d+\b|s\d+[ >]", rest)
-    if starts_with_member and action not in MEMBER_ARGUMENT_ACTIONS:
-        return True
-    return action in SCENE_VERBS and action not in SELECTED_MEMBER_ACTIONS
+    starts_with_member = re.match(r"S\d+\b|S[0-9a-f]{4}\b|s\d+[ >]", rest) is not None
+    if action in SHORT_FORMS:
+        return starts_with_member and action in SCENE_VERBS
+    return starts_with_member or action in SCENE_VERBS
 
 
 def member_name_replacer(members: Iterable[MemberView]) -> Callable[[str], str]:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.controller import explanations, speed
 from learnetcd.controller.acts import (
+    commands,
     faults,
     file_export,
     membership,
@@ -53,6 +54,7 @@ if TYPE_CHECKING:
 ACTIONS = (
     stepping.ACTIONS
     | faults.ACTIONS
+    | commands.ACTIONS
     | membership.ACTIONS
     | requests.ACTIONS
     | prediction.ACTIONS
@@ -62,7 +64,15 @@ ACTIONS = (
 )
 """The function for each action, by name."""
 
-CLUSTER_ACTIONS = {*faults.ACTIONS, *membership.ACTIONS, "put", "get", "ask_v3", "rule"}
+CLUSTER_ACTIONS = {
+    *faults.ACTIONS,
+    *commands.ACTIONS,
+    *membership.ACTIONS,
+    "put",
+    "get",
+    "ask_v3",
+    "rule",
+}
 """The actions that would affect real members."""
 
 NEW_BRANCH = "Started a new branch: z undoes, B compares."
@@ -483,19 +493,31 @@ class Controller:
             with suppress(UserError):  # keep the old explanation if its subject is gone
                 self.explain(self.explained_target)
 
+    @property
+    def selected_packet(self) -> PacketView | None:
+        """The selected message or else a duplicate of it, if one is still in flight."""
+        target = self.selected
+        if target is None or target.kind != "message":
+            return None
+        copies = [
+            packet
+            for packet in self.session.view().packets
+            if (packet.link, packet.number) == (target.link, target.index)
+        ]
+        return min(copies, key=lambda packet: packet.copy_number != target.copy, default=None)
+
     def select_packet(self) -> PacketView:
         """Select and return a message: the one selected, or under the cursor, or the first."""
         packet = self._find_packet()
-        self.select(Target("message", link=packet.link, index=packet.number))
+        self.select(Target.of_packet(packet))
         return packet
 
     def _find_packet(self) -> PacketView:
         packets = self.session.view().packets
         if not packets:
             raise UserError("No message is in flight.")
-        for packet in packets:
-            if self.selected == Target("message", link=packet.link, index=packet.number):
-                return packet
+        if selected := self.selected_packet:
+            return selected
         decision = self.session.choices()[self.cursor].decision
         for packet in packets:
             if is_delivery_of(decision, packet):

@@ -1,8 +1,8 @@
 """The key table: each key's name, action, help text and prompt.
 
-The TUI's bindings, footer, help and command palette, the `--narrate` commands, the notebook's
+The TUI's bindings, footer, help and menu, the `--narrate` commands, the notebook's
 buttons and the site's manual are all generated from this table. This ensures that every key appears
-in the help and every action has a key.
+in the help.
 """
 
 from __future__ import annotations
@@ -47,6 +47,8 @@ KEYS = (
         short="next change"),
     Key("N", "N", "next_event", "go", "run to the next election, leader or commit"),
     Key("space", "space", "run", "go", "run or pause; idle time passes faster", short="run"),
+    Key("slash,ctrl+p", "/", "menu", "choose", "search what is possible now (also Ctrl-P)",
+        short="actions"),
     Key("question_mark", "?", "why", "ask", "explain the selected item", short="why"),
     Key("P", "P", "put", "ask", "put a key, as a client", short="put",
         prompt="put at the selected member: x=1"),
@@ -76,7 +78,7 @@ KEYS = (
     Key("right_square_bracket", "]", "landmark_after", "go", "go to the next timeline mark"),
     *MEMBER_KEYS,
     Key("up,down,left,right", "arrows", "", "choose", "move the selection within this pane"),
-    Key("enter", "enter", "enter", "choose", "execute or explain the selected item"),
+    Key("enter", "enter", "enter", "choose", "deliver, execute or explain the selection"),
     Key("tab", "tab", "pane_after", "choose", "focus the next pane"),
     Key("shift+tab", "shift+tab", "pane_before", "choose", "focus the previous pane"),
     Key("j", "j", "jump", "choose", "jump to a pane by its letter"),
@@ -87,7 +89,7 @@ KEYS = (
     Key("W", "W", "spread_timers", "break", "spread the election timers far apart"),
     Key("l", "l", "next_lost", "break", "drop the next messages of a type, or on a link"),
     Key("f", "f", "disk_faults", "break", "make the selected member's disk fail"),
-    Key("M", "M", "members", "break", "add or remove members"),
+    Key("M", "M", "members", "break", "add, promote or remove members"),
     Key("less_than_sign", "<", "slow_clock", "break", "slow down the selected member's clock"),
     Key("greater_than_sign", ">", "fast_clock", "break", "speed up the selected member's clock"),
     Key("Z", "Z", "more", "break", "more faults: processes, clocks, links, disks"),
@@ -127,7 +129,6 @@ KEYS = (
     Key("i", "i", "show", "open", "show a real member's tasks",
         argument="tasks"),
     Key("t", "t", "light", "open", "switch between light and dark colors"),
-    Key("ctrl+p", "Ctrl-P", "command_palette", "open", "search for an action"),
     Key("escape", "Esc", "escape", "open", "close a list or pane, or leave Inspect"),
     Key("q,ctrl+q,ctrl+c", "q", "quit", "open", "quit, with an offer to save the run"),
 )
@@ -153,8 +154,9 @@ GROUPS = {
 LABEL_ALIASES = {
     **dict.fromkeys(("→", "->", "pagedown", "pgdn"), "."),
     **dict.fromkeys(("←", "<-", "pageup", "pgup"), ","),
+    "ctrl-p": "/",
 }
-"""The ways in which people write the keys that step forward and back."""
+"""Other ways to write a key."""
 
 
 def panes_of(argument: str, api: str) -> list[str]:

@@ -9,18 +9,18 @@ to the browser.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
+from functools import partial
 
 from learnetcd.controller import arguments
-from learnetcd.controller.acts import file_export, membership
+from learnetcd.controller.acts import file_export
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.differences import DIFFERENCES
 from learnetcd.controller.glossary import ENTRIES
+from learnetcd.controller.menu import FILTERS, menu_items
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.core.raft.quorum import majority
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.session import Session
-from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, describe_fault
 from learnetcd.simulator.language import library
 from learnetcd.text import count
 
@@ -146,28 +146,12 @@ def export_rows(controller: Controller) -> list[Row]:
     ]
 
 
-def extra_action_rows(controller: Controller) -> list[Row]:
-    """Examples of the actions that have no dedicated key."""
+def menu_rows(filter_name: str, controller: Controller) -> list[Row]:
+    """The commands in one of the menu's `FILTERS`."""
     return [
-        Row(example, NO_STATUS, meaning, group)
-        for example, meaning, group in arguments.EXTRA_ACTION_EXAMPLES
-    ]
-
-
-def member_rows(controller: Controller) -> list[Row]:
-    """The membership changes, preceded by a demonstration of the unsafe one."""
-    unsafe = "see how two simultaneous changes break safety, next to the safe way"
-    changes = (row for row in extra_action_rows(controller) if row.group == arguments.MEMBERS)
-    return [
-        Row(membership.TWO_AT_ONCE, NO_STATUS, unsafe),
-        *(replace(row, group="") for row in changes),
-    ]
-
-
-def disk_rows(controller: Controller) -> list[Row]:
-    """The disk faults and their effects."""
-    return [
-        Row(fault, NO_STATUS, describe_fault(controller.member, fault)) for fault in DISK_FAULTS
+        Row(item.command, NO_STATUS, item.detail or item.text, item.group.value)
+        for item in menu_items(controller)
+        if item.group in FILTERS[filter_name] and item.concerns(controller.member) and not item.key
     ]
 
 
@@ -191,15 +175,13 @@ LISTS = {
     "sizes": SelectionList("A new cluster", "new_cluster", size_rows),
     "rules": SelectionList("Safety rules: Enter disables or enables one", "rule", rule_rows),
     "conditions": SelectionList("Run until", "until", condition_rows, allows_free_text=True),
-    "more": SelectionList(
-        "More actions on the selected member", "more", extra_action_rows, allows_free_text=True
-    ),
+    "more": SelectionList("Faults", "more", partial(menu_rows, "more"), allows_free_text=True),
     "next_lost": SelectionList(
         "Drop the next messages", "lose_next", message_loss_rows, allows_free_text=True
     ),
-    "disk_faults": SelectionList("Disk faults for the selected member", "fail_disk", disk_rows),
+    "disk_faults": SelectionList("Disk faults", "fail_disk", partial(menu_rows, "disk_faults")),
     "members": SelectionList(
-        "Membership changes", "change_members", member_rows, allows_free_text=True
+        "Membership changes", "change_members", partial(menu_rows, "members"), allows_free_text=True
     ),
     "exports": SelectionList("Export to a file", "export", export_rows),
     "branches": SelectionList("Compare or switch branches", "branch", branch_rows),

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from learnetcd.session.views import PacketView
+
 
 @dataclass(frozen=True, slots=True)
 class Target:
@@ -23,3 +25,10 @@ class Target:
     name: str = ""
     event: tuple[int, int, int] = (0, 0, 0)
     """The `event_id` of a sentence in the narration."""
+    copy: int = 0
+    """Which duplicate of a message it is; 0 for the original."""
+
+    @staticmethod
+    def of_packet(packet: PacketView) -> Target:
+        """The target for a message in flight."""
+        return Target("message", link=packet.link, index=packet.number, copy=packet.copy_number)

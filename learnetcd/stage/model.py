@@ -245,6 +245,8 @@ class Frame:
     """Delivered messages that the caption is about. Each is drawn next to its receiver."""
     is_table: bool = False
     """Whether the run began with a table of logs. If so, long logs show only their terms."""
+    marks: tuple[str, ...] = ()
+    """Lasting conditions that a view shows above any picture, such as `rule off: own-term`."""
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:

@@ -29,7 +29,7 @@ from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.stage import scripts
-from learnetcd.stage.beats import build_still_beat
+from learnetcd.stage.beats import build_still_beat, map_frames
 from learnetcd.stage.captions import BeatText, opening_text, shorten
 from learnetcd.stage.code import NO_CODE, code_of_beat
 from learnetcd.stage.foreground import BackgroundFilter
@@ -39,6 +39,7 @@ from learnetcd.stage.frames import (
     latest_clients,
     message_id,
 )
+from learnetcd.stage.frames.marks import without_rule_marks
 from learnetcd.stage.goals import GoalTracker
 from learnetcd.stage.incident import incident_view
 from learnetcd.stage.live_board import with_progress
@@ -109,7 +110,7 @@ class Stage:
             return StageView(
                 title=title,
                 layers=_visible_layers(beat.after, outline),
-                beat=beat,
+                beat=_without_hidden_rules(beat, session),
                 number=number,
                 stops=stops,
                 can_go_back=number > 0 and not session.is_live,
@@ -130,7 +131,7 @@ class Stage:
             if last is None:
                 last = len(passages) - 1
             wanted = passages[max(0, first) : max(0, last + 1)]
-            return tuple(passage.beat for passage in wanted)
+            return tuple(_without_hidden_rules(passage.beat, session) for passage in wanted)
 
     def code(self, beat: Beat) -> CodeView:
         """The function that mattered in one of this stage's beats, with the lines that ran."""
@@ -287,6 +288,10 @@ class Stage:
         if session.is_live:
             return history.timeline.step
         return min(self._opening or history.setup_steps, history.timeline.length)
+
+
+def _without_hidden_rules(beat: Beat, session: Session) -> Beat:
+    return map_frames(beat, without_rule_marks) if session.history.origin.hides_rules else beat
 
 
 def _queued_clients(requests: list[ClientView], frame: Frame) -> list[Client]:

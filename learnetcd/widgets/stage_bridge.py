@@ -2,8 +2,8 @@
 
     {"do": "next"}                                        one beat further than the browser knows
     {"do": "seek", "step": 12}                            the browser has moved to this step
-    {"do": "crash", "target": "member 2"}                 also restart, time_out, put and why
-    {"do": "drop", "target": "message 1-2-7-0"}           also hold
+    {"do": "crash", "target": "member 2"}                 also restart, time_out, put, get and why
+    {"do": "drop", "target": "message 1-2-7-0"}           also hold and deliver
     {"do": "toggle", "target": "link 1 3"}                cut or heal one link
     {"do": "show", "picture": "raft"}                     the same run and step in another picture
     {"do": "code", "words": "open"}                       send each beat's code, until "close"
@@ -35,7 +35,19 @@ from learnetcd.widgets.stage_script import build_film_script, build_poster, buil
 PRELOADED_BEATS = 8
 """The browser gets this many beats on each side, which it can play without waiting for Python."""
 
-ACTIONS = ("crash", "restart", "time_out", "put", "why", "drop", "hold", "heal", "predict")
+ACTIONS = (
+    "crash",
+    "restart",
+    "time_out",
+    "put",
+    "get",
+    "why",
+    "deliver",
+    "drop",
+    "hold",
+    "heal",
+    "predict",
+)
 """The commands that are actions of the controller."""
 
 
@@ -216,7 +228,7 @@ class StageBridge:
         if not text.startswith("message "):
             return parse_click_target(text)
         packet = self.stage.packet(text.removeprefix("message "))
-        return Target("message", link=packet.link, index=packet.number)
+        return Target.of_packet(packet)
 
 
 def _incident_film(attempt: on_call.OnCall, is_solved: bool) -> dict[str, Any]:

@@ -89,10 +89,13 @@ const choice = (label, action) =>
     send({ do: action });
   });
 
+const preVote = element("button", "");
+
 const whatIf = dialog(
   "What if…?",
-  element("p", "", "To crash a member or to write to it, close this and click it."),
+  element("p", "", "To crash a member, write to it or read from it, close this and click it."),
   form(() => ({ do: "cut", words: sides().join("|") }), members, partition, choice("Heal", "heal")),
+  form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote),
   element(
     "div",
     "",
@@ -114,6 +117,7 @@ export function askWhatIf() {
   });
   members.replaceChildren(element("legend", "", "Cut off these members"), ...boxes);
   partition.disabled = true;
+  preVote.textContent = screen.pre_vote ? "Turn PreVote off" : "Turn PreVote on";
   whatIf.showModal();
 }
 

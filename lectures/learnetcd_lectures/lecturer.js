@@ -5,7 +5,7 @@ import { follow } from "./news.js";
 /** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return"} Key */
 /** @typedef {{kind: string, title?: string, points?: string[], script?: Script}} Slide */
 /** @typedef {{title: string, lines: string[]}} Why */
-/** @typedef {{is_detour?: boolean, members?: number[], option_count?: number, notice?: string, why?: Why}} Detour */
+/** @typedef {{is_detour?: boolean, members?: number[], pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
 /** @typedef {Slide & Detour & {address?: string, qr_code?: string, switch?: string, next?: Slide}} Screen */
 
 /** @type {Record<string, Key>} */

@@ -221,6 +221,8 @@ class Presenter(Application):
         is_on_stage = self.ui.is_stage_shown
         if pressed in PAGE_KEYS:
             self.navigate(forward=pressed == "pagedown")
+        elif pressed == "enter" and self.ui.player.has_selected_message:
+            self.forward_key(pressed, character)
         elif is_on_stage and pressed in (*ARROWS, "enter"):
             self.navigate(forward=pressed != "left")
         elif is_on_stage and pressed in ("space", "full_stop") and self.presentation.is_on_script:

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.controller.controller import Controller
+from learnetcd.session.demonstrations import uses_pre_vote
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.session import Session
 from learnetcd.simulator.log_tables.table import parse_table
@@ -55,6 +56,7 @@ def build_screen(presentation: Presentation, address: str, cover_key: str = "") 
         "address": address,
         "is_detour": not presentation.is_on_script,
         "members": [member.id for member in presentation.controller.session.view().members],
+        "pre_vote": uses_pre_vote(presentation.controller.session.full().history.timeline.world),
     }
     if presentation.open_question is not None:
         screen["option_count"] = len(presentation.open_question.options)

@@ -42,6 +42,23 @@ def test_next_continues_a_detour(key):
     assert "Backspace returns" in text
 
 
+@pytest.mark.parametrize("mode", ["linearizable", "serializable"])
+def test_a_page_can_read_from_a_member(mode):
+    read = parse_page_command(
+        b'{"do": "get", "target": "member 1", "words": "x %s"}' % mode.encode()
+    )
+    lecture, _ = present(2, read, *["right"] * 12)
+    assert lecture.controller.session.view().clients[-1].text.startswith("get x")
+    assert not lecture.is_on_script
+
+
+@pytest.mark.parametrize(("state", "role"), [("on", "pre-candidate"), ("off", "candidate")])
+def test_a_page_can_switch_pre_vote(state, role):
+    switch = parse_page_command(b'{"do": "pre_vote", "words": "%s"}' % state.encode())
+    lecture, _ = present(2, switch, PageCommand("time_out", "member 3"))
+    assert lecture.controller.session.view().members[2].role == role
+
+
 @pytest.mark.parametrize("way_back", [["backspace"], ["return"], ["left", "left"], ["z", "z"]])
 def test_the_lecture_goes_on_without_the_steps_of_a_detour(way_back):
     lecture, _ = present(2, CRASH, "right", *way_back, "right")

@@ -30,15 +30,10 @@ def pane(app: Application, screen: str, name: str) -> str:
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_each_disk_fault_describes_its_consequences(size: tuple[int, int]):
-    text = text_of(press_keys(app_with_leader(), "2 f", size))
-    for promise in (
-        "loses nothing that it acknowledged",
-        "This is safe, because S2 acknowledges nothing before the fsync.",
-        "a committed entry can disappear.",
-        "The other members still have the committed entries.",
-    ):
-        assert promise in text
+def test_the_highlighted_disk_fault_describes_its_consequences(size: tuple[int, int]):
+    for fault in ("torn", "lying"):  # the longest descriptions
+        text = text_of(press_keys(app_with_leader(), f'2 f "{fault[:3]}"', size))
+        assert DISK_FAULTS[fault].format(me="S2") in text
 
 
 @pytest.mark.parametrize("fault", [fault for fault in DISK_FAULTS if fault != "sound"])
@@ -78,9 +73,9 @@ def test_the_next_messages_are_lost_by_kind_or_by_link():
 @pytest.mark.parametrize("size", SIZES)
 def test_the_unsafe_membership_change_is_compared_with_the_safe_one(size: tuple[int, int]):
     app = app_with_leader()
-    assert "▸ two at once" in press_keys(app, "M", size)
+    assert "two at once" in press_keys(app, "M", size)
     app = app_with_leader()
-    text = text_of(press_keys(app, "M enter", size))
+    text = text_of(press_keys(app, 'M "two" enter', size))
     assert "two-membership-changes and one at a time first differ at step" in text
     assert "violates one change at a time" in text
     assert "violates nothing" in text

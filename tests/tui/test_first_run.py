@@ -88,7 +88,9 @@ def test_the_users_own_cluster_is_the_last_option():
 
 
 def test_f1_names_the_lessons():
-    screen = " ".join(press_keys(first_run_app(), "f1", size=(120, 60)).replace("│", " ").split())
+    screen = " ".join(
+        press_keys(first_run_app(), "f1 enter", size=(120, 60)).replace("│", " ").split()
+    )
     assert all(f"{lesson.number} {lesson.title}" in screen for lesson in lessons())
 
 

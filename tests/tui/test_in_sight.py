@@ -39,7 +39,7 @@ def test_two_branches_open_at_their_first_difference():
 
 def test_the_extra_actions_menu_lists_and_runs_them():
     screen = press_keys(new_app(), "Z", size=(120, 40))
-    for action in ("pause", "hold synced", "skew 900", "transfer 2", "remove 3"):
+    for action in ("pause S1", "isolate S1", "disk S1 full", "skew S1 500"):
         assert f" {action} " in screen
     app = new_app()
     press_keys(app, '2 Z "pause" enter 3 Z down down enter')

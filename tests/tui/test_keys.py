@@ -60,13 +60,13 @@ def test_no_key_has_two_actions():
 
 
 def test_help_lists_every_key():
-    text = press_keys(new_app(), "f1", size=(120, 60))
+    text = press_keys(new_app(), "f1 enter", size=(120, 60))
     for key in KEYS:
         assert key.label in text or key.argument
 
 
-def test_the_palette_offers_the_actions():
-    assert "crash the selected member" in press_keys(new_app(), 'ctrl+p "crash"', size=(120, 40))
+def test_the_menu_offers_the_actions():
+    assert "crash the follower S1" in press_keys(new_app(), 'ctrl+p "crash"', size=(120, 40))
 
 
 # --- going on ------------------------------------------------------------------------------------
@@ -216,11 +216,11 @@ def test_a_list_scrolls_to_its_highlighted_row():
     assert press_keys(new_app(), "S down left tab") == press_keys(new_app(), "S down")
 
 
-def test_the_palette_presses_the_key_that_is_picked():
+def test_the_menu_presses_the_key_that_is_picked():
     app = new_app()
     assert "Raft profiles (8)" in press_keys(app, 'ctrl+p "switch" space "prof" enter')
     app = new_app()
-    press_keys(app, 'ctrl+p "single" enter')
+    press_keys(app, 'ctrl+p "effect" enter')
     assert app.controller.session.view().step == 1
     assert "put at the selected member: x=1" in press_keys(
         new_app(), "ctrl+p P enter", size=(120, 40)
@@ -228,13 +228,13 @@ def test_the_palette_presses_the_key_that_is_picked():
 
 
 def test_the_key_help_fits_one_screen_of_120_by_40():
-    screen = press_keys(new_app(), "f1", size=(120, 40))
+    screen = press_keys(new_app(), "f1 enter", size=(120, 40))
     assert "more line" not in screen
     assert "quit" in screen
-    small = press_keys(new_app(), "f1")
+    small = press_keys(new_app(), "f1 enter")
     assert "↓" in small
-    assert press_keys(new_app(), "f1 " + "pagedown " * 9).count("Timeline:") == 1
-    assert press_keys(new_app(), "f1 " + "pagedown " * 9 + "pageup " * 9) == small
+    assert press_keys(new_app(), "f1 enter " + "pagedown " * 9).count("Timeline:") == 1
+    assert press_keys(new_app(), "f1 enter " + "pagedown " * 9 + "pageup " * 9) == small
 
 
 def test_pasted_text_goes_to_the_open_prompt_and_is_otherwise_ignored():
@@ -465,7 +465,7 @@ def test_a_partition_is_visible_even_when_rows_are_crowded():
 
 def test_the_help_shows_the_argument_syntax():
     assert "partition the network (1|23, or one way: 1>3)" in press_keys(
-        new_app(), "f1", size=(120, 60)
+        new_app(), "f1 enter", size=(120, 60)
     )
 
 

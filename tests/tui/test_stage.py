@@ -137,9 +137,10 @@ def follow_tour(app: Application) -> list[str]:
     while (hint := state_of(app).hint) != tour.FINISHED:
         assert hint.startswith("Tour"), kinds
         assert len(kinds) < 40, hint
-        key = hint.lower().partition("press ")[2][0]
-        for name in {"→": ["right"], "p": ["p", "enter"]}.get(key, [key]):
-            app.handle_key(name, None)
+        key = hint.lower().partition("press ")[2].split()[0]
+        names = {"→.": "→", "p,": "p enter", "shift-k": "K", "↑": "up enter"}.get(key, key)
+        for name in names.split():
+            app.handle_key(NAMED_KEYS.get(name, name), None)
         kinds.append(state_of(app).view.beat.kind)
     return kinds
 
@@ -230,9 +231,11 @@ def test_corrupt_preferences_are_ignored(content: str, tmp_path: Path):
     assert not Preferences(tmp_path / "tui.json").get("inspect")
 
 
-def test_help_starts_with_the_essential_keys():
-    text = press(on_stage(), "f1")
-    assert text.index("Essential keys") < text.index("quit") < text.index("Step and rewind")
+@pytest.mark.parametrize("view", ["", "I"])
+def test_help_opens_with_one_screen_of_keys(view: str):
+    text = press(on_stage(), f"{view} f1")
+    assert "deliver one message" in text
+    assert "more line" not in text
 
 
 def test_s_opens_a_scene_with_its_script():

@@ -4,12 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.arguments import (
-    is_scene_command,
-    parse_extra_action,
-    parse_number,
-)
-from learnetcd.simulator.language.time_commands import settle_remark
+from learnetcd.controller.acts.commands import is_command, more
 
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
@@ -40,6 +35,12 @@ def heal(controller: Controller, text: str) -> None:
     controller.session.full().heal()
 
 
+def deliver(controller: Controller, text: str) -> None:
+    """Deliver the selected message ahead of all others, even if it is held."""
+    packet = controller.select_packet()
+    controller.session.full().deliver(packet)
+
+
 def drop(controller: Controller, text: str) -> None:
     """Drop the selected message."""
     packet = controller.select_packet()
@@ -67,7 +68,10 @@ def lose_next(controller: Controller, text: str) -> None:
 
 
 def fail_disk(controller: Controller, text: str) -> None:
-    """Make the selected member's disk fail or recover."""
+    """Make the selected member's disk fail or recover, or run a command from the menu."""
+    if is_command(text):
+        more(controller, text)
+        return
     controller.notice = controller.session.full().fail_disk(controller.member, text.strip())
 
 
@@ -117,43 +121,6 @@ def _draw_slider(position: int) -> str:
     return f"slow {''.join(symbols)} fast, ×{factor:g}"
 
 
-def more(controller: Controller, text: str) -> None:
-    """Perform an action that has no dedicated key, or any scene line."""
-    if is_scene_command(text):
-        controller.session.full().act(text)
-        controller.notice = settle_remark(text, controller.session.full().history.timeline.world)
-        return
-    action, rest = parse_extra_action(text)
-    session = controller.session
-    member = controller.member
-    match action:
-        case "pause":
-            session.full().pause(member)
-        case "resume":
-            session.full().resume(member)
-        case "hold":
-            session.hold_gate(member, rest)
-        case "open":
-            session.open_gate(member, rest)
-        case "skew":
-            session.full().skew(member, parse_number(rest, "The clock rate (1000 is normal)"))
-        case "timer":
-            session.full().set_timer(member, parse_number(rest, "The number of ticks"))
-        case "transfer":
-            session.full().transfer(member, parse_number(rest, "The new leader"))
-        case "delete":
-            session.full().delete(member, rest, api=session.full().user_api)
-        case "ctl":
-            request_id = session.full().ctl(member, rest)
-            controller.notice = session.full().other_store_note(request_id)
-        case "add":
-            session.full().add_member(parse_number(rest, "The member to add"))
-        case "learner":
-            session.full().add_learner(parse_number(rest, "The member to add"))
-        case _:
-            session.full().remove_member(parse_number(rest, "The member to remove"))
-
-
 ACTIONS = {
     action.__name__: action
     for action in (
@@ -162,6 +129,7 @@ ACTIONS = {
         restart,
         cut,
         heal,
+        deliver,
         drop,
         hold,
         duplicate,
@@ -171,6 +139,5 @@ ACTIONS = {
         spread_timers,
         slow_clock,
         fast_clock,
-        more,
     )
 }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.acts.faults import more
+from learnetcd.controller.acts.commands import more
 from learnetcd.session.opening import SCENE_API
 from learnetcd.session.session import Session
 

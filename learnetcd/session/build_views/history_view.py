@@ -5,9 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.core.tracing import member_name
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.session.run_tree import History
 from learnetcd.session.views import ClusterView, InvariantView, RuleView
+from learnetcd.simulator.disks.disk_faults import FAULT_LABELS
 from learnetcd.simulator.network import describe_cut
 from learnetcd.simulator.world import World
 
@@ -37,6 +39,7 @@ def cluster_view(
         cuts=tuple(sorted(world.cuts)),
         walls=describe_cut(world.cuts, world.member_ids),
         broken_rules=_disabled_rules(history, world),
+        faulty_disks=describe_faulty_disks(world),
         safe=holding_count,
         invariants=invariant_count,
         violated=tuple(violation.name for violation in violations),
@@ -75,6 +78,18 @@ def rule_views(history: History) -> tuple[RuleView, ...]:
         RuleView(rule.name, rule.sentence, rule.name not in broken, rule.breaks)
         for rule in BROKEN_RULES.values()
     )
+
+
+def describe_faulty_disks(world: World) -> tuple[str, ...]:
+    """A few words for each fault of a disk: `S1's disk lies`."""
+    faults = []
+    for member in world.member_ids:
+        machine = world.machine(member)
+        if machine.disk_fault in FAULT_LABELS:
+            faults.append(f"{member_name(member)}'s {FAULT_LABELS[machine.disk_fault]}")
+        if min(machine.disk_ms) > max(world.setup.disk_ms):
+            faults.append(f"{member_name(member)}'s fsync takes {max(machine.disk_ms):,} ms")
+    return tuple(faults)
 
 
 def _disabled_rules(history: History, world: World) -> tuple[str, ...]:

@@ -159,6 +159,7 @@ class ActionMethods(SessionState):
         self._perform(decisions.Duplicate(*packet.link, packet.number, packet.copy_number))
 
     def deliver(self, packet: PacketView) -> None:
-        """Deliver a message next, ahead of all others."""
+        """Deliver a message next, ahead of all others. A held message is released first."""
         deliver = decisions.Deliver(*packet.link, packet.number, packet.copy_number)
-        self._perform(deliver, member=deliver.receiver)
+        release = [decisions.Release(*deliver.key)] if packet.held else []
+        self._perform(*release, deliver, member=deliver.receiver)

@@ -161,6 +161,8 @@ class ClusterView:
     """A proxy that clients can use instead of contacting a member directly."""
     api: str = "v3"
     """The API that keys and clicks use, whose store is shown first."""
+    faulty_disks: tuple[str, ...] = ()
+    """A few words for each fault of a disk: `S1's disk lies`."""
 
     @property
     def is_checked(self) -> bool:

@@ -42,6 +42,14 @@ DISK_FAULTS = {
 }
 """For each fault, a description of what happens and which guarantees survive."""
 
+FAULT_LABELS = {
+    FULL: "disk is full",
+    TORN: "next write tears",
+    LYING: "disk lies",
+    FLIPPED: "WAL is corrupt",
+}
+"""What views say about a member for as long as its disk has the fault."""
+
 STARTUP_FAULTS = {
     FULL: "its disk is full. Free some space first with `disk {me} sound`",
     FLIPPED: "a record in its WAL is corrupt. It can start only with an empty disk "

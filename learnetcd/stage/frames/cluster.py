@@ -18,6 +18,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.log_tables import history
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames.clients import client_from_view, clients_from_world, latest_clients
+from learnetcd.stage.frames.marks import marks_of
 from learnetcd.stage.frames.members import build_member, with_lost_entries, with_membership
 from learnetcd.stage.frames.messages import message_from_packet
 from learnetcd.stage.frames.violations import violation_text
@@ -47,6 +48,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     return replace(
         frame,
         members=with_membership(drawn, members, world),
+        marks=marks_of(world),
         step=world.step,
         now_ms=builder.now,
         messages=tuple(message_from_packet(packet, builder.now) for packet in world.packets()),

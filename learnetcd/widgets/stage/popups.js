@@ -23,11 +23,15 @@ export function menu(target, frame, send) {
     if (!member.up) return [item(`Restart ${member.name}`, "restart"), why];
     const field = html("input", { value: "x=1", ariaLabel: "Key and value", spellcheck: false });
     const write = () => send({ do: "put", target, words: field.value });
+    /** @type {(label: string, mode: string) => HTMLElement} */
+    const read = (label, mode) =>
+      button(label, () => send({ do: "get", target, words: `${field.value.split("=")[0].trim() || "x"} ${mode}` }));
     field.onkeydown = (event) => event.key === "Enter" && !isShortcut(event) && write();
     return [
       item(`Crash ${member.name}`, "crash"),
       ...(member.timer == null ? [] : [item("Time out now", "time_out")]),
       div("write", button("Write", write), field),
+      div("write", read("Read", "linearizable"), read("Read locally", "serializable")),
       why,
     ];
   }
@@ -43,7 +47,7 @@ export function menu(target, frame, send) {
   const message = kind === "message" && frame.messages.find((one) => one.id === first);
   if (message) {
     const content = html("code", {}, message.detail);
-    return [content, item("Drop it", "drop"), item(message.held ? "Release it" : "Delay it", "hold")];
+    return [content, item("Drop it", "drop"), item(message.held ? "Release it" : "Delay it", "hold"), item("Deliver it now", "deliver")];
   }
   return [];
 }

@@ -75,6 +75,7 @@ export class Stage {
   #caption = new Caption();
   #reason = html("p", { className: "reason", ariaLive: "polite" });
   #notice = html("p", { className: "banner", role: "alert" });
+  #marks = html("p", { className: "marks" });
   #why = button("Why?", () => this.#explain(), "plain");
   #back = button("Back", () => this.#press(() => this.back()), "back");
   #next = button("Next", () => this.#step(), "next");
@@ -101,7 +102,7 @@ export class Stage {
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header,
-    div("scene", this.#goals.element, this.#notice, this.#picture.element, this.#popup.element),
+    div("scene", this.#goals.element, this.#notice, this.#picture.element, this.#marks, this.#popup.element),
     div("sentence", this.#caption.element, this.#reason, this.#why),
     div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
@@ -205,12 +206,13 @@ export class Stage {
     this.show(script);
   }
 
-  /** Show a sentence above the picture. A violated invariant is always shown. @param {string} notice */
+  /** Show a sentence above the picture. A violation and the marks are always shown. @param {string} notice */
   notify(notice) {
     const violation = this.beat?.after.violation ?? "";
     const words = [violation, notice].filter(Boolean).join(" ");
     if (this.#notice.textContent !== words) this.#notice.textContent = words;
     this.#notice.classList.toggle("violation", Boolean(violation));
+    this.#marks.replaceChildren(...(this.beat?.after.marks ?? []).map((mark) => html("span", {}, mark)));
   }
 
   next() {

@@ -83,6 +83,7 @@ interface Frame {
   first_index: number;
   last_index: number;
   violation: string;
+  marks?: string[];
   diverges_at: number;
   shows_terms?: boolean;
   is_table?: boolean;

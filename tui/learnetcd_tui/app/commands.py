@@ -10,6 +10,8 @@ from functools import partial
 
 from learnetcd.controller.keys import KEYS, SAVE_PROMPT_KEY, Key, panes_of
 from learnetcd.controller.lists import LISTS
+from learnetcd.controller.menu import FILTERS
+from learnetcd.controller.menu.item import MenuItem
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd_tui import selection
@@ -17,8 +19,9 @@ from learnetcd_tui.app.state import UiState
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import ANSWER, NEXT_PAGE, CourseSearch, Lesson
 from learnetcd_tui.overlays import builders, glossary
-from learnetcd_tui.overlays.help import help_text
+from learnetcd_tui.overlays.help import essential_keys, help_text
 from learnetcd_tui.overlays.list_overlay import ListOverlay
+from learnetcd_tui.overlays.menu_overlay import MenuOverlay
 from learnetcd_tui.overlays.search_overlay import SearchOverlay
 from learnetcd_tui.overlays.table_overlay import TableOverlay
 from learnetcd_tui.overlays.text_overlay import TextOverlay
@@ -45,6 +48,8 @@ class Commands:
         self.lessons = lessons
         self.search_course = search
         self.exit = exit_app
+        self.press_on_stage: Callable[[Key], None] = self.press_key
+        """Presses a key that the menu has offered, with the meaning that it has on the stage."""
         self.table_editor = TableOverlay(self.controller)
 
     def turn_page(self, key: Key) -> None:
@@ -92,6 +97,8 @@ class Commands:
             do()
         elif key.action in PANE_ACTIONS:
             self.show(PANE_ACTIONS[key.action])
+        elif key.action in FILTERS:
+            self.do_menu(key.action)
         elif key.action in LISTS:
             listed = builders.list_overlay(LISTS[key.action], self.controller)
             self.ui.overlay = self.with_search(listed) if key.action == "scenes" else listed
@@ -164,13 +171,17 @@ class Commands:
         picture = self.ui.picture
         was_selected = target in (picture.selected, Target("choice", index=picture.cursor))
         self.select_target(target)
-        if was_selected:
+        if was_selected and target.kind == "message":
+            self.do_why()
+        elif was_selected:
             self.do_enter()
 
     def do_enter(self) -> None:
         """Activate the selection in the focused pane."""
         if self.focus_state.focus == "next":
             self.controller.do("take")
+        elif self.focus_state.focus == "flight" and self.controller.selected_packet:
+            self.controller.do("deliver")
         elif self.focus_state.focus == "start":
             selected_row = self.focus_state.scroll.get("start", 0)
             self.open_start_item(list(start.ROWS)[selected_row])
@@ -258,13 +269,33 @@ class Commands:
         self.ui.light = not self.ui.light
 
     def do_help(self) -> None:
-        """Show the key help."""
-        text = partial(help_text, lessons=self.lessons(), on_stage=self.ui.is_stage_shown)
-        self.ui.overlay = TextOverlay("Keys", text)
+        """Show one screen of keys."""
+        lines = essential_keys(on_stage=self.ui.is_stage_shown)
+        hint = "Enter all keys and symbols   Esc close"
+        self.ui.overlay = TextOverlay("Keys", lambda width: lines, hint, self._show_all_keys)
 
-    def do_command_palette(self) -> None:
-        """Open the command palette."""
-        self.ui.overlay = builders.command_palette(self.press_key)
+    def _show_all_keys(self) -> None:
+        text = partial(help_text, lessons=self.lessons(), on_stage=self.ui.is_stage_shown)
+        self.ui.overlay = TextOverlay("All keys", text)
+
+    def do_menu(self, filter_name: str = "") -> None:
+        """Open the menu of what is possible now."""
+        self.ui.overlay = MenuOverlay(
+            self.controller, self._press_menu_key, filter_name, on_stage=self.ui.is_stage_shown
+        )
+
+    def _press_menu_key(self, item: MenuItem) -> None:
+        assert item.key is not None
+        if not item.concerns(self.controller.member):
+            self.ui.player.select(Target("member", member=item.member))
+        if self.ui.is_stage_shown:
+            self.press_on_stage(item.key)
+        else:
+            self.press_key(item.key)
+
+    def do_switch_view(self) -> None:
+        """Switch between the stage and Inspect."""
+        self.ui.switch_view()
 
     def do_jump(self) -> None:
         """Show the letters of the panes."""

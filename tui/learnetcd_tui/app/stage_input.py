@@ -52,6 +52,7 @@ class StageInput:
         self.ui = ui
         self.controller = ui.controller
         self.commands = commands
+        commands.press_on_stage = self._press_menu_key
 
     def handle_console_key(self, pressed: str, character: str | None) -> None:
         """Handle a key while the etcdctl prompt is open."""
@@ -67,8 +68,14 @@ class StageInput:
         if on_call and pressed not in UNCHANGED_ON_CALL:
             self._handle_on_call_key(on_call, pressed)
             return
+        self._handle_stage_key(self._normalize_key_case(pressed))
+
+    def _press_menu_key(self, key: Key) -> None:
+        name, *_ = key.keys.split(",")
+        self._handle_stage_key(name)
+
+    def _handle_stage_key(self, pressed: str) -> None:
         player = self.ui.player
-        pressed = self._normalize_key_case(pressed)
         if player.is_touring and self._visible_hint() == tour.FINISHED:
             self._end_tour()
         is_explaining = self.ui.focus_state.focus == "explain"
@@ -76,6 +83,8 @@ class StageInput:
         moves = self._moves()
         if player.shows_code and pressed in ("up", "down"):
             player.scroll_code(pressed)
+        elif pressed == "enter" and player.has_selected_message:
+            self.controller.do("deliver")
         elif pressed in moves:
             moves[pressed]()
         elif pressed == "question_mark":
@@ -117,6 +126,8 @@ class StageInput:
         self.commands.press_key(player.prepare_key_defaults(key))
         if key.action == "choose_member" and not self.controller.was_rejected:
             player.select(Target("member", member=self.controller.member))
+        elif key.label == "k":
+            self.controller.notice = "Esc returns to the stage. To crash a member, press Shift-K."
 
     def _moves(self) -> dict[str, Callable[[], None]]:
         player = self.ui.player
@@ -182,15 +193,18 @@ class StageInput:
             self.commands.open_console()
 
     def _normalize_key_case(self, pressed: str) -> str:
-        """Capitalize a letter that the stage offers, except in lessons, which use both cases."""
+        """Capitalize a letter that the stage offers, except in lessons, which use both cases.
+
+        `k` shows the store in both views, so that it never crashes a member by surprise.
+        """
         state = self.ui.picture.stage if self.ui.picture else None
-        if state is None or self.ui.is_guided:
+        if state is None or self.ui.is_guided or pressed == "k":
             return pressed
-        hints = footer_keys(state, self.controller.member)
+        hints = footer_keys(state)
         if state.selected:
             _, selection_hints = selection_keys(state)
             hints += selection_hints
-        offered = {"I", "K", "C"} | {name for name, _, _ in hints}
+        offered = {"I", "C"} | {name for name, _, _ in hints}
         if self.ui.player.is_touring:
             offered.update(tour.KEYS)
         if "Press U" in state.hint:  # the code pane's footer lacks it
@@ -200,7 +214,8 @@ class StageInput:
     def _handle_escape(self) -> None:
         """Clear the selection, the question and the notice. If there are none, end the tour."""
         player = self.ui.player
-        has_other_use = player.selected or self.controller.card or self.controller.notice
+        has_selection = player.selected or not self.controller.follows_leader
+        has_other_use = has_selection or self.controller.card or self.controller.notice
         player.selected = None
         self.controller.follows_leader = True
         self.controller.notice = ""

@@ -1,4 +1,4 @@
-"""The overlays that keys open: the controller's lists, the key help and the command palette.
+"""The overlays that keys open: the controller's lists, and the lessons.
 
 Branches and text exports are previewed first. Enter then switches to the branch or writes the
 export to a file.
@@ -10,9 +10,8 @@ import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
-from learnetcd.controller.acts import file_export, membership
+from learnetcd.controller.acts import file_export
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import GROUPS, KEYS, Key
 from learnetcd.controller.lists import LISTS, Row, SelectionList
 from learnetcd.errors import UserError
 from learnetcd_tui.canvas import Line, fit
@@ -41,9 +40,6 @@ def list_overlay(choosable: SelectionList, controller: Controller) -> ListOverla
         if choosable is LISTS["branches"]:
             return _branch_preview(picked, controller)
         controller.do(choosable.action, picked)
-        if picked == membership.TWO_AT_ONCE:  # this also records the safe way, as another branch
-            _, safe_branch = membership.branch_names(controller)
-            return comparison_overlay(safe_branch, controller)
         return None
 
     return ListOverlay(
@@ -91,17 +87,3 @@ def comparison_overlay(branch: str, controller: Controller) -> TextOverlay:
         f"Enter switches to {branch}, Esc cancels",
         partial(controller.do, "branch", branch),
     )
-
-
-def command_palette(press: Callable[[Key], None]) -> ListOverlay:
-    """Build the command palette, which searches the key help and presses the selected key."""
-    offered = {
-        key.label: key for key in KEYS if key.action not in NOT_OFFERED and key.group in GROUPS
-    }
-    rows = [Row(key.label, "", key.help, GROUPS[key.group]) for key in offered.values()]
-    rows.sort(key=lambda row: list(GROUPS.values()).index(row.group))
-    return ListOverlay("All actions", rows, lambda picked: press(offered[picked]))
-
-
-NOT_OFFERED = ("", "command_palette", "escape", "enter")
-"""The actions that only navigate within whatever is open."""

@@ -1,4 +1,4 @@
-"""The key help, generated from the key table in as many columns as fit."""
+"""The key help: one screen of essential keys, and the whole key table in as many columns as fit."""
 
 from __future__ import annotations
 
@@ -8,7 +8,36 @@ from math import ceil
 from learnetcd.controller.keys import GROUPS, KEYS, Key
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.guide import Lesson
-from learnetcd_tui.stage.keys import ESSENTIAL
+
+STAGE_KEYS = (
+    ("→ ←", "step forward or back: one cause and its effect"),
+    (".", "deliver one message, or fire the next timer"),
+    ("↑ ↓", "select a member or a message; Esc deselects"),
+    ("Enter", "deliver the selected message; X drops it"),
+    ("?", "explain what just happened; again, its code"),
+    ("tab", "show another picture of the same step"),
+)
+
+INSPECT_KEYS = (
+    (". ,", "deliver one message, or step back"),
+    ("n", "run to the next change"),
+    ("1 to 7", "select a member"),
+    ("tab ↑ ↓", "focus a pane, and select something in it"),
+    ("Enter", "deliver the selected message; X drops it"),
+    ("?", "explain the selection"),
+)
+
+COMMON_KEYS = (
+    ("space", "play or pause"),
+    ("P G", "put or get a key, as a client"),
+    ("$", "type etcdctl commands"),
+    ("K U", "crash a member (Shift-K), or restart it"),
+    ("C H", "partition the network, or heal it"),
+    ("z", "undo"),
+    ("s", "open a scene or a lesson"),
+    ("I", "switch between the stage and Inspect"),
+    ("q", "quit"),
+)
 
 STAGE_LEGEND = (
     "Entries: (x=1) in memory, [x=1] on disk, [x=1 ✓] committed, [x=1 ✗] will be overwritten."
@@ -74,19 +103,28 @@ LABEL_WIDTH = 11
 """The width of the key column; the longest name is `shift+tab`."""
 
 
+def essential_keys(*, on_stage: bool) -> list[Line]:
+    """The first screen of the help."""
+    menu = ("/ Ctrl-P", "search everything that you can do now")
+    own_keys = STAGE_KEYS if on_stage else INSPECT_KEYS
+    lines = []
+    for section in ([menu], own_keys, COMMON_KEYS):
+        lines.append(Line())
+        for label, description in section:
+            lines.append(Line(f" {label}", "key").pad_to(LABEL_WIDTH).add(description))
+    return lines[1:]
+
+
 def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = False) -> list[Line]:
     """Draw each group of keys in one or two columns, followed by the legend and the lessons.
 
-    On the stage, its essential keys come first.
+    On the stage, its symbols come first.
     """
     columns = 2 if width >= 100 else 1
     lines = []
     if on_stage:
-        lines.append(Line("Essential keys", "title"))
-        for label, description in ESSENTIAL:
-            lines.append(Line(f" {label}", "key").pad_to(LABEL_WIDTH).add(description))
         stage_legend = [Line(row) for row in wrap(STAGE_LEGEND, width)]
-        lines += [Line(), *stage_legend, Line()]
+        lines += [*stage_legend, Line()]
     for group, title in GROUPS.items():
         lines.append(Line(title, "title"))
         keys = [key for key in KEYS if key.group == group]

@@ -115,7 +115,7 @@ class ListOverlay:
         visible += [Line()] * (room - len(visible))  # keep the frame's size constant while typing
         below = max(0, len(lines) - top - room)
         title = f"{self.title} ({self.count(len(matches))})"
-        body = [self.draw_search_field(), Line(), *visible]
+        body = [draw_search_field(self.editor, self.placeholder()), Line(), *visible]
         return draw_frame(title, HINT, body, below, inner, (width, height))
 
     def full_height(self, width: int) -> int:
@@ -135,14 +135,6 @@ class ListOverlay:
     def placeholder(self) -> str:
         """Return the text of the empty search field."""
         return " type a command, or select one" if self.is_free else " type to search"
-
-    def draw_search_field(self) -> Line:
-        """Draw the search field."""
-        line = Line(" › ", "key").add(self.editor.before, "strong").add(CURSOR, "focus")
-        line.add(self.editor.after, "strong")
-        if not self.typed:
-            line.add(self.placeholder(), "dim")
-        return line
 
     def row_lines(self, rows: Sequence[Row], width: int) -> tuple[list[Line], int]:
         """Return the rows under their group headings, and the highlighted row's first line."""
@@ -164,6 +156,15 @@ class ListOverlay:
                 head += " "
             lines += draw_row(row, f"{head}{fit(row.name, name_width)}  ", width, is_highlighted)
         return lines, highlighted
+
+
+def draw_search_field(editor: LineEditor, placeholder: str) -> Line:
+    """Draw the typed text and its cursor, or else the placeholder."""
+    line = Line(" › ", "key").add(editor.before, "strong").add(CURSOR, "focus")
+    line.add(editor.after, "strong")
+    if not editor.text:
+        line.add(placeholder, "dim")
+    return line
 
 
 def draw_row(row: Row, head: str, width: int, is_highlighted: bool) -> list[Line]:

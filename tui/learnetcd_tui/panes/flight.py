@@ -2,8 +2,8 @@
 
      S1 ━━━━━━━▶╌╌╌╌ S2  AppendEntries t2 after 3@2 [z=4] commit 2     in 12 ms
 
-A held message doesn't move, and a message blocked by a partition will never arrive. Enter or a
-click shows all of a message's fields and its cause.
+A held message doesn't move, and a message blocked by a partition will never arrive. Enter delivers
+the selected message, and `?` or a second click shows all of its fields and its cause.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def click_target(packet: PacketView) -> Target:
     """Return a message's click target."""
-    return Target("message", link=packet.link, index=packet.number)
+    return Target.of_packet(packet)
 
 
 def draw_message_row(packet: PacketView, selected: Target | None, width: int) -> Line:

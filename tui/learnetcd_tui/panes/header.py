@@ -26,6 +26,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     scene = " ".join(word for word in view.scene.split() if word not in REDUNDANT_TITLE_WORDS)
     seed = "" if view.is_part else f"seed {view.seed}"
     parts = [
+        *((fault, "warn") for fault in view.faulty_disks),
         (scene, "strong"),
         (view.profile, ""),
         (seed, "dim"),

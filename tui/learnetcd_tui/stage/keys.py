@@ -16,35 +16,22 @@ ETCDCTL: KeyHint = ("dollar_sign", "$", "etcdctl")
 WHY: KeyHint = ("question_mark", "?", "why")
 PLAY: KeyHint = ("space", "space", "play")
 PAUSE: KeyHint = ("space", "space", "pause")
-PUT: KeyHint = ("P", "P", "put")
 RESTART: KeyHint = ("U", "U", "restart")
-
-ESSENTIAL = (
-    ("→ ←", "step forward or back"),
-    ("space", "play or pause"),
-    ("P", "put a key, as a client"),
-    ("$", "type etcdctl commands"),
-    ("K U", "crash a member, or restart it"),
-    ("C H", "partition the network, or heal it"),
-    ("?", "explain what just happened; again, show its code"),
-    ("↑ ↓", "select a member or a message; or click it, or click a link"),
-    ("tab", "show Raft, or the scene's own picture, such as the store"),
-    ("s", "open a scene or a lesson"),
-    ("I", "switch between the stage and Inspect, the detailed view"),
-    ("q", "quit"),
-)
-"""The first section of the help."""
+ONE_MESSAGE: KeyHint = ("full_stop", ".", "one message")
+MENU: KeyHint = ("slash", "/", "actions")
+MORE: KeyHint = ("slash", "/", "more")
+DESELECT: KeyHint = ("escape", "Esc", "deselect")
 
 
-def footer_keys(state: StageState, member: int) -> list[KeyHint]:
-    """At most eight keys. A key that undoes a fault replaces the key that caused it."""
+def footer_keys(state: StageState) -> list[KeyHint]:
+    """The most important keys first. A key that undoes a fault replaces the key that caused it."""
     frame = state.view.beat.after
-    down = [other for other in frame.members if not other.up and other.has_started]
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
     back = ("v", "v", "past") if state.is_live else BACK
     if state.is_read_only:
         return [back, QUIT] if state.is_live else [NEXT, back, ("v", "v", "present"), QUIT]
-    crash = RESTART if down else ("K", "K", f"crash {clip_text(frame.name(member), 6)}")
+    put = ("P", "P", f"put {_short_name(state, state.target_member)}")
+    crash = _crash_or_restart(state)
     cut = ("H", "H", "heal") if is_cut else ("C", "C", "partition")
     play = PAUSE if state.is_playing else PLAY
     if state.shows_code:
@@ -57,10 +44,32 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     if switch and (state.view.beat.board or state.has_switched):
         # Before the other actions, since a narrow footer leaves out the last ones.
         show = ("tab", "tab", switch.label[0].lower() + switch.label[1:])
-        write = ETCDCTL if state.has_prompt and state.view.beat.board else PUT
+        write = ETCDCTL if state.has_prompt and state.view.beat.board else put
         fault = cut if is_cut else crash
-        return [NEXT, back, show, play, WHY, write, fault, QUIT]
-    return [NEXT, back, play, PUT, crash, cut, WHY, QUIT]
+        keys = [show, play, WHY, write, fault, ONE_MESSAGE]
+    elif is_cut:
+        keys = [ONE_MESSAGE, put, cut, WHY, crash, play]
+    else:
+        keys = [ONE_MESSAGE, put, crash, WHY, play, cut]
+    if state.selected_member:
+        keys.insert(3, DESELECT)
+    if state.is_playing:
+        keys.remove(play)
+        keys.insert(0, play)
+    return [NEXT, back, *keys, QUIT]
+
+
+def _crash_or_restart(state: StageState) -> KeyHint:
+    members = state.view.beat.after.members
+    down = [member.id for member in members if not member.up and member.has_started]
+    if not down:
+        return ("K", "K", f"crash {_short_name(state, state.target_member)}")
+    member = state.target_member if state.target_member in down else down[0]
+    return ("U", "U", f"restart {_short_name(state, member)}")
+
+
+def _short_name(state: StageState, member: int) -> str:
+    return clip_text(state.view.beat.after.name(member), 6)
 
 
 def film_keys(state: StageState) -> list[KeyHint]:
@@ -79,9 +88,11 @@ def selection_keys(state: StageState) -> tuple[str, list[KeyHint]]:
     assert selected is not None
     for message in frame.messages:
         if message.id == selected.name:
-            heading = f"{frame.name(message.sender)} → {frame.name(message.receiver)}:  "
+            kind = "vote" if "ballot" in message.kind else clip_text(message.label, 10) or "♥"
+            heading = f"{kind} {frame.name(message.sender)} → {frame.name(message.receiver)}:  "
             hold = ("L", "L", "release") if message.held else ("L", "L", "delay")
-            return heading, [("X", "X", "drop"), hold, ("D", "D", "duplicate"), WHY]
+            keys = [("enter", "Enter", "deliver"), ("X", "X", "drop"), hold]
+            return heading, [*keys, ("D", "D", "duplicate"), WHY]
     for member in frame.members:
         if member.id == selected.member:
             keys = [("K", "K", "crash"), ("P", "P", "put here"), ("C", "C", "isolate")]
@@ -89,5 +100,5 @@ def selection_keys(state: StageState) -> tuple[str, list[KeyHint]]:
                 keys.append(("T", "T", "time out"))
             timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""
             actions = keys if member.up else [RESTART]
-            return f"{member.name}{timer}:  ", [*actions, WHY]
+            return f"{member.name}{timer}:  ", [*actions, MORE, WHY]
     return "", []

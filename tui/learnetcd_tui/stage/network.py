@@ -65,7 +65,7 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
     for point, message, is_lost in messages:
         _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
     for member in frame.members:
-        is_selected = state.selected == Target("member", member=member.id)
+        is_selected = member.id == state.selected_member
         draw_member(grid.of(f"member-{member.id}"), boxes[member.id], member, frame, is_selected)
     if CLIENT in boxes:
         element = f"client-{client.id}" if client else "no-client"

@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.acts import prediction, what_if
-from learnetcd.controller.controller import Controller
+from learnetcd.controller.controller import CLUSTER_ACTIONS, Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.controller.on_call import OnCall
 from learnetcd.errors import UserError
@@ -62,7 +62,7 @@ class Player:
         self.shows_code = False
         self.code_scroll = 0
         self.selected: Target | None = None
-        """The member or message whose actions are listed, until the next move."""
+        """Whose actions are listed: a member until the next move, or a message while it flies."""
         self.console: Console | None = None
         """The etcdctl prompt, once it has been opened."""
         self.film_position = 0
@@ -150,14 +150,26 @@ class Player:
         self._is_animating = self.animates and should_animate and not self.controller.running
         self._animates_next = False
         self._elapsed_s = 0.0
-        self.selected = None
+        self._end_outdated_selection(view, old)
         self.shows_why = False
         self.code_scroll = 0
+
+    def _end_outdated_selection(self, view: StageView, old: StageView | None) -> None:
+        """Deselect a message that has gone, and a member that is still down after a move."""
+        frame = view.beat.after
+        in_flight = [Target("flight", name=message.id) for message in frame.messages]
+        if self.selected not in in_flight or self.is_playing:
+            self.selected = None
+        members = frame.members + (old.beat.after.members if old else ())
+        if not any(member.up for member in members if member.id == self.controller.member):
+            self.controller.follows_leader = True
 
     def _update_selection(self, *, is_guided: bool) -> None:
         controller = self.controller
         if controller.follows_leader and controller.selected is None:
             self.selected = None  # it belonged to another run
+        if self.has_selected_message and not controller.selected_packet:
+            self.selected = None  # the user has asked about something else
         if self.is_touring and self.selected is None:
             controller.follows_leader = True  # as the tour's hints assume
         if controller.follows_leader and not is_guided:
@@ -177,6 +189,8 @@ class Player:
         state = StageState(
             view,
             hint=hint,
+            selected_member=0 if self.controller.follows_leader else self.controller.member,
+            target_member=self._target_member(),
             hides_future=is_guided,
             is_live=session.is_live,
             is_read_only=not isinstance(session, Session),
@@ -282,7 +296,7 @@ class Player:
         if view.number == 0:
             if view.at_end and session.script():
                 return "Press r to load this scene's script, or → to let the cluster run."
-            return "Press → to start, or s for scenes and lessons."
+            return "Press → to start, / to search all actions, or s for scenes and lessons."
         return ""
 
     def _live_hint(self, session: Session, beat: Beat) -> str:
@@ -402,6 +416,11 @@ class Player:
 
     # --- selecting ------------------------------------------------------------------------------
 
+    @property
+    def has_selected_message(self) -> bool:
+        """Whether Enter delivers a message, instead of playing the next beat."""
+        return self.selected is not None and self.selected.kind == "flight"
+
     def select(self, target: Target) -> None:
         """Select a member or a message, so that the next key acts on it."""
         self.is_playing = False
@@ -416,7 +435,8 @@ class Player:
             except UserError as error:
                 self.controller.notice = str(error)
                 return
-            self.controller.select(Target("message", link=packet.link, index=packet.number))
+            self.controller.select(Target.of_packet(packet))
+            self.controller.follows_leader = True
         self.selected = target
 
     def select_neighbor(self, by: int) -> None:
@@ -434,19 +454,48 @@ class Player:
     def prepare_key_defaults(self, key: Key) -> Key:
         """Aim a key at a member for which it makes sense, and give its prompt a default."""
         members = self._members()
-        suitable = _suitable_members(key.action, members)
-        if suitable and self.controller.member not in suitable and self.selected is None:
-            self.controller.member = suitable[0]
+        self._aim_at_visible_target(key.action)
+        name = self.stage.view().beat.after.name(self.controller.member)
         if key is KEYS_BY_NAME["P"]:
-            return _with_default_write(key, self._highest_value_of_x() + 1)
+            return _with_default_write(key, name, self._highest_value_of_x() + 1)
+        if key.action in ("get", "compare_reads"):
+            return replace(key, prompt=key.prompt.replace("the selected member", name))
         if key is KEYS_BY_NAME["C"] and len(members) > 1:
             return _with_default_partition(key, self.controller.member, members)
         return key
 
+    def _aim_at_visible_target(self, action: str) -> None:
+        """Make the controller's selections agree with those that the stage shows."""
+        controller = self.controller
+        if controller.selected_packet and not self.has_selected_message:
+            controller.selected = None
+        if action in CLUSTER_ACTIONS:
+            controller.member = self._target_member()
+        suitable = _suitable_members(action, self._members())
+        may_redirect = controller.follows_leader or action == "restart"  # the footer names whom
+        if suitable and controller.member not in suitable and may_redirect:
+            controller.member = suitable[0]
+            controller.follows_leader = True
+
+    def _target_member(self) -> int:
+        """The member that keys act on, which is running unless the user has selected it."""
+        running = [member.id for member in self._members() if member.up]
+        if self.controller.follows_leader and self.controller.member not in running:
+            return self._default_member().id
+        return self.controller.member
+
     def _default_member(self) -> Member:
-        """Return the member that keys act on: the latest leader, or else preferably a live one."""
+        """Return the latest leader, or else preferably a running member of the cluster."""
         members = self._members()
-        return max(members, key=lambda member: (member.role == "leader", member.up, member.term))
+        return max(
+            members,
+            key=lambda member: (
+                member.role == "leader",
+                member.up,
+                not member.membership,
+                member.term,
+            ),
+        )
 
     def _members(self) -> tuple[Member, ...]:
         frame = (self._last_view or self.stage.view()).beat.after
@@ -469,9 +518,10 @@ def _suitable_members(action: str, members: tuple[Member, ...]) -> list[int]:
     return []
 
 
-def _with_default_write(key: Key, value: int) -> Key:
+def _with_default_write(key: Key, member_name: str, value: int) -> Key:
     write = f"x={value}"
-    return replace(key, argument=write, prompt=f"type key=value, or just Enter for {write}")
+    prompt = f"put at {member_name}: type key=value, or just Enter for {write}"
+    return replace(key, argument=write, prompt=prompt)
 
 
 def _with_default_partition(key: Key, isolated: int, members: tuple[Member, ...]) -> Key:

@@ -1,6 +1,6 @@
 """The whole stage: a title, the picture, the caption, a scrubber and the keys.
 
-    header      the title, and any goals
+    header      the title, any goals, and marks such as a disabled rule
     picture     the cluster, a board or code, in the rows that the other parts leave
     caption     the beat's sentence, and a hint, an explanation or a question
     scrubber    a clickable track of all beats
@@ -23,7 +23,15 @@ from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
 from learnetcd_tui.stage.code import draw_code
 from learnetcd_tui.stage.grid import Grid, clip_text
-from learnetcd_tui.stage.keys import ETCDCTL, HELP, KeyHint, film_keys, footer_keys, selection_keys
+from learnetcd_tui.stage.keys import (
+    ETCDCTL,
+    HELP,
+    MENU,
+    KeyHint,
+    film_keys,
+    footer_keys,
+    selection_keys,
+)
 from learnetcd_tui.stage.logs import METER_ROWS, draw_panel
 from learnetcd_tui.stage.network import draw_network
 from learnetcd_tui.stage.state import StageState, duration_s
@@ -49,6 +57,7 @@ MIN_PICTURE_ROWS = 7
 MAX_TEXT_WIDTH = 130
 MIN_NETWORK_ROWS = 12
 MAX_COLUMNS_PER_BEAT = 8
+CORNER_KEY_WIDTH = 12
 
 MIN_SPLIT_WIDTH = 100
 """A narrower stage has no room for the picture beside the code."""
@@ -74,10 +83,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
         return draw_on_call(picture, state, width, height)
     text_width = _text_width(width)
-    goals = _draw_goal_rows(state, width)
-    header = [_draw_title(picture, state, width), *goals]
-    if height >= MIN_ROOMY_HEIGHT:
-        header.append(Line())
+    header = _draw_header(picture, state, width, height)
     if state.console:
         from learnetcd_tui.stage.console import draw_console  # lazy: it needs `ctl`
 
@@ -86,7 +92,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         max_rows = max(MIN_CONSOLE_ROWS, height - len(header) - len(text) - MIN_PICTURE_ROWS)
         footer = draw_console(state.console, width, usual_rows, max_rows)
     else:
-        max_rows = height - TITLE_ROWS - len(goals) - MIN_PICTURE_ROWS - FOOTER_ROWS
+        max_rows = height - len(header) - MIN_PICTURE_ROWS - FOOTER_ROWS
         text = _draw_caption(picture, state, text_width, height)[:max_rows]
         footer = [_draw_footer(picture, state, width)]
     drawing = draw_picture(state, width, height - len(header) - len(text) - len(footer))
@@ -123,31 +129,60 @@ def _draw_film_title(view: StageView) -> Line:
     return Line(" learnetcd  ", "dim").add(view.title, "strong")
 
 
+def _draw_header(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
+    """The title and the goals. The marks share the title's row if that has room for them."""
+    corner = _draw_corner(state, width)
+    title = _draw_title(picture, state, width - corner.width)
+    rows = _draw_goal_rows(state, width)
+    marks = _draw_marks(state)
+    if height >= MIN_ROOMY_HEIGHT:
+        rows.append(marks.fit(width))
+    elif title.width + marks.width + corner.width < width:
+        title.append(marks)
+    elif marks.width:
+        rows.append(marks.fit(width))
+    return [title.pad_to(width - corner.width).append(corner), *rows]
+
+
+def _draw_marks(state: StageState) -> Line:
+    beat = state.view.beat
+    line = Line()
+    if state.selected_member and (beat.board or state.shows_code):  # it may have no box to mark
+        line.add(" ").add(f"▸{beat.after.name(state.selected_member)}◂", "focus")
+    for mark in beat.after.marks:
+        line.add(f" [{mark}]", "warn")
+    return line
+
+
 def _draw_title(picture: Picture, state: StageState, width: int) -> Line:
     violation = state.view.beat.after.violation
-    corner = _draw_corner(state, width)
     badge = f"   {picture.cluster_mode.value}" if picture.cluster_mode.value else ""
     prefix = " " if violation else " learnetcd  "
     line = Line(prefix, "dim")
-    room = width - line.width - corner.width - len(badge) - 2
+    room = width - line.width - len(badge) - 2
     if violation:
         line.add(clip_text(f" ✗ {violation} ", room), "bad")
     elif _has_goals_as_title(state):
         line.append(_draw_goals(state, room))
     elif not (state.hides_future or picture.card):  # a scene's title may be the answer
         line.add(clip_text(state.view.title, room), "strong")
-    line.add(badge, "warn").pad_to(width - corner.width)
-    return line.append(corner)
+    return line.add(badge, "warn")
 
 
 def _draw_corner(state: StageState, width: int) -> Line:
     """The right end of the title row: a few keys and, above a board, the members' roles."""
     beat = state.view.beat
-    keys = [("I", "I", "inspect"), HELP]
-    is_title_long = width_of(state.view.title) > width - 50  # the rest is for the name and the keys
-    is_crowded = is_title_long or beat.board or beat.after.violation
-    if state.has_prompt and not is_crowded and not state.hides_future:
-        keys.insert(0, ETCDCTL)
+    keys = [MENU, HELP]
+    title = "" if state.hides_future else state.view.title
+    text_width = width_of(title) + _draw_marks(state).width
+    spare = width - text_width - 36  # the rest is for the name and those two keys
+    if not beat.after.violation and not _has_goals_as_title(state):
+        if beat.board:
+            spare -= draw_cluster_badge(beat.after).width
+        if spare >= CORNER_KEY_WIDTH:
+            keys.insert(1, ("I", "I", "inspect"))
+        if spare >= 2 * CORNER_KEY_WIDTH and state.has_prompt and not state.hides_future:
+            keys.insert(1, ETCDCTL)
     hints = draw_key_hints("", keys, width).add(" ")
     if beat.board:
         return draw_cluster_badge(beat.after).add("   ").append(hints)
@@ -319,14 +354,11 @@ def _draw_details(picture: Picture, state: StageState, width: int) -> list[Line]
 
 
 def _draw_guidance(picture: Picture, state: StageState, width: int) -> list[Line]:
-    """A notice, or else the keys for the selection, or else a hint."""
-    if picture.notice:
-        return _draw_text(picture.notice, width, "warn")
+    """A notice and the keys for the selection, or else a hint."""
+    lines = _draw_text(picture.notice, width, "warn")
     if state.selected:
-        return [draw_key_hints(*selection_keys(state), width)]
-    if state.hint:
-        return _draw_text(state.hint, width, "key")
-    return []
+        lines.append(draw_key_hints(*selection_keys(state), width))
+    return lines or _draw_text(state.hint, width, "key")
 
 
 def draw_sentence(state: StageState, width: int) -> list[Line]:
@@ -426,12 +458,14 @@ def _draw_footer(picture: Picture, state: StageState, width: int) -> Line:
     if picture.prompt is not None:
         indent -= 1  # a prompt begins with a space
         return Line(" " * indent).append(prompt_line(*picture.prompt, width - indent))
-    keys = footer_keys(state, picture.member)
+    keys = footer_keys(state)
     is_hint_covered = state.shows_why or state.selected or picture.focus == "explain"
     if state.is_detour and (is_hint_covered or picture.notice not in ("", state.hint)):
         keys.insert(2, ("backspace", "Backspace", "return"))
     if not state.can_play:
-        keys = [(name, label, text) for name, label, text in keys if name != "space"]
+        keys = [
+            (name, label, text) for name, label, text in keys if name not in ("space", "full_stop")
+        ]
     return Line(" " * indent).append(draw_key_hints("", keys, width - indent))
 
 
@@ -442,9 +476,9 @@ def draw_key_hints(heading: str, keys: list[KeyHint], width: int) -> Line:
     def total_width(gap: int) -> int:
         return len(heading) + sum(len(f"{label} {text}") + gap for _, label, text in keys) - gap
 
-    while len(keys) > 1 and total_width(1) > width:
+    while len(keys) > 1 and total_width(2) > width:
         del keys[-2]
-    gap = next((gap for gap in (3, 2) if total_width(gap) <= width), 1)
+    gap = 3 if total_width(3) <= width else 2
     line = Line(heading, "strong")
     for index, (name, label, description) in enumerate(keys):
         target = Target("press", name=name)

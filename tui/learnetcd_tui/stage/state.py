@@ -45,6 +45,10 @@ class StageState:
     is_playing: bool = False
     selected: Target | None = None
     """The member or message whose actions are listed."""
+    selected_member: int = 0
+    """The member that the user has selected, which stays marked from beat to beat; 0 for none."""
+    target_member: int = 0
+    """The member that keys act on."""
     offers_loss: bool = False
     """Whether the footer offers to show a run that loses an entry."""
     shows_why: bool = False

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from learnetcd.stage import Frame, Member
 
-FINISHED = "Tour complete. Try $ for etcdctl, C for a partition, or s for lessons."
+FINISHED = "Tour complete. Press / to search all actions, $ for etcdctl, s for lessons."
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 
-KEYS = ("P", "K", "H")
-"""The letters that the hints name. The footer offers U when it applies; until then, u is free."""
+KEYS = ("P", "H")
+"""The letters that the hints name, and that work without Shift. The footer offers U when it can."""
 
 
 def next_tour_hint(frame: Frame) -> str:
@@ -28,6 +28,10 @@ def next_tour_hint(frame: Frame) -> str:
         return "Tour: press H to heal the partition, or → to watch it."
     if not leaders and has_written:
         return "Tour 3/4: press → until a new leader is elected."
+    if not leaders and any(message.kind == "vote-request" for message in frame.messages):
+        return "Tour 1/4: press . to deliver just one message, or → for the whole step."
+    if not leaders and any(message.kind == "ballot" for message in frame.messages):
+        return "Tour 1/4: press ↑ to select a vote, then Enter to deliver that one."
     if not leaders:
         return "Tour 1/4: press → until a leader is elected. Esc skips the tour."
     is_first_leader = leaders[0].term == 1
@@ -44,7 +48,7 @@ def next_tour_hint(frame: Frame) -> str:
     if down:
         return f"Tour 4/4: the cluster and its data survived. Press U to restart {down[0].name}."
     if is_first_leader:
-        return f"Tour 3/4: press K to crash the leader, {leaders[0].name}."
+        return f"Tour 3/4: press Shift-K to crash the leader, {leaders[0].name}."
     return FINISHED
 
 

@@ -1,0 +1,170 @@
+"""The commands that the menu runs: any scene line, and the short forms in `SHORT_FORMS`.
+
+A short form that names no member, such as `skew 900`, acts on the selected one.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from learnetcd.controller.arguments import (
+    SHORT_FORMS,
+    is_scene_command,
+    parse_extra_action,
+    parse_number,
+)
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.session import demonstrations
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Cut, Heal
+from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.language.free_text import without_comment
+from learnetcd.simulator.language.time_commands import settle_remark
+
+if TYPE_CHECKING:
+    from learnetcd.controller.controller import Controller
+
+
+def is_command(text: str) -> bool:
+    """Whether text has the form of a whole command, which may still be impossible."""
+    try:
+        if is_scene_command(text):
+            scene_commands.parse(text)
+            return True
+        action, rest = parse_extra_action(text)
+    except UserError:
+        return False
+    return re.fullmatch(SHORT_FORMS[action], without_comment(rest)) is not None
+
+
+def more(controller: Controller, text: str) -> None:
+    """Run a command."""
+    if is_scene_command(text):
+        controller.session.full().act(text)
+        controller.notice = settle_remark(text, controller.session.full().history.timeline.world)
+        return
+    action, rest = parse_extra_action(text)
+    match action:
+        case "hold" | "open":
+            _set_gate(controller, action, rest)
+        case "add" | "learner" | "promote" | "remove":
+            _change_membership(controller, action, rest)
+        case "isolate" | "disconnect" | "connect":
+            _change_links(controller, action, rest)
+        case "prevote":
+            pre_vote(controller, rest)
+        case "take" | "send":
+            _show_snapshot(controller, f"{action} {rest}")
+        case _:
+            _act_on_selected_member(controller, action, rest)
+
+
+def pre_vote(controller: Controller, text: str) -> None:
+    """Turn PreVote `on` or `off`."""
+    _require_simulation(controller)
+    controller.session.full().execute(demonstrations.plan_pre_vote(text))
+
+
+def _act_on_selected_member(controller: Controller, action: str, rest: str) -> None:
+    session = controller.session.full()
+    member = controller.member
+    match action:
+        case "pause":
+            session.pause(member)
+        case "resume":
+            session.resume(member)
+        case "skew":
+            session.skew(member, parse_number(rest, "The clock rate (1000 is normal)"))
+        case "timer":
+            session.set_timer(member, parse_number(rest, "The number of ticks"))
+        case "transfer":
+            session.transfer(member, parse_number(rest, "The new leader"))
+        case "delete":
+            session.delete(member, rest, api=session.user_api)
+        case "ctl":
+            controller.notice = session.other_store_note(session.ctl(member, rest))
+
+
+def _set_gate(controller: Controller, action: str, rest: str) -> None:
+    gate, _, name = rest.partition(" ")
+    member = _parse_member(controller, name) if name else controller.member
+    if action == "hold":
+        controller.session.hold_gate(member, gate)
+    else:
+        controller.session.open_gate(member, gate)
+
+
+def _change_membership(controller: Controller, action: str, rest: str) -> None:
+    session = controller.session.full()
+    world = session.history.timeline.world
+    rest = world_queries.expand_short_names(world, rest)
+    if action == "remove":
+        session.remove_member(parse_number(rest, "The member to remove"))
+    elif action == "learner":
+        session.add_learner(parse_number(rest, "The member to add"))
+    elif action == "add":
+        session.add_member(parse_number(rest, "The member to add"))
+    else:
+        member = parse_number(rest, "The learner to promote")
+        leader = world_queries.leader_of_latest_term(world)
+        if leader and not world_queries.raft_of(world, leader).configuration.is_learner(member):
+            raise UserError(f"S{member} is not a learner. Add one, and step until that commits.")
+        session.add_member(member)
+
+
+def _change_links(controller: Controller, action: str, rest: str) -> None:
+    """Cut or heal some links. Unlike a scene's `cut`, this leaves the other links as they are."""
+    view = controller.session.view()
+    if action == "isolate":
+        member = _parse_member(controller, rest)
+        links = {(member, peer.id) for peer in view.members if peer.id != member}
+    else:
+        links = {_parse_link(controller, rest)}
+    if ">" not in rest:
+        links |= {(receiver, sender) for sender, receiver in links}
+    cuts = set(view.cuts) - links if action == "connect" else set(view.cuts) | links
+    controller.session.full().choose(Cut(tuple(sorted(cuts))) if cuts else Heal())
+
+
+def _show_snapshot(controller: Controller, text: str) -> None:
+    _require_simulation(controller)
+    session = controller.session.full()
+    world = session.history.timeline.world
+    match text.split():
+        case ["take", "snapshot"]:
+            session.execute(demonstrations.plan_log_compaction(world))
+        case ["send", "snapshot", name]:
+            member = _parse_member(controller, name)
+            session.execute(demonstrations.plan_snapshot_transfer(world, member))
+            controller.notice = (
+                f"{member_name(member)} was cut off while the leader compacted its log. "
+                "Step back to see that."
+            )
+        case _:
+            raise UserError(f"Expected 'take snapshot' or 'send snapshot S3', found {text!r}.")
+
+
+def _require_simulation(controller: Controller) -> None:
+    if controller.session.is_live:
+        raise UserError("Real members keep their settings. Press v to try it in a simulation.")
+
+
+def _parse_link(controller: Controller, text: str) -> tuple[int, int]:
+    match [_parse_member(controller, name) for name in text.replace(">", " ").split()]:
+        case [sender, receiver] if sender != receiver:
+            return sender, receiver
+    raise UserError(f"Expected two members, such as S1 S2, or S1>S2 for one way. Found {text!r}.")
+
+
+def _parse_member(controller: Controller, text: str) -> int:
+    """The ID of an existing member, given as `S2` or `2`."""
+    ids = {member_name(member.id): member.id for member in controller.session.view().members}
+    name = "S" + text.lstrip("Ss")
+    if name not in ids:
+        raise UserError(f"Expected one of the members {', '.join(ids)}, found {text!r}.")
+    return ids[name]
+
+
+ACTIONS = {action.__name__: action for action in (more, pre_vote)}

@@ -1,0 +1,114 @@
+"""Demonstrations: things that a cluster does only with other settings, on request.
+
+A new cluster never takes a snapshot. To show one, the leader's threshold is lowered for a single
+entry. Each function returns ordinary decisions, so the run can be rewound and saved like any other.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from learnetcd.core.raft.messages import InstallSnapshot
+from learnetcd.core.raft.quorum import majority
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import AppendNoOp, ChangeSettings, Cut, Decision, Heal, Note
+from learnetcd.simulator.step_sizes import Lookahead
+from learnetcd.simulator.world import World
+
+MAX_WAIT_MS = 10_000
+
+
+def uses_pre_vote(world: World) -> bool:
+    """Whether PreVote is enabled on every member."""
+    return all(world.config(member).pre_vote for member in world.member_ids)
+
+
+def plan_pre_vote(state: str) -> list[Decision]:
+    """Turn PreVote `on` or `off` on every member, without a restart."""
+    if state == "on":
+        note = Note("PreVote is on: a member now polls the others before it raises its term.")
+    elif state == "off":
+        note = Note("PreVote is off: a member now raises its term as soon as it times out.")
+    else:
+        raise UserError(f"Expected 'prevote on' or 'prevote off', found {state!r} after 'prevote'.")
+    return [ChangeSettings(f"pre_vote={state}"), note]
+
+
+def snapshot_receivers(world: World) -> list[int]:
+    """The members that the leader reaches, but does not need for a majority."""
+    leader = world_queries.leader_of_latest_term(world)
+    if not leader:
+        return []
+    configuration = world_queries.raft_of(world, leader).configuration
+    voters = set(world_queries.reachable_voters(world, leader))
+    receivers = []
+    for member in configuration.members:
+        if member == leader or not world.alive(member) or world.paused(member):
+            continue
+        is_connected = not world.cuts & {(leader, member), (member, leader)}
+        if is_connected and len(voters - {member}) >= majority(len(configuration.voters)):
+            receivers.append(member)
+    return receivers
+
+
+def plan_log_compaction(world: World) -> list[Decision]:
+    """Make the leader commit a no-op, take a snapshot, and discard its log."""
+    if not world_queries.can_commit(world):
+        raise UserError("A snapshot needs a leader that reaches a majority.")
+    lookahead = Lookahead(world)
+    _compact_log(lookahead)
+    leader = world_queries.leader_of_latest_term(world)
+    index = world_queries.last_compacted(lookahead.world, leader)
+    note = Note(f"A snapshot has replaced {member_name(leader)}'s log up to entry {index}.")
+    return [*lookahead.decisions, note]
+
+
+def plan_snapshot_transfer(world: World, member: int) -> list[Decision]:
+    """Cut a member off while the leader compacts its log, and run until the snapshot is sent."""
+    if member not in snapshot_receivers(world):
+        raise UserError(
+            f"Cannot send a snapshot to {member_name(member)}. Choose a running follower that the "
+            "leader reaches, and does not need for a majority."
+        )
+    leader = world_queries.leader_of_latest_term(world)
+    link = (leader, member)
+    lookahead = Lookahead(world)
+
+    def in_flight() -> list[object]:
+        packets = lookahead.world.packets()
+        return [packet.message for packet in packets if packet.link == link and not packet.held]
+
+    lookahead.decide(Cut(tuple(sorted(world.cuts | {link, (member, leader)}))))
+    _compact_log(lookahead)
+    doomed = in_flight()  # if the link healed now, the entry could still arrive
+    _run_until(lookahead, lambda: not any(message in doomed for message in in_flight()))
+    lookahead.decide(Cut(tuple(sorted(world.cuts))) if world.cuts else Heal())
+    _run_until(lookahead, lambda: InstallSnapshot in map(type, in_flight()))
+    return lookahead.decisions
+
+
+def _compact_log(lookahead: Lookahead) -> None:
+    world = lookahead.world
+    leader = world_queries.leader_of_latest_term(world)
+    config = world.config(leader)
+    # A snapshot is due when the applied entries exceed the threshold: here, at the no-op.
+    last_index = world_queries.last_index(world, leader)
+    threshold = last_index - world.member(leader).snapshot_index
+    lookahead.decide(ChangeSettings(f"snapshot_entries={threshold},keep_entries=0", leader))
+    lookahead.decide(AppendNoOp(leader))
+    _run_until(lookahead, lambda: world_queries.last_compacted(world, leader) > last_index)
+    usual = f"snapshot_entries={config.snapshot_entries},keep_entries={config.keep_entries}"
+    lookahead.decide(ChangeSettings(usual, leader))
+
+
+def _run_until(lookahead: Lookahead, is_done: Callable[[], bool]) -> None:
+    deadline = lookahead.world.now + MAX_WAIT_MS
+    while not is_done():
+        decision = lookahead.world.next_decision_by(deadline)
+        if decision is None:
+            raise UserError(
+                "A fault or an election would prevent the snapshot. Let the cluster recover first."
+            )
+        lookahead.decide(decision)

@@ -1,0 +1,113 @@
+"""The menu offers only what is possible, under the words that people try."""
+
+import random
+
+import pytest
+
+from learnetcd.controller.acts.commands import is_command
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.menu import menu_items
+from learnetcd.controller.menu.cluster import TWO_CHANGES_ITEM
+from learnetcd.controller.menu.search import find_items
+from learnetcd.session.opening import new_cluster
+from learnetcd.session.session import Session
+from learnetcd.simulator.defaults import default_setup
+
+PROFILES = ["paper", "etcd-3.3", "etcd-3.5"]
+
+
+def with_leader(size=3, profile="paper"):
+    session = Session(new_cluster(default_setup(size, profile=profile)))
+    session.act("elect S1")
+    session.act("settle")
+    return Controller(session)
+
+
+def run(controller, *commands):
+    for command in commands:
+        controller.do("more", command)
+        assert not controller.was_rejected, (command, controller.notice)
+
+
+def offered(controller):
+    items = menu_items(controller)
+    return [item.command for item in items if not item.key and item != TWO_CHANGES_ITEM]
+
+
+@pytest.mark.parametrize(
+    ("query", "command"),
+    [
+        ("snapshot", "send snapshot S2"),
+        ("learner", "learner S4"),
+        ("transfer", "transfer S1 S2"),
+        ("make S3 the leader", "transfer S1 S3"),
+        ("transaction", "v3 txn"),
+        ("compact", "v3 compact"),
+        ("compact the log", "take snapshot"),
+        ("turn on Pre-Vote", "prevote on"),
+        ("kill", "crash S1"),
+        ("kill a follower", "crash S2"),
+        ("partition the leader", "isolate S1"),
+        ("make S3's disk lie", "disk S3 lying"),
+        ("remove node 3", "remove S3"),
+        ("split vote", "V"),
+    ],
+)
+def test_the_first_result_is_the_action(query, command):
+    assert find_items(query, menu_items(with_leader()))[0].command.startswith(command)
+
+
+@pytest.mark.parametrize("query", ["restart", "resume", "heal", "release", "add 4"])
+def test_an_impossible_action_is_not_offered(query):
+    assert find_items(query, menu_items(with_leader(4))) == []
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_offered_commands_are_accepted_in_any_state(seed):
+    rng = random.Random(seed)
+    controller = with_leader(1 + seed % 6, PROFILES[seed % 3])
+    for _ in range(12):
+        commands = offered(controller)
+        assert all(map(is_command, commands))
+        by_verb = {command.split()[0]: command for command in rng.sample(commands, len(commands))}
+        for command in by_verb.values():
+            step = controller.session.view().step
+            run(controller, command)
+            if controller.session.view().step != step:
+                controller.do("undo")
+        run(controller, rng.choice(list(by_verb.values())))
+        for _ in range(rng.randrange(4)):
+            controller.do("step")
+
+
+@pytest.mark.parametrize("profile", PROFILES)
+@pytest.mark.parametrize("size", [3, 5])
+def test_a_requested_snapshot_brings_a_follower_up_to_date(size, profile):
+    controller = with_leader(size, profile)
+    session = controller.session
+    config = session.history.timeline.world.config(1)
+    run(controller, "put S1 x=1", "send snapshot S3")
+    assert [one.link for one in session.view().packets if one.kind == "snapshot"] == [(1, 3)]
+    run(controller, "run until S3 applied x=1")
+    assert session.view().members[2].snapshot_index == 3
+    assert session.history.timeline.world.config(1) == config
+    assert (session.view().cuts, session.view().violated) == ((), ())
+    assert Session.load(session.share_code()).digest() == session.digest()
+
+
+def test_changing_one_link_leaves_the_others_alone():
+    controller = with_leader()
+    run(controller, "disconnect 2>3", "isolate S1", "connect S1 S2")
+    assert controller.session.view().cuts == ((1, 3), (2, 3), (3, 1))
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["promote 2", "promote 4", "isolate", "connect 1 1", "prevote x", "send snapshot 1", "take"],
+)
+def test_a_bad_command_changes_nothing(command):
+    controller = with_leader()
+    digest = controller.session.digest()
+    controller.do("more", command)
+    assert controller.was_rejected
+    assert controller.session.digest() == digest
