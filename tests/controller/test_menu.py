@@ -72,10 +72,13 @@ def test_offered_commands_are_accepted_in_any_state(seed):
         by_verb = {command.split()[0]: command for command in rng.sample(commands, len(commands))}
         for command in by_verb.values():
             step = controller.session.view().step
-            run(controller, command)
+            controller.do("more", command)
+            # Only trying it reveals that a latent fault, such as a full disk, stops a snapshot.
+            if "would prevent the snapshot" not in controller.notice:
+                assert not controller.was_rejected, (command, controller.notice)
             if controller.session.view().step != step:
                 controller.do("undo")
-        run(controller, rng.choice(list(by_verb.values())))
+        controller.do("more", rng.choice(list(by_verb.values())))
         for _ in range(rng.randrange(4)):
             controller.do("step")
 

@@ -47,7 +47,7 @@ def test_a_page_can_read_from_a_member(mode):
     read = parse_page_command(
         b'{"do": "get", "target": "member 1", "words": "x %s"}' % mode.encode()
     )
-    lecture, _ = present(2, read, *["right"] * 12)
+    lecture, _ = present(2, read)
     assert lecture.controller.session.view().clients[-1].text.startswith("get x")
     assert not lecture.is_on_script
 

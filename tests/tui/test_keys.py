@@ -405,7 +405,7 @@ def test_long_claims_and_error_messages_are_not_truncated():
     screen = press_keys(Application(Controller(Session.open("cut-leader", api="scene"))), "")
     assert "its new entries are later discarded." in " ".join(screen.split())
     screen = press_keys(new_app(), 'Z "foo" enter')
-    assert "resume, skew, timer, transfer, weather." in " ".join(screen.split())
+    assert "watch, weather." in " ".join(screen.split())
     assert "F1 all keys" in press_keys(new_app(), 'Z "foo" enter 1')
 
 

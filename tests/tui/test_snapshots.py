@@ -98,7 +98,7 @@ def test_arrow_keys_go_back_through_the_versions_of_a_key():
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 @pytest.mark.parametrize(
     ("keys", "name"),
-    [(["f1"], "keys"), (["F"], "profiles"), (["ctrl+p", *"selected"], "palette")],
+    [(["f1"], "keys"), (["F"], "profiles"), (["ctrl+p", *"disk"], "palette")],
 )
 def test_overlays_match_their_snapshots(keys: list[str], name: str, size: tuple[int, int]):
     app = Application(Controller(Session.open()))

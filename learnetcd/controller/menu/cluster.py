@@ -96,7 +96,7 @@ def _membership_items(world: World, leader: int) -> Iterator[MenuItem]:
         if world_queries.can_commit(world):
             detail = f"The leader accepts a membership change once it has applied entry {pending}."
             text = "first, let the pending entries commit"
-            yield item("settle", text, MEMBERSHIP_WORDS, detail=detail)
+            yield item("run 500 ms", text, MEMBERSHIP_WORDS, detail=detail)
         return
     configuration = raft.configuration
     for name in map(member_name, configuration.learners):

@@ -64,7 +64,8 @@ def _packet_items(world: World, packet: Packet, *, overtakes: bool) -> Iterator[
             yield item("deliver", f"deliver {message}", "")
     yield item("drop", f"drop {message}", "lose discard")
     yield item("hold", f"delay {message}", "hold")
-    yield item("duplicate", f"duplicate {message}", "copy twice")
+    if not packet.copy:
+        yield item("duplicate", f"duplicate {message}", "copy twice")
 
 
 def link_items(world: World, member: int) -> Iterator[MenuItem]:

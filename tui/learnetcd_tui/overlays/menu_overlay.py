@@ -15,6 +15,7 @@ from collections.abc import Callable
 
 from learnetcd.controller.acts import membership
 from learnetcd.controller.acts.commands import is_command
+from learnetcd.controller.arguments import is_scene_command
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.controller.lists import LISTS
@@ -98,6 +99,8 @@ class MenuOverlay:
         """Perform the item at this position."""
         item = self.shown[int(picked)]
         controller = self.controller
+        if not item.command:
+            return self
         if item.key is not None:
             self.press(item)
         elif item.command == membership.TWO_AT_ONCE:
@@ -129,8 +132,10 @@ class MenuOverlay:
             return [MenuItem(Group.MEMBER, typed, "run this command"), *found]
         if found:
             return found
-        # Enter must not perform an action that is merely similar. It gets the parser's advice.
-        no_match = MenuItem(Group.MEMBER, typed, explain_no_match(typed, self.items))
+        # Enter must not perform an action that is merely similar. It gets the parser's advice if the
+        # text may be a mistyped command, and otherwise does nothing.
+        command = typed if self.filter_name or is_scene_command(typed) else ""
+        no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
         return [no_match, *similar_items(typed, self.items)]
 
     def _is_command(self, typed: str, *, has_matches: bool) -> bool:
