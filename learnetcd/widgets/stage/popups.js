@@ -25,7 +25,9 @@ export function menu(target, frame, send) {
     const write = () => send({ do: "put", target, words: field.value });
     /** @type {(label: string, mode: string) => HTMLElement} */
     const read = (label, mode) =>
-      button(label, () => send({ do: "get", target, words: `${field.value.split("=")[0].trim() || "x"} ${mode}` }));
+      button(label, () =>
+        send({ do: "get", target, words: `${field.value.split("=")[0].trim() || "x"} ${mode}` }),
+      );
     field.onkeydown = (event) => event.key === "Enter" && !isShortcut(event) && write();
     return [
       item(`Crash ${member.name}`, "crash"),
@@ -47,7 +49,12 @@ export function menu(target, frame, send) {
   const message = kind === "message" && frame.messages.find((one) => one.id === first);
   if (message) {
     const content = html("code", {}, message.detail);
-    return [content, item("Drop it", "drop"), item(message.held ? "Release it" : "Delay it", "hold"), item("Deliver it now", "deliver")];
+    return [
+      content,
+      item("Drop it", "drop"),
+      item(message.held ? "Release it" : "Delay it", "hold"),
+      item("Deliver it now", "deliver"),
+    ];
   }
   return [];
 }
