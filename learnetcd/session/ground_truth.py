@@ -19,9 +19,11 @@ from dataclasses import replace
 from enum import StrEnum
 from functools import cached_property
 
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.quorum import majority
+from learnetcd.core.raft.rules import DEFAULT_RULES
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.disk_faults import LYING
 from learnetcd.simulator.world import World
@@ -119,14 +121,43 @@ class GroundTruth:
     @cached_property
     def risk(self) -> str:
         """Why even a committed entry could be lost in this run; empty if it cannot."""
-        world = self.world
-        if any(world.config(member).rules.broken for member in world.member_ids):
-            return "with a safety rule disabled"
-        if any(world.machine(member).disk_fault == LYING for member in world.member_ids):
+        if self.disabled_log_rules:
+            return f'with the rule "{self.disabled_log_rules[0]}" off'
+        if self.lying_disks:
             return "with a disk that lies"
-        if world_queries.has_violation(world):
+        if world_queries.has_violation(self.world):
             return "after a violation of safety"
         return ""
+
+    @property
+    def read_risk(self) -> str:
+        """Why even a linearizable read could be stale in this run; empty if it cannot."""
+        for name in self.disabled_rules:
+            if BROKEN_RULES[name].rule == "serve_read":
+                return f'with the rule "{name}" off'
+        return self.risk
+
+    @cached_property
+    def disabled_rules(self) -> list[str]:
+        """The names of the safety rules that are off on any member."""
+        names: set[str] = set()
+        for member in self.world.member_ids:
+            rules = self.world.config(member).rules
+            if rules is not DEFAULT_RULES:
+                names.update(rules.broken)
+        return sorted(names)
+
+    @property
+    def disabled_log_rules(self) -> list[str]:
+        """Those of `disabled_rules` that protect the log, as opposed to reads or TTLs."""
+        others = ("serve_read", "let_expire")
+        return [name for name in self.disabled_rules if BROKEN_RULES[name].rule not in others]
+
+    @property
+    def lying_disks(self) -> list[int]:
+        """The members whose disks report syncs without saving anything."""
+        world = self.world
+        return [member for member in world.member_ids if world.machine(member).disk_fault == LYING]
 
     @cached_property
     def logs(self) -> dict[int, RaftLog]:

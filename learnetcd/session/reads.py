@@ -80,8 +80,8 @@ def _caveats(world: World, member: int) -> Iterator[str]:
     if missing > 0 and world.alive(member):
         entries = count(missing, "committed entry", "committed entries")
         yield f"{member_name(member)}'s own store is behind: it lacks {entries}"
-    if truth.risk:
-        yield f"{truth.risk}, even a linearizable read may be stale"
+    if truth.read_risk:
+        yield f"{truth.read_risk}, even a linearizable read may be stale"
 
 
 def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:

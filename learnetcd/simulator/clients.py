@@ -19,7 +19,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from learnetcd.core.member.request import MemberResponse, Outcome, Request, WatchRequest
+from learnetcd.core.member.request import (
+    MemberResponse,
+    Outcome,
+    Request,
+    V3MemberResponse,
+    WatchRequest,
+)
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
@@ -63,6 +69,14 @@ class ClientRecord:
             return "watching"
         is_one_shot = isinstance(self.request, WatchRequest) and not self.request.stream
         return "told" if self.notices and is_one_shot else "ended"
+
+    @property
+    def is_connection_refused(self) -> bool:
+        """Whether the member was down, so that the request never reached it."""
+        answer = self.answer
+        if answer is None or isinstance(answer, V3MemberResponse):
+            return False
+        return answer.outcome is Outcome.REFUSED and answer.error is None
 
     @property
     def is_open(self) -> bool:

@@ -21,6 +21,7 @@ from learnetcd.stage.board import Board
 from learnetcd.stage.captions import BeatText, beat_text, opening_text
 from learnetcd.stage.captions.endings import ending_caption, is_uneventful
 from learnetcd.stage.captions.text import build_text
+from learnetcd.stage.captions.written import named_event
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.labels import label_members, label_rows
 from learnetcd.stage.memory import BeatPart
@@ -54,6 +55,9 @@ HEADLINES = (
     "request",
 )
 """A written beat takes its kind and label from the first of these that it covers."""
+
+ALARMS = frozenset({"two-leaders", "no-quorum", "violation"})
+"""These topics keep Raft's caption in every picture."""
 
 FAULTS = frozenset({"crash", "restart", "partition", "action"})
 """A written beat that covers one of these is about it too."""
@@ -100,15 +104,17 @@ class Passage:
     @cached_property
     def text(self) -> BeatText:
         """The caption: the author's, or else the picture's, or else Raft's."""
-        text = self._raft_text()
+        events = self._raft_texts()
+        if self._caption:
+            text = self._written_text(self._caption, events)
+        else:
+            # A part with a label, such as an election or a commit, is the one to report.
+            labeled = [event for event in events if event.label]
+            text = (labeled or events)[-1]
+            if text.topic not in ALARMS:
+                text = self._picture_text(text) or text
         if self._picture and self.parts and text.kind not in NEWS:
-            text = text._replace(label="")  # a rejected transaction is "committed", too
-        if caption := self._caption:
-            return text._replace(caption=caption.text, why=caption.why or text.why)
-        if text.topic in ("two-leaders", "no-quorum"):
-            return text  # these matter in every picture
-        if self._picture and (description := self._picture.describe(self.situation)):
-            return text._replace(caption=description)
+            return text._replace(label="")  # a rejected transaction is "committed", too
         return text
 
     @cached_property
@@ -142,18 +148,34 @@ class Passage:
         listed = [element for noun in nouns for element in noun.elements]
         return replace(beat, subjects=with_context(board, listed) or beat.subjects)
 
-    def _raft_text(self) -> BeatText:
-        """The text of the part that matters most."""
+    def _raft_texts(self) -> list[BeatText]:
+        """The text of each part."""
         if not self.parts:
-            return opening_text(frame_from_world(self.situation.world))
-        texts = [beat_text(part.span, self.situation.client_names) for part in self.parts]
-        if not self._caption:
-            # A part with a label, such as an election or a commit, is the one to report.
-            labeled = [text for text in texts if text.label]
-            return (labeled or texts)[-1]
-        main = min(reversed(texts), key=_importance)  # of equally important ones, the last
-        faults = [subject for text in texts if text.kind in FAULTS for subject in text.subjects]
-        return main._replace(subjects=(*main.subjects, *faults))
+            return [opening_text(frame_from_world(self.situation.world))]
+        return [beat_text(part.span, self.situation.client_names) for part in self.parts]
+
+    def _picture_text(self, main: BeatText) -> BeatText | None:
+        """The picture's caption and reason, if it has something to report, in place of Raft's."""
+        caption = self._picture.describe(self.situation) if self._picture else None
+        if caption is None:
+            return None
+        text = build_text(main.kind, caption, self.situation.world, main.focus)
+        return text._replace(caption=caption.sentence, label=main.label)
+
+    def _written_text(self, caption: Caption, events: list[BeatText]) -> BeatText:
+        """The author's caption, with the reason and the emphasis of the event that it names."""
+        main = min(reversed(events), key=_importance)  # of equally important ones, the last
+        faults = [subject for text in events if text.kind in FAULTS for subject in text.subjects]
+        if shown := self._picture_text(main):
+            events = [*events, shown]
+        named = named_event(caption.text, events) or main._replace(why="", citation="", topic="")
+        return named._replace(
+            kind=main.kind,
+            label=main.label,
+            caption=caption.text,
+            why=caption.why or named.why,
+            subjects=(*named.subjects, *faults),
+        )
 
     def _build_beat(self) -> Beat:
         situation = self.situation
@@ -178,7 +200,9 @@ class Passage:
         caption = ending_caption(self.parts[-1].span, rounds)
         if caption is None:
             return None
-        return build_text(self.text.kind, caption._replace(label=self.text.label))
+        return build_text(
+            self.text.kind, caption._replace(label=self.text.label), self.situation.world
+        )
 
     def _without_earlier_responses(self, frame: Frame) -> Frame:
         """Hide the responses from before a typed command, which would look like its own."""

@@ -32,7 +32,8 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_r
 from learnetcd.session.build_views.step_narration import StepNarrator
 from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.session.explain.v3_causes import explain_v3_response, explain_watch_resumption
-from learnetcd.session.explain.waits import explain_wait
+from learnetcd.session.explain.waits import explain_silence, explain_wait
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.session.views import Narration
 from learnetcd.simulator import world_queries
@@ -222,7 +223,7 @@ def explain_client(timeline: Timeline, narrator: TimelineNarrator, request_id: i
         title = f"{subject} is still pending."
         return Explanation(title, (*wait.lines, *reality), finding=wait.awaited)
     if record.answer.outcome is Outcome.WAITING:
-        return _explain_watcher(record, subject)
+        return _explain_watcher(outcomes.truth, record, subject)
     outcome = outcome_text(record.outcome)
     result = result_text(record)
     summary = outcome if result == outcome else f"{outcome}, {result}"
@@ -230,11 +231,20 @@ def explain_client(timeline: Timeline, narrator: TimelineNarrator, request_id: i
     lines = (*_explain_response(narrator, record), *_explain_timeout(timeline, record), *reality)
     if record.outcome == "unknown" and record.answer.error is None:
         title = f"{subject} got no response, so its outcome is unknown."
-    if record.outcome == "done" and outcomes.truth.risk:
-        lines += (("-", f"{outcomes.truth.risk}, these guarantees may not hold", ""),)
+    if record.outcome == "done":
+        lines += _explain_risk(outcomes.truth, record)
     if missed_change(world, record):
         return Explanation(f"{title} That is stale.", lines, finding="stale")
     return Explanation(title, lines)
+
+
+def _explain_risk(truth: GroundTruth, record: ClientRecord) -> tuple[Line, ...]:
+    """What a disabled rule or a lying disk could do to a successful request."""
+    if not is_read(record.request) and truth.risk:
+        return (("-", f"{truth.risk}, even a committed write can be lost", ""),)
+    if is_read(record.request) and truth.read_risk:
+        return (("-", f"{truth.read_risk}, even a linearizable read may be stale", ""),)
+    return ()
 
 
 def _explain_timeout(timeline: Timeline, record: ClientRecord) -> list[Line]:
@@ -246,11 +256,13 @@ def _explain_timeout(timeline: Timeline, record: ClientRecord) -> list[Line]:
     return [(" ", "just before the timeout:", ""), *wait.lines]
 
 
-def _explain_watcher(record: ClientRecord, subject: str) -> Explanation:
+def _explain_watcher(truth: GroundTruth, record: ClientRecord, subject: str) -> Explanation:
     name = member_name(record.member)
     notified = f"{name} notifies a watcher when it applies the change"
     symbol = "+" if record.notices else "-"
     lines: list[Line] = [(symbol, notified, "")]
+    if record.watches and truth.world.alive(record.member):
+        lines += explain_silence(truth, record.member)
     if isinstance(record.request, V3Request):
         lines.append(explain_watch_resumption(record))
     else:
@@ -277,7 +289,7 @@ def _explain_response(narrator: TimelineNarrator, record: ClientRecord) -> list[
         return [("-", text, f"etcd: {code}request timed out")]
     if isinstance(request, V3Request) and isinstance(response, V3MemberResponse):
         return list(explain_v3_response(narrator, record, request, response))
-    if response.outcome is Outcome.REFUSED and response.error is None:
+    if record.is_connection_refused:
         return [("-", f"{name} refused the connection, so nothing changed", "")]
     if isinstance(request, KeyRequest) and request.method is Method.GET:
         return _explain_v2_read(request.read, name, response.etcd_index)

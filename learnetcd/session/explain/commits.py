@@ -269,6 +269,11 @@ def _with_missing_acks(
             lines.append((" ", _describe_needed_acks(able or tuple(silent), count), ""))
             missing.update(silent)
     lines += [_replication_status(truth, leader.id, voter, index) for voter in sorted(missing)]
+    if missing:
+        for learner in leader.configuration.learners:
+            lines.append(
+                (" ", f"{member_name(learner)}: a learner does not count", "Thesis §4.2.1")
+            )
     needs = tuple(voter for voter in sorted(missing) if not truth.has_later_term(voter, leader.id))
     return replace(explanation, lines=tuple(lines), needs=needs)
 

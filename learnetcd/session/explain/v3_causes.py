@@ -51,6 +51,7 @@ EARLY_REJECTION_REASONS = {
     errors.KEY_NOT_PROVIDED: "a key must not be empty",
     errors.NOT_LEADER: "only the leader tracks the TTLs of leases",
     errors.REQUEST_TOO_LARGE: "the request is larger than --max-request-bytes",
+    errors.NOT_FOR_LEARNERS: "a learner serves only serializable reads and its status",
     errors.NO_SPACE: "the database has reached --quota-backend-bytes",
 }
 """The reasons why a member rejects a request without examining its keys."""

@@ -85,13 +85,18 @@ def _explain_follower(world: World, raft: Raft) -> Explanation:
         return Explanation(
             f"{name} is a learner: it receives the log, but never starts an election."
         )
+    if not raft.configuration.is_voter(raft.id):
+        return Explanation(f"{name} is not in its own list of voters, so it starts no elections.")
     if raft.leader != NO_MEMBER:
         leader = member_name(raft.leader)
-        contact = ("+", f"it heard from {leader} {_time_since_contact(raft)}", ELECTION)
+        lines = [("+", f"it heard from {leader} {_time_since_contact(raft)}", ELECTION)]
         title = f"{name} follows {leader}, the leader of term {raft.term}."
+        if (raft.leader, raft.id) in world.cuts:
+            cut = ("-", f"the link from {leader} is cut, so no more heartbeats arrive", ELECTION)
+            lines.append(cut)
         if news := _news_of_leader(world, raft.leader):
-            return Explanation(title, (contact, (" ", f"{name} does not know yet that {news}", "")))
-        return Explanation(title, (contact,))
+            lines.append((" ", f"{name} does not know yet that {news}", ""))
+        return Explanation(title, tuple(lines))
     left = raft.election_timeout - raft.election_elapsed
     if raft.vote == NO_MEMBER:
         voted = f"it has not voted in term {raft.term}"
@@ -141,11 +146,14 @@ def explain_not_leader(world: World, member: int) -> Explanation:
         follower = _explain_follower(world, raft)
         title = f"{name} is not the leader: it is not a candidate."
         return Explanation(title, ((" ", follower.title, ""), *follower.lines))
-    votes = count(sum(role.votes.values()), "vote")
+    granted = sum(role.votes.values())
+    votes = f"{count(granted, 'vote')} in term {raft.term}"
+    if role.pre_vote:
+        votes = f"{count(granted, 'pre-vote')} for term {raft.term + 1}"
     needed = votes_needed(raft)
     lines = [_describe_voter_response(world, raft, role, voter) for voter in _voters(raft)]
     return Explanation(
-        f"{name} is not the leader yet: it has {votes} in term {raft.term}, and needs {needed}.",
+        f"{name} is not the leader yet: it has {votes}, and needs {needed}.",
         tuple(sorted(lines, key=_obstacles_first)),
         needs=tuple(voter for voter in _voters(raft) if not role.votes.get(voter)),
     )
@@ -159,6 +167,9 @@ def _obstacles_first(line: Line) -> int:
 def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: int) -> Line:
     """One voter's response to a candidate."""
     name = member_name(voter)
+    if role.votes.get(voter) and role.pre_vote:
+        text = "it counts its own pre-vote" if voter == raft.id else f"{name} would vote for it"
+        return ("+", text, "Thesis §9.6")
     if role.votes.get(voter):
         text = "it voted for itself" if voter == raft.id else f"{name} granted its vote"
         return ("+", text, ELECTION)
@@ -170,11 +181,29 @@ def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: i
         verdict = _vote_verdict(world, voter, raft)
         because = f": {verdict.because()}" if verdict and not verdict.allowed else ""
         return ("-", f"{name} rejected the request{because}", ELECTION)
+    return _describe_silent_voter(world, raft, voter)
+
+
+def _describe_silent_voter(world: World, raft: Raft, voter: int) -> Line:
+    """Why a candidate has no response from a voter."""
+    name = member_name(voter)
+    links = {(raft.id, voter), (voter, raft.id)}
     if not world.alive(voter):
         return (" ", f"{name} is down", "")
-    if {(raft.id, voter), (voter, raft.id)} & world.cuts:
+    if world.paused(voter):
+        return (" ", f"{name} is paused", "")
+    if links & world.cuts:
         return (" ", f"{name} has not responded: the link is cut", "")
-    return (" ", f"{name} has not responded yet", "")
+    in_flight = [packet.message for packet in world.packets() if packet.link in links]
+    # A member does not ignore the election of a leadership transfer.
+    is_transfer = any(isinstance(sent, RequestVote) and sent.transfer for sent in in_flight)
+    if not is_transfer and _vote_verdict(world, voter, raft) is None:
+        leader = world.member(voter).raft.leader
+        cause = "is the leader" if leader == voter else f"has just heard from {member_name(leader)}"
+        return ("-", f"{name} ignores the request, because it {cause}", "Raft §6; Thesis §4.2.3")
+    if in_flight or world_queries.local_work(world, [raft.id, voter]):
+        return (" ", f"{name} has not responded yet", "")
+    return ("-", f"no response is coming from {name}: a message was lost or ignored", "")
 
 
 def _voters(raft: Raft) -> list[int]:

@@ -28,6 +28,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import message_text
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
+from learnetcd.text import count
 
 READ_INDEX = "Thesis §6.4"
 
@@ -72,6 +73,24 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     wait = _wait_for_entry(outcomes, record)
     rule = ("-", f"{name} responds only after it has applied the entry", "Raft §5.3")
     return Wait(wait.awaited, [rule, *wait.lines])
+
+
+def explain_silence(truth: GroundTruth, member: int) -> list[Line]:
+    """What keeps a running member from applying new changes, and so from notifying its watchers."""
+    world = truth.world
+    name = member_name(member)
+    lines: list[Line] = []
+    if peers := sorted(sender for sender, receiver in world.cuts if receiver == member):
+        partition = f"a network partition cuts {name} off from {join_member_names(peers)}"
+        if truth.leader in peers or not world_queries.reaches_a_quorum(world, member):
+            lines.append(("-", partition, ""))
+    if not lines:
+        lines = _leader_problems(truth, member) or _unreachable_majority(world, member)
+    missing = truth.commit_index - world.member(member).applied_index
+    if missing > 0:
+        entries = count(missing, "committed entry", "committed entries")
+        lines.append(("-", f"{name} is behind: it has yet to apply {entries}", ""))
+    return lines
 
 
 def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:

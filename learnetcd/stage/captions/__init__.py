@@ -1,11 +1,12 @@
 """Captions: one sentence for each beat, and the reason behind it.
 
-The caption says what happened in this run. The reason states the rule of Raft that made it happen.
+The caption says what happened in this run. The function that recognizes a cause returns its
+sentence, its reason (see `reasons`) and the elements to emphasize together, as a `Caption`.
 Where a member is wrong about the cluster, the caption also says what is true
 (`learnetcd.session.ground_truth`).
 
-Modules, in reading order: `phrases`, `elections`, `replication`, `requests`, `actions`, `messages`,
-`text`, `endings`.
+Modules, in reading order: `phrases`, `elections`, `replication`, `requests`, `store`, `actions`,
+`messages`, `text`, `written`, `advice`, `endings`.
 """
 
 from learnetcd.stage.captions.text import BeatText, beat_text, opening_text, shorten

@@ -4,88 +4,136 @@ from __future__ import annotations
 
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.disks import disk_faults
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import NO_REASON, Reason, disks, elections, faults, requests, safety
 from learnetcd.stage.sentence import Actor, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
 
+DISK_FAULTS = {
+    disk_faults.FULL: "{who:'s} disk is full, so its next write will fail.",
+    disk_faults.TORN: "{who} will lose power in the middle of its next write.",
+    disk_faults.LYING: "{who:'s} disk now reports fsyncs without saving anything.",
+    disk_faults.FLIPPED: "A byte in {who:'s} WAL is corrupt.",
+}
 
-def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption:
-    """The caption of any action except a request."""
+
+def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:
+    """The caption of any action except a request; None if the trace's sentence will do."""
     match step.decision:
         case decisions.Crash() as crash:
             return _crash(crash, who, span)
-        case decisions.Restart(member=member) if span.after.alive(member):
-            template = "{who} restarts as a follower, with the term, vote and log from its disk."
-            return say(template, who=who, label=f"{who.name} restarts")
-        case decisions.Restart():
-            return say("{who} cannot restart from its disk.", who=who)
+        case decisions.Restart(member=member):
+            return _restart(member, span.after)
+        case decisions.StartMember():
+            return say("{who} starts with an empty disk.", disks.EMPTY_DISK, who=who)
         case decisions.Pause() if _loses_quorum(span):
             template = "{who} is paused. No majority is left, so no new write can commit."
-            return say(template, who=who, topic="no-quorum")
+            return say(template, _no_quorum(span.after), who=who)
         case decisions.Pause():
-            return say("{who} is paused, but its clock keeps running.", who=who)
+            return say("{who} is paused, but its clock keeps running.", faults.PAUSE, who=who)
         case decisions.Resume():
-            return say("{who} resumes, unaware of what happened in the meantime.", who=who)
-        case decisions.Transfer(target=target):
-            template = "{who} is asked to transfer leadership to {target}."
-            return say(template, who=who, target=CaptionSubject(target))
-        case decisions.SetRule(rule=rule, on=is_on):
-            state = "on" if is_on else "off"
-            return say('The safety rule "{rule}" is turned {state}.', rule=rule, state=state)
-        case decisions.Cancel():
-            return say("{client} {client:disconnect} from {who}.", client=client, who=who)
+            template = "{who} resumes, unaware of what happened in the meantime."
+            return say(template, faults.PAUSE, who=who)
+        case decisions.FailDisk(member=member, fault=fault) if fault in DISK_FAULTS:
+            reason = Reason("disk-fault", disk_faults.describe_fault(member, fault))
+            return say(DISK_FAULTS[fault], reason, who=who)
         case _:
-            return _network_action(step, span)
+            return _command(step, who, client, span) or _network_action(step, span)
 
 
 def failed_write_caption(who: CaptionSubject, span: Span) -> Caption:
     """The caption of a beat in which an earlier disk fault stops a member."""
     template = "{who} stops, because a write to its disk fails."
-    label = f"{who.name} stops"
+    reason = disks.failed_write(span.before, who.members[0])
     if _loses_quorum(span):
-        return say(template + " No majority is left.", who=who, label=label, topic="no-quorum")
-    return say(template, who=who, label=label)
+        template += " No majority is left."
+        reason = faults.NO_QUORUM.given(reason.facts, faults.describe_best_reach(span.after))
+    return say(template, reason, who=who, label=f"{who.name} stops")
 
 
-def _network_action(step: Step, span: Span) -> Caption:
+def _command(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:
+    match step.decision:
+        case decisions.Transfer(target=target):
+            template = "{who} is asked to transfer leadership to {target}."
+            return say(template, elections.TRANSFER, who=who, target=CaptionSubject(target))
+        case decisions.SetRule(rule=rule, on=is_on):
+            template = 'The safety rule "{rule}" is turned {state}.'
+            state = "on" if is_on else "off"
+            return say(template, safety.rule_switched(rule, is_on=is_on), rule=rule, state=state)
+        case decisions.Cancel(request_id=request_id):
+            record = span.before.clients.get(request_id)
+            reason = requests.disconnected(record) if record else NO_REASON
+            return say("{client} {client:disconnect} from {who}.", reason, client=client, who=who)
+        case _:
+            return None
+
+
+def _network_action(step: Step, span: Span) -> Caption | None:
     match step.decision:
         case decisions.Cut() if _loses_quorum(span):
             sentence = "This partition leaves no side with a majority, so no new write can commit."
-            return Caption(sentence, label="partition", topic="no-quorum")
+            return Caption(sentence, _no_quorum(span.after), label="partition")
         case decisions.Cut():
-            return Caption(_describe_partition(span.after), label="partition")
+            return Caption(_describe_partition(span.after), faults.PARTITION, label="partition")
         case decisions.Heal():
             return _heal(span)
         case decisions.Hold(sender=sender, receiver=receiver):
-            template = "A message from {sender} to {receiver} is delayed."
-            return say(template, sender=CaptionSubject(sender), receiver=CaptionSubject(receiver))
+            return say(
+                "A message from {sender} to {receiver} is delayed.",
+                faults.UNRELIABLE,
+                sender=CaptionSubject(sender),
+                receiver=CaptionSubject(receiver),
+            )
         case decisions.Release(receiver=receiver):
             template = "The delayed message continues to {receiver}."
-            return say(template, receiver=CaptionSubject(receiver))
+            return say(template, faults.UNRELIABLE, receiver=CaptionSubject(receiver))
         case decisions.Duplicate(sender=sender):
             template = "The network duplicates a message from {sender}."
-            return say(template, sender=CaptionSubject(sender))
+            return say(template, faults.UNRELIABLE, sender=CaptionSubject(sender))
         case _:
-            return Caption(step.sentence)
+            return None
 
 
 def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     verb = "stops" if crash.is_clean else "crashes"
     label = f"{who.name} {verb}"
+    reason = faults.CRASH
     if _loses_quorum(span):
         template = "{who} {verb}. No majority is left, so no new write can commit."
-        return say(template, who=who, verb=verb, label=label, topic="no-quorum")
-    if crash.is_clean:
+        reason = _no_quorum(span.after)
+    elif disks.is_lying(span.before, crash.member):
+        template = "{who} {verb}, and loses whatever its disk only pretended to save."
+        reason = disks.lying_disk(crash.member, topic="crash")
+    elif crash.is_clean:
         template = "{who} shuts down, and keeps its data."
     elif crash.member == GroundTruth(span.before).leader:
         template = "The leader {who} crashes, so its heartbeats stop."
     else:
         template = "{who} crashes. Only the data on its disk survives."
-    return say(template, who=who, label=label)
+    return say(template, reason, who=who, verb=verb, label=label)
+
+
+def _restart(member: int, world: World) -> Caption:
+    who = CaptionSubject(member)
+    if not world.alive(member):
+        return say("{who} cannot restart from its disk.", NO_REASON, who=who)
+    raft = world.member(member).raft
+    role = "learner" if raft.configuration.is_learner(member) else "follower"
+    template = "{who} restarts as a {role}, with the term, vote and log from its disk."
+    reason = faults.RESTART
+    if "vote-memory" in raft.config.rules.broken:
+        template = "{who} restarts as a {role}, with its term and log, but no vote."
+        reason = reason._replace(states=("vote-memory",))
+    return say(template, reason, who=who, role=role, label=f"{who.name} restarts")
+
+
+def _no_quorum(world: World) -> Reason:
+    return faults.NO_QUORUM.given(faults.describe_best_reach(world))
 
 
 def _loses_quorum(span: Span) -> bool:
@@ -112,14 +160,16 @@ def _describe_partition(world: World) -> str:
 
 def _heal(span: Span) -> Caption:
     if not span.before.cuts:
-        return Caption("All links already work, so there is nothing to heal.")
+        return Caption("All links already work, so there is nothing to heal.", NO_REASON)
     world = span.after
     crossing = [packet for packet in world.packets() if packet.link in span.before.cuts]
     arriving = [packet for packet in crossing if world_queries.will_arrive(world, packet)]
     # Heartbeats have no label, and are not worth a mention.
     rescued = [packet for packet in arriving if message_from_packet(packet, world.now).label]
     if not rescued:
-        return Caption("The network heals, and messages get through again.", label="healed")
+        return Caption(
+            "The network heals, and messages get through again.", faults.HEAL, label="healed"
+        )
     template = "The network heals, so the {messages} still in flight can arrive after all."
     words = "messages" if len(rescued) > 1 else "message"
-    return say(template, messages=messages_noun(words, rescued), label="healed", topic="delayed")
+    return say(template, faults.RESCUED, messages=messages_noun(words, rescued), label="healed")

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import TraceEvent, elections, membership
+from learnetcd.core.raft.messages import TimeoutNow
+from learnetcd.core.raft.roles import Candidate
+from learnetcd.core.tracing import TraceEvent, elections, join_member_names, member_name, membership
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import BOTH_MAJORITIES, Caption, is_joint, messages_noun, say
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import elections as reasons
+from learnetcd.stage.reasons.faults import describe_reach, describe_silence
+from learnetcd.stage.reasons.membership import LEADER_REMOVED, joint
+from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.sentence import Noun, compose
 from learnetcd.stage.spans import Span
 
@@ -19,18 +26,18 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
         case elections.ElectionStarted():
             return _election_started(event, who, span)
         case elections.VoteGranted():
-            return _vote_granted(event, who, span.before)
+            return _vote_granted(event, who, span)
         case elections.VoteRefused():
             return _vote_denied(event, span)
         case elections.CandidateIgnored(candidate=candidate):
             template = "{who} {who:ignore} {candidate}, having heard from a leader recently."
             if event.leader in who.members:
                 template = "{who} {who:ignore} {candidate}, because there is already a leader."
-            return say(template, who=who, candidate=CaptionSubject(candidate))
+            return say(template, reasons.VOTE_IGNORED, who=who, candidate=CaptionSubject(candidate))
         case elections.VoteCounted():
             return _vote_counted(event, who, span.after)
         case elections.ElectionLost():
-            return say("{who} cannot win a majority and {who:give} up.", who=who)
+            return _defeat(who, span)
         case elections.BecameLeader():
             return _elected(event, who, span.after)
         case elections.LeaderSteppedDown():
@@ -39,29 +46,37 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
             template = "{who} {who:accept} {leader} as leader."
             if leader in span.after.member_ids and not span.after.alive(leader):
                 template = "{who} {who:accept} {leader} as leader, unaware that it is down."
-            return say(template, who=who, leader=CaptionSubject(leader))
+            return say(template, reasons.FOLLOW, who=who, leader=CaptionSubject(leader))
         case elections.TimeoutNowSent(target=target):
             template = "{who} sends TimeoutNow to make {target} start an election."
-            return say(template, who=who, target=CaptionSubject(target))
+            return say(template, reasons.TRANSFER, who=who, target=CaptionSubject(target))
         case _:
             return None
 
 
 def _election_started(event: elections.ElectionStarted, who: CaptionSubject, span: Span) -> Caption:
+    step = span.causes[0]
+    member = who.members[0]
+    silence = reasons.describe_missing_leader(span.before, member)
     if event.pre_vote:
-        return say("{who} {who:time} out and {who:ask} for pre-votes first.", who=who)
-    decision = span.causes[0].decision
-    if who.is_plural:
+        template = "{who} {who:time} out and {who:ask} for pre-votes first."
+        return say(template, reasons.PRE_VOTE.given(silence), who=who)
+    template = "{who} times out, votes for itself and requests votes for term {term}."
+    reason = reasons.TIMEOUT.given(silence)
+    if world_queries.role_name(span.before, member) == "candidate":
+        reason = reasons.RETRY.given(describe_reach(span.before, member))
+    if not isinstance(step.decision, decisions.FireTimer | decisions.Campaign):
+        template = "{who} {who:start} term {term} and {who:request} votes."
+        is_transfer = step.packet and isinstance(step.packet.message, TimeoutNow)
+        reason = reasons.TRANSFER if is_transfer else reasons.PRE_VOTE
+    elif who.is_plural:
         template = "{who} time out together, and each votes for itself."
-    elif isinstance(decision, decisions.Campaign) and _is_early(decision.member, span.before):
+    elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
         template = "{who} is forced to time out and requests votes for term {term}."
-    elif _retries_without_quorum(who.members[0], span.before):
+        reason = reasons.FORCED_TIMEOUT
+    elif _retries_without_quorum(member, span.before):
         template = "{who} tries again in term {term}, but cannot reach a majority."
-    elif isinstance(decision, decisions.FireTimer | decisions.Campaign):
-        template = "{who} times out, votes for itself and requests votes for term {term}."
-    else:
-        template = "{who} votes for itself and requests votes for term {term}."
-    return say(template, who=who, term=event.term, label=f"term {event.term}")
+    return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
 
 
 def _retries_without_quorum(member: int, world: World) -> bool:
@@ -71,23 +86,31 @@ def _retries_without_quorum(member: int, world: World) -> bool:
 
 
 def _is_early(member: int, world: World) -> bool:
-    """Whether another member's election timer would have run out first."""
+    """Whether a heartbeat or another member's timeout would have come first."""
+    leader = GroundTruth(world).leader
+    if leader and not describe_silence(world, leader, member):
+        return True
     members = frame_from_world(world).members
     timers = {other.id: other.timer_ms for other in members if other.timer_ms is not None}
     return member in timers and timers[member] > min(timers.values())
 
 
-def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, world: World) -> Caption:
+def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span) -> Caption:
+    world = span.before
     role = world_queries.role_name(world, event.candidate)
+    reason = reasons.VOTE
     if event.pre_vote:
         template = "{who} would vote for {candidate}."
+        reason = reasons.PRE_VOTE
     elif role == "leader":
         template = "{who} {who:vote} for {candidate} too, but the election is already decided."
+        reason = reasons.LATE_VOTE
     elif role == "down" and event.candidate in world.member_ids:
         template = "{who} {who:vote} for {candidate}, unaware that it is down."
     else:
         template = "{who} {who:vote} for {candidate}."
-    return say(template, who=who, candidate=CaptionSubject(event.candidate))
+    reason = bypassed_rule("vote", span.causes, span.after) or reason
+    return say(template, reason, who=who, candidate=CaptionSubject(event.candidate))
 
 
 def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
@@ -108,13 +131,17 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     they = "they" if who.is_plural else "it"
     log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
-    return say(template, who=who, whom=whom, they=they, log=log)
+    reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=_is_behind(event))
+    return say(template, reason, who=who, whom=whom, they=they, log=log)
+
+
+def _is_behind(event: elections.VoteRefused) -> bool:
+    return any(clause.name == "candidate's log is up to date" for clause in event.verdict.unmet)
 
 
 def _rejection_template(event: elections.VoteRefused) -> str:
     facts = event.verdict.facts
-    unmet = [clause.name for clause in event.verdict.unmet]
-    if "candidate's log is up to date" in unmet:
+    if _is_behind(event):
         return "{who} {who:reject} {whom}: the candidate's {log} is behind."
     if facts.vote:
         return "{who} {who:reject} {whom}: {they} {who:have} already voted in this term."
@@ -125,11 +152,44 @@ def _rejection_template(event: elections.VoteRefused) -> str:
 
 def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, world: World) -> Caption:
     if is_joint(world, who.members[0]):
-        return say("A vote reaches {who}, but " + BOTH_MAJORITIES, who=who)
+        reason = joint("vote-counted", world, who.members[0])
+        return say("A vote reaches {who}, but " + BOTH_MAJORITIES, reason, who=who)
     template = "A vote reaches {who}, but a majority takes {needed}."
     if world_queries.role_name(world, who.members[0]) == "pre-candidate":
         template = "A pre-vote reaches {who}, but a majority takes {needed}."
-    return say(template, who=who, needed=event.needed)
+        return say(template, reasons.PRE_VOTE, who=who, needed=event.needed)
+    return say(template, reasons.MAJORITY, who=who, needed=event.needed)
+
+
+def _defeat(who: CaptionSubject, span: Span) -> Caption:
+    """The caption of a lost election. If the candidate's log is behind, the logs show why."""
+    sentence = compose("{who} cannot win a majority and {who:give} up.", who=who)
+    candidate = who.members[0]
+    voters = _rejecting_voters(candidate, span)
+    logs = GroundTruth(span.before).logs
+    ends = {member: (log.last_term, log.last_index) for member, log in logs.items()}
+    if not all(voter in ends and ends[voter] > ends[candidate] for voter in voters):
+        facts = f"{join_member_names(voters)} rejected {member_name(candidate)}."
+        return Caption(sentence, reasons.DEFEAT.given(facts))
+    theirs, own = (
+        reasons.describe_log(member, logs[member].last_index, logs[member].last_term)
+        for member in (candidate, voters[0])
+    )
+    evidence = []
+    for member in (candidate, *voters):
+        evidence += [f"member-{member}", f"entry-{member}-{logs[member].last_index}"]
+    reason = reasons.LOG_BEHIND.given(f"{theirs}, but {own}.")
+    return Caption(sentence, reason, evidence=tuple(evidence))
+
+
+def _rejecting_voters(candidate: int, span: Span) -> list[int]:
+    role = span.before.member(candidate).raft.role
+    votes = dict(role.votes) if isinstance(role, Candidate) else {}
+    for step in span.steps:
+        for member, event in step.events:
+            if member == candidate and isinstance(event, elections.VoteCounted):
+                votes[event.voter] = event.granted
+    return sorted(voter for voter, is_granted in votes.items() if not is_granted)
 
 
 def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -> Caption:
@@ -144,12 +204,14 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
         they = "they" if len(rivals) > 1 else "it"
         others = CaptionSubject(*rivals)
         sentence = compose(template, who=who, term=event.term, rivals=others, they=they)
-        return Caption(sentence, label, topic="two-leaders")
+        return Caption(sentence, reasons.TWO_LEADERS, label)
     votes = "both the old and the new majority"
+    reason = joint("elected", world, winner)
     if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
         votes = f"{len(event.voters)} of {len(everyone)} votes, a majority,"
+        reason = reasons.ELECTED
     template = "{who} has {votes} and becomes the leader of term {term}."
-    return say(template, who=who, votes=votes, term=event.term, label=label)
+    return say(template, reason, who=who, votes=votes, term=event.term, label=label)
 
 
 def _other_leaders(world: World, leader: int) -> list[int]:
@@ -169,8 +231,10 @@ def _stepped_down(event: elections.LeaderSteppedDown, who: CaptionSubject, span:
         term = messages_noun(f"term {event.term}", [step.packet])
         sender = CaptionSubject(step.packet.sender)
         template = "{who} learns of {term} from {sender} and steps down."
-        return say(template, who=who, term=term, sender=sender, label=label)
+        return say(template, reasons.HIGHER_TERM, who=who, term=term, sender=sender, label=label)
     if step.has(membership.ConfigurationChanged):
-        return say("{who} is no longer a voter, so it steps down.", who=who, label=label)
+        template = "{who} is no longer a voter, so it steps down."
+        return say(template, LEADER_REMOVED, who=who, label=label)
     template = "{who} has not heard from a majority in time, so it steps down."
-    return say(template, who=who, label=label)
+    reason = reasons.CHECK_QUORUM.given(describe_reach(span.after, who.members[0]))
+    return say(template, reason, who=who, label=label)

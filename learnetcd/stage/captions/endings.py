@@ -16,8 +16,11 @@ from learnetcd.core.tracing import elections, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.world import World
+from learnetcd.stage.captions.advice import suggestions
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import faults
+from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step, Tracer
 
@@ -41,22 +44,40 @@ def ending_caption(span: Span, rounds: int) -> Caption | None:
     world = span.after
     if not _is_at_rest(world):
         return None
-    suggestions = _suggestions(world)
-    advice = suggestions[rounds % len(suggestions)]  # they take turns
+    caption = _describe_rest(span)
+    if choices := suggestions(world):
+        advice = choices[rounds % len(choices)]  # they take turns
+        sentence = Sentence(caption.sentence, f" Try {advice.action}.")
+        return Caption(sentence, caption.reason.given(advice.note))
+    return caption
+
+
+def _describe_rest(span: Span) -> Caption:
+    world = span.after
     cause = span.causes[0].cause if span.causes else None
     if cause and cause.kind == "timeout":
-        who = CaptionSubject(cause.member)
-        template = "{who} tries again, but cannot win a majority. Try {advice}."
-        return say(template, who=who, advice=advice, topic="stalled")
+        template = "{who} tries again, but cannot win a majority."
+        reason = faults.STALLED.given(_describe_defeats(world, cause.member))
+        return say(template, reason, who=CaptionSubject(cause.member))
     if not GroundTruth(world).has_quorum:
-        template = "Without a majority, nothing more can commit. Try {advice}."
-        return say(template, advice=advice, topic="stalled")
+        reason = faults.NO_QUORUM._replace(topic="stalled").given(faults.describe_best_reach(world))
+        return say("Without a majority, nothing more can commit.", reason)
     if cause or world_queries.has_candidate(world):
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
-        template = "{leader} leads the majority, and nothing more will change. Try {advice}."
-        return say(template, leader=leader, advice=advice, topic="stalled")
-    template = "Nothing more will happen, except heartbeats. Try {advice}."
-    return say(template, advice=advice, topic="idle")
+        template = "{leader} leads the majority, and nothing more will change."
+        return say(template, faults.IDLE, leader=leader)
+    return say("Nothing more will happen, except heartbeats.", faults.IDLE)
+
+
+def _describe_defeats(world: World, candidate: int) -> str:
+    """Say why a member loses one election after another."""
+    if reach := faults.describe_reach(world, candidate):
+        return reach
+    leader = GroundTruth(world).leader
+    if not leader:
+        return ""
+    silence = faults.describe_silence(world, leader, candidate)
+    return f"{silence} The majority still follows {member_name(leader)}.".lstrip()
 
 
 def _is_at_rest(world: World) -> bool:
@@ -97,20 +118,3 @@ def _may_depose_a_leader(step: Step, world: World) -> bool:
     requests = [packet for packet in step.sent if isinstance(packet.message, RequestVote)]
     voters = [packet.receiver for packet in requests if world_queries.will_arrive(world, packet)]
     return any(world.member(voter).raft.leader for voter in voters if not world.paused(voter))
-
-
-def _suggestions(world: World) -> list[str]:
-    """The repairs that the cluster needs, or else some ways to disturb it."""
-    repairs = []
-    if world.cuts:
-        repairs.append("healing the network")
-    for member in world.member_ids:
-        if not world.alive(member):
-            repairs.append(f"restarting {member_name(member)}")
-        elif world.paused(member):
-            repairs.append(f"resuming {member_name(member)}")
-    if repairs and (world_queries.has_candidate(world) or not world_queries.can_commit(world)):
-        return repairs
-    if repairs or len(world.member_ids) == 1:
-        return [*repairs, "writing a key"]
-    return ["partitioning the network", "writing a key", "crashing the leader"]

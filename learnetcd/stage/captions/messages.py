@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from learnetcd.core.raft.entry import Entry
-from learnetcd.core.raft.messages import AppendEntries
-from learnetcd.core.tracing import replication
+from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
+from learnetcd.core.tracing import member_name, replication
 from learnetcd.session.ground_truth import GroundTruth
-from learnetcd.simulator import decisions
+from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, messages_noun, say
 from learnetcd.stage.frames import message_from_packet
 from learnetcd.stage.labels import clip, entry_text
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import NO_REASON, elections, faults, leases
 from learnetcd.stage.sentence import Noun, compose
 from learnetcd.stage.spans import Span
 
@@ -27,21 +28,25 @@ MESSAGE_NOUNS = {
 }
 
 
-def idle_caption(span: Span) -> str:
+def idle_caption(span: Span) -> Caption:
     """The caption of a beat without a cause."""
     if heartbeats := _describe_heartbeats(span):
-        return heartbeats
+        return Caption(heartbeats, elections.HEARTBEAT)
     arrivals = [step.packet for step in span.steps if step.packet]
     drops = [step for step in span.steps if isinstance(step.decision, decisions.Drop)]
     if lost := [step.packet for step in drops if step.packet]:
         links = tuple(f"link-{min(packet.link)}-{max(packet.link)}" for packet in lost)
         receivers = CaptionSubject(*(packet.receiver for packet in lost))
         template = "The {messages} to {receivers} are lost."
-        return compose(template, messages=Noun("messages", "plain", links), receivers=receivers)
+        reason = faults.LOST.given(_describe_loss(lost[0], span.after))
+        return say(template, reason, messages=Noun("messages", "plain", links), receivers=receivers)
     if arrivals:
         messages = messages_noun("messages", arrivals)
-        return compose("The last {messages} arrive and change nothing.", messages=messages)
-    return "Time passes, and nothing changes."
+        return say("The last {messages} arrive and change nothing.", NO_REASON, messages=messages)
+    reason = elections.LEADERLESS
+    if world_queries.has_leader(span.after):
+        reason = leases.countdown(span.after)
+    return Caption("Time passes, and nothing changes.", reason)
 
 
 def loss_caption(span: Span) -> Caption:
@@ -55,14 +60,25 @@ def loss_caption(span: Span) -> Caption:
     template = "{sender:'s} {message} to {receivers} is lost."
     if all(packet.link in world.cuts for packet in alike):
         template = "{sender:'s} {message} cannot reach {receivers}."
-    topic = "lost-copy" if _new_entries(main, world) else ""
+    reason = faults.LOST
+    if _new_entries(main, world):
+        reason = faults.LOST_COPY
+    elif isinstance(main.message, ForwardProposal):
+        reason = faults.LOST_PROPOSAL
     return say(
         template,
+        reason.given(_describe_loss(main, world)),
         sender=CaptionSubject(main.sender),
         message=messages_noun(words, alike),
         receivers=CaptionSubject(*(packet.receiver for packet in alike)),
-        topic=topic,
     )
+
+
+def _describe_loss(packet: Packet, world: World) -> str:
+    """Say why a message is lost; "" if it was dropped by a command or by chance."""
+    if packet.receiver in world.member_ids and not world.alive(packet.receiver):
+        return f"{member_name(packet.receiver)} is down."
+    return faults.describe_cut(world, packet.sender, packet.receiver)
 
 
 def _describe_heartbeats(span: Span) -> str:

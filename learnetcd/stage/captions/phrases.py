@@ -10,6 +10,7 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.frames import message_id
 from learnetcd.stage.labels import OBJECT_VERBS, OBJECT_WRITE, clip, entry_text
 from learnetcd.stage.meters import voters_in
+from learnetcd.stage.reasons import Reason
 from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.stage.subjects import entry_ids
 
@@ -20,21 +21,22 @@ class Caption(NamedTuple):
     """What to say about a beat."""
 
     sentence: str
+    reason: Reason
     label: str = ""
     """A few words for the scrubber."""
-    topic: str = ""
-    """The key of its reason in `REASONS`, unless that is the kind of the beat."""
+    evidence: tuple[str, ...] = ()
+    """The elements to emphasize, besides those that the sentence names."""
 
 
 def say(
-    template: str, *, label: str = "", topic: str = "", **values: Actor | Noun | str | int
+    template: str, reason: Reason, *, label: str = "", **values: Actor | Noun | str | int
 ) -> Caption:
     """Fill in a template, as `compose` does.
 
-    >>> say("{voters} {voters:vote} for {candidate}.", voters=Actor("S1"), candidate="S2").sentence
+    >>> say("{who} {who:vote} for {whom}.", Reason("vote"), who=Actor("S1"), whom="S2").sentence
     'S1 votes for S2.'
     """
-    return Caption(compose(template, **values), label, topic)
+    return Caption(compose(template, **values), reason, label)
 
 
 def is_joint(world: World, member: int) -> bool:

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import TraceEvent, elections, replication, storage
+from dataclasses import replace
+
+from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage, v3
+from learnetcd.core.tracing.membership import ChangeRefused
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import (
     BOTH_MAJORITIES,
@@ -13,7 +17,10 @@ from learnetcd.stage.captions.phrases import (
     pronoun,
     say,
 )
+from learnetcd.stage.labels import lease_label
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import disks, leases, membership, safety
+from learnetcd.stage.reasons import replication as reasons
 from learnetcd.stage.spans import Span
 
 
@@ -21,11 +28,8 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
     """The caption of a trace event at the members `who`; None unless it is about the log."""
     world = span.after
     match event:
-        case replication.LeaderAppended(first=first, last=last):
-            template = "{who} appends {entries} to its log and sends copies to the followers."
-            if not any(step.sent for step in span.steps):
-                template = "{who} appends {entries} to its log."
-            return say(template, who=who, entries=entries_noun(world, who.members, first, last))
+        case replication.LeaderAppended():
+            return _appended(event, who, span)
         case replication.EntriesAccepted():
             return _stored(event, who, world)
         case replication.MatchAdvanced(match_index=index) | replication.CommitHeldBack(index=index):
@@ -36,12 +40,14 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
             return _commit_learned(event, span)
         case replication.AppendRefused():
             template = "{who} {who:reject} AppendEntries: the previous entry does not match."
-            return say(template, who=who)
+            follower = member_name(world_queries.member_of(span.causes[0].decision))
+            facts = f"{follower} finds that {event.verdict.because()}."
+            return say(template, reasons.LOG_MATCHING.given(facts), who=who)
         case replication.NextIndexMovedBack(member=follower):
             template = "{who} retries from an earlier entry of {follower:'s} log."
-            return say(template, who=who, follower=CaptionSubject(follower))
+            return say(template, reasons.LOG_MATCHING, who=who, follower=CaptionSubject(follower))
         case _:
-            return _storage_caption(event, who)
+            return _storage_caption(event, who, world)
 
 
 def overwrite_caption(span: Span) -> Caption | None:
@@ -57,16 +63,42 @@ def overwrite_caption(span: Span) -> Caption | None:
                 template = "{who} discards {entries} and takes the leader's snapshot instead."
             case _:
                 continue
-        topic = "overwrite"
+        reason = reasons.OVERWRITE
         if _status(span.before, member, first) in (EntryStatus.COMMITTED, EntryStatus.LOST):
             template = "{who} discards {entries}, so a committed write is lost."
-            topic = "lost-commit"
+            reason = safety.lost_commit(span.after)
         elif step.has(elections.LeaderSteppedDown):
             template = "{who} steps down, and the new leader's log overwrites {entries}."
         who = CaptionSubject(member)
         entries = entries_noun(span.before, [member], first, last)
-        return say(template, who=who, entries=entries, label="overwritten", topic=topic)
+        if bypass := safety.bypassed_rule("overwrite", [step], span.after):
+            template = "{who} truncates its log at {entries}, although nothing conflicts there."
+            entries = entries_noun(span.before, [member], first, first)
+            reason = bypass
+        return say(template, reason, who=who, entries=entries, label="overwritten")
     return None
+
+
+def _appended(event: replication.LeaderAppended, who: CaptionSubject, span: Span) -> Caption:
+    for _, cause in span.causes[0].events:
+        match cause:
+            case v3.LeaseTimeUp(lease=lease):
+                entry = entries_noun(span.after, who.members, event.first, event.first)
+                return say(
+                    "Lease {lease} has expired, so {who} appends {entry} to revoke it.",
+                    leases.expired(lease),
+                    who=who,
+                    lease=lease_label(lease),
+                    entry=replace(entry, text="an entry"),
+                )
+            case ChangeRefused():
+                template = "{who} rejects the membership change, and appends a no-op instead."
+                return say(template, membership.change_refused(cause), who=who)
+    template = "{who} appends {entries} to its log and sends copies to the followers."
+    if not any(step.sent for step in span.steps):
+        template = "{who} appends {entries} to its log."
+    entries = entries_noun(span.after, who.members, event.first, event.last)
+    return say(template, reasons.APPEND, who=who, entries=entries)
 
 
 def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: World) -> Caption:
@@ -74,12 +106,24 @@ def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: Worl
     durable = [log.durable_index >= event.last for log in logs]
     entries = entries_noun(world, who.members, event.first, event.last)
     if durable and all(durable):
+        if liars := [member for member in who.members if disks.is_lying(world, member)]:
+            template = "{who} {who:acknowledge} {entries}, but {liar:'s} disk has saved nothing."
+            liar = CaptionSubject(liars[0])
+            return say(template, disks.lying_disk(liars[0]), who=who, entries=entries, liar=liar)
+        reason = reasons.STORED
+        if all(_is_learner(world, event.leader, member) for member in who.members):
+            reason = membership.learner(who.members[0], world, event.leader)
         template = "{who} {who:write} {entries} to disk and {who:acknowledge} {them}."
-        return say(template, who=who, entries=entries, them=pronoun(event.first, event.last))
+        them = pronoun(event.first, event.last)
+        return say(template, reason, who=who, entries=entries, them=them)
     template = "{who} {who:receive} {entries}, in memory only so far."
     if any(durable):
         template = "{who} {who:receive} {entries}."
-    return say(template, who=who, entries=entries, topic="received")
+    return say(template, reasons.RECEIVED, who=who, entries=entries)
+
+
+def _is_learner(world: World, leader: int, member: int) -> bool:
+    return world.alive(leader) and world.member(leader).raft.configuration.is_learner(member)
 
 
 def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: World) -> Caption:
@@ -98,18 +142,24 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: Wo
         template = "An earlier leader committed {entry}, but {who} does not know that yet."
         if GroundTruth(world).leader != leader:
             template = "Another leader committed {entry}, but {who} does not know that."
-        return say(template, who=who, entry=entry, topic="unknown-commit")
+        return say(template, reasons.UNKNOWN_COMMIT, who=who, entry=entry)
     if is_held_back:
         template = "{who} cannot commit {entry} yet: it is from an earlier term."
-        return say(template, who=who, entry=entry)
-    if is_joint(world, leader):
-        return say("{who} cannot commit yet: " + BOTH_MAJORITIES, who=who)
-    template = "{who} receives an acknowledgment, but cannot commit {entry} yet."
+        return say(template, reasons.HELD_BACK, who=who, entry=entry)
     if _status(world, leader, index) is EntryStatus.RULED_OUT:
         template = (
             "{who} receives an acknowledgment, but can never commit {entry}: its term is over."
         )
-    return say(template, who=who, entry=entry, topic="ack")
+        return say(template, reasons.RULED_OUT, who=who, entry=entry)
+    if isinstance(event, replication.MatchAdvanced) and _is_learner(world, leader, event.member):
+        template = "{learner} acknowledges {entry}, but a learner does not count toward a majority."
+        reason = membership.learner(event.member, world, leader)
+        return say(template, reason, learner=CaptionSubject(event.member), entry=entry)
+    if is_joint(world, leader):
+        reason = membership.joint("ack", world, leader)
+        return say("{who} cannot commit yet: " + BOTH_MAJORITIES, reason, who=who)
+    template = "{who} receives an acknowledgment, but cannot commit {entry} yet."
+    return say(template, reasons.uncommitted(world, leader, index), who=who, entry=entry)
 
 
 def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Caption:
@@ -117,6 +167,12 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
     first_new = GroundTruth(span.before).commit_index + 1
     first = min(max(event.first, first_new), event.last)
     holders = _holders(span.after, who.members[0], event.last)
+    entries = entries_noun(span.after, holders, first, event.last)
+    them = pronoun(first, event.last)
+    if unsound := reasons.unsound_commit(span.after, event.verdict.facts):
+        template = "{who} commits {entries}, but counts a copy that is not on disk."
+        return say(template, unsound, who=who, entries=entries, label="committed")
+    bypass = safety.bypassed_rule("commit", span.causes, span.after)
     log = GroundTruth(span.after).logs[who.members[0]]
     term = log.term_at(event.last)
     if inherited := [index for index in range(first, event.last) if log.term_at(index) != term]:
@@ -127,17 +183,16 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
         them = pronoun(inherited[-1] + 1, event.last)
         return say(
             template,
+            bypass or reasons.INDIRECT_COMMIT,
             who=who,
             own=own,
             older=older,
             them=them,
             label="committed",
-            topic="indirect-commit",
         )
-    entries = entries_noun(span.after, holders, first, event.last)
     template = "A majority has {entries} on disk, so {who} commits {them}."
-    them = pronoun(first, event.last)
-    return say(template, who=who, entries=entries, them=them, label="committed")
+    reason = bypass or reasons.COMMIT.given(reasons.describe_count(event.verdict.facts))
+    return say(template, reason, who=who, entries=entries, them=them, label="committed")
 
 
 def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
@@ -149,26 +204,29 @@ def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
     ]
     who = CaptionSubject(*informed)
     entry = entries_noun(span.after, who.members, event.last, event.last)
+    template = "{who} {who:learn} from the leader that {entry} is committed."
     if event.first < event.last:
         template = "{who} {who:learn} that everything up to {entry} is committed."
-        return say(template, who=who, entry=entry)
-    return say("{who} {who:learn} from the leader that {entry} is committed.", who=who, entry=entry)
+    return say(template, reasons.COMMIT_LEARNED, who=who, entry=entry)
 
 
-def _storage_caption(event: TraceEvent, who: CaptionSubject) -> Caption | None:
+def _storage_caption(event: TraceEvent, who: CaptionSubject, world: World) -> Caption | None:
     match event:
         case replication.SnapshotSent(member=follower):
             template = "{follower} needs compacted entries, so {who} sends a snapshot."
-            return say(template, who=who, follower=CaptionSubject(follower))
+            return say(template, reasons.SNAPSHOT, who=who, follower=CaptionSubject(follower))
         case replication.SnapshotAccepted(index=index):
             template = "{who} installs the snapshot, which replaces its log up to entry {index}."
-            return say(template, who=who, index=index, label="snapshot")
+            return say(template, reasons.SNAPSHOT, who=who, index=index, label="snapshot")
         case storage.SnapshotSaved(index=index):
             template = "{who} {who:save} a snapshot of everything up to entry {index}."
-            return say(template, who=who, index=index)
+            return say(template, reasons.SNAPSHOT, who=who, index=index)
+        case storage.LogSynced() if disks.is_lying(world, who.members[0]):
+            template = "{who:'s} disk reports a sync, but has saved nothing."
+            return say(template, disks.lying_disk(who.members[0]), who=who)
         case storage.LogSynced():
             template = "{who:'s} disk finishes syncing, so what it wrote now survives a crash."
-            return say(template, who=who)
+            return say(template, disks.SYNC, who=who)
         case _:
             return None
 

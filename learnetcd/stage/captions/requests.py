@@ -1,9 +1,22 @@
-"""Captions for what clients send and receive, and for changes to the store."""
+"""Captions for what clients send and receive."""
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import TraceEvent, clients, membership, replication, storage, v3
+from learnetcd.core.member.request import V3MemberResponse
+from learnetcd.core.tracing import (
+    TraceEvent,
+    clients,
+    membership,
+    replication,
+)
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeResponse, TxnResponse
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseGrantResponse,
+    LeaseKeepAliveResponse,
+    LeaseRevokeResponse,
+)
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
+from learnetcd.session.explain.v3_causes import is_missing_lease
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
@@ -13,90 +26,118 @@ from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.frames import client_from_record
 from learnetcd.stage.labels import clip, short_request
 from learnetcd.stage.nouns import CaptionSubject
-from learnetcd.stage.reasons import request_kind
+from learnetcd.stage.reasons import Reason, disks, requests
+from learnetcd.stage.reasons.membership import change_refused
 from learnetcd.stage.sentence import Actor, Noun
+from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
+from learnetcd.text import count
 
 SENDS = "{client} {client:send} {request} to {member}"
 
 
-def request_caption(step: Step, record: ClientRecord, client: Actor, world: World) -> Caption:
-    """The caption of the step in which a client sends a request."""
-    if stale := _stale_read(record, client, world):
+def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
+    """The caption of the beat in which a client sends a request."""
+    step = span.causes[0]
+    reason = requests.request_reason(record, span.after, span.steps)
+    if stale := _stale_read(record, client, span.after, reason):
         return stale
+    template = _request_template(step, record, span.after)
+    for _, event in step.events:
+        match event:
+            case MemberStopped():
+                template = SENDS + ", which stops, because its write fails."
+                reason = disks.failed_write(span.before, record.member)
+            case membership.ChangeRefused():
+                template = SENDS + ", which appends a no-op instead."
+                reason = change_refused(event)
+            case replication.ProposalDropped() if record.outcome == "pending":
+                template = SENDS + ", which has to drop it."
+                reason = Reason("request", f"It cannot accept the write, because {event.reason}.")
     request = _request_noun(record, client)
     return say(
-        _request_template(step, record, world),
+        template,
+        reason,
         client=client,
         request=request,
         member=CaptionSubject(record.member),
         leader=CaptionSubject(_forwarded_to(step)),
-        response=clip(client_from_record(record).response, max_words=5, length=40),
+        response=clip(_describe_response(record), max_words=7, length=50),
         label=request.text,
-        topic=_topic(record),
     )
 
 
 def response_caption(
-    event: TraceEvent, record: ClientRecord, client: Actor, world: World
+    event: TraceEvent, record: ClientRecord, client: Actor, span: Span
 ) -> Caption | None:
     """The caption of a response or a notification; None if the client has received nothing."""
-    if stale := _stale_read(record, client, world):
+    reason = requests.request_reason(record, span.after, span.steps)
+    if stale := _stale_read(record, client, span.after, reason):
         return stale
     member = CaptionSubject(record.member)
-    response = client_from_record(record).response
+    response = _describe_response(record)
     match event:
         case clients.RequestTimedOut():
-            template = _timeout_template(record, world)
-        case clients.RequestAnswered() if response == "OK":
-            template = "{member} applies {request} and responds to {client}: OK."
+            template = _timeout_template(record, span.after)
         case clients.RequestAnswered():
-            template = "{member} responds to {request}: {response}."
+            template = _response_template(record, response)
         case _ if response:
             watcher = Actor("the watcher", client.elements)
             latest_event = response.split(", ")[-1]
             news = clip(latest_event, max_words=6, length=40)
             template = "{member} notifies {watcher}: {news}."
-            return say(template, member=member, watcher=watcher, news=news)
+            return say(template, reason, member=member, watcher=watcher, news=news)
         case _:
             return None
     return say(
         template,
+        reason,
         member=member,
         client=client,
         request=_request_noun(record, client),
-        response=clip(response, max_words=6, length=40),
-        topic=_topic(record),
+        response=clip(response, max_words=8, length=50),
     )
 
 
-def store_caption(event: TraceEvent, who: CaptionSubject) -> Caption | None:
-    """The caption of an applied entry or a confirmed read; None for any other trace event."""
-    match event:
-        case storage.KeysExpired(keys=keys):
-            names = clip(", ".join(key.lstrip("/") for key in keys))
-            template = "{who} {who:delete} {keys}, because the TTL has expired."
-            return say(template, who=who, keys=names)
-        case membership.ConfigurationChanged(new=new):
-            return say("{who} {who:adopt} the new membership: {new}.", who=who, new=str(new))
-        case v3.KeysCompacted(revision=revision):
-            template = "{who} {who:discard} the key history before revision {revision}."
-            return say(template, who=who, revision=revision)
-        case membership.ReadIndexGiven() if event.verdict.facts.lease:
-            template = "{who} trusts its lease, so the read can proceed without a majority."
-            return say(template, who=who)
-        case membership.ReadIndexGiven() if not event.verdict.facts.confirmed:
-            return say("{who} lets the read proceed without checking that it still leads.", who=who)
-        case membership.ReadIndexGiven():
-            template = "A majority confirms that {who} still leads, so the read can proceed."
-            return say(template, who=who)
+def _response_template(record: ClientRecord, response: str) -> str:
+    answer = record.answer
+    if isinstance(answer, V3MemberResponse):
+        if answer.refused:
+            return "{member} rejects {request}: {response}."
+        if isinstance(answer.response, TxnResponse) and _is_plain_transaction(record):
+            return "{member} executes {client:'s} transaction: {response}."
+    if response == "OK":
+        return "{member} applies {request} and responds to {client}: OK."
+    return "{member} responds to {request}: {response}."
+
+
+def _describe_response(record: ClientRecord) -> str:
+    """A response in words that can end a sentence."""
+    match record.answer:
+        case V3MemberResponse(refused=error) if error:
+            return str(error).rpartition(": ")[2]  # without prefixes such as "etcdserver: mvcc: "
+        case V3MemberResponse(response=TxnResponse() as txn) if _is_plain_transaction(record):
+            return "it succeeds" if txn.succeeded else "a comparison fails"
+        case V3MemberResponse(response=DeleteRangeResponse(deleted=deleted)):
+            return f"{count(deleted, 'key')} deleted"
+        case V3MemberResponse(response=body) if is_missing_lease(body):
+            return "there is no such lease"
+        case V3MemberResponse(
+            response=LeaseGrantResponse(TTL=ttl) | LeaseKeepAliveResponse(TTL=ttl)
+        ):
+            return f"the lease lasts {count(ttl, 'second')}"
+        case V3MemberResponse(response=LeaseRevokeResponse()):
+            return "OK"
         case _:
-            return None
+            return client_from_record(record).response
+
+
+def _is_plain_transaction(record: ClientRecord) -> bool:
+    """Whether a request is a transaction, other than the write of a Kubernetes object."""
+    return short_request(client_from_record(record).request) == "txn"
 
 
 def _request_template(step: Step, record: ClientRecord, world: World) -> str:
-    if step.has(MemberStopped):
-        return SENDS + ", which stops, because its write fails."
     # If the request was rejected at once, the appended entry is the alarm that it raised.
     if step.has(replication.LeaderAppended) and not step.has(clients.RequestAnswered):
         if world.alive(record.member) and GroundTruth(world).is_deposed(record.member):
@@ -110,12 +151,10 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
         return SENDS + " and {client:wait} for changes."
     if step.has(clients.LocalReadAnswered):
         return "{member} serves {request} from its local store: {response}."
-    if record.outcome == "refused" and not world.alive(record.member):
+    if record.is_connection_refused:
         return SENDS + ", which is down."
     if record.outcome != "pending":
         return SENDS + " and {client:get}: {response}."
-    if step.has(replication.ProposalDropped):
-        return SENDS + ", which has to drop it."
     if not world.member(record.member).raft.leader:
         return SENDS + ", which knows of no leader yet."
     return SENDS + " and {client:wait}."
@@ -130,7 +169,9 @@ def _timeout_template(record: ClientRecord, world: World) -> str:
     return "The request {request} times out, so {client} cannot know its outcome."
 
 
-def _stale_read(record: ClientRecord, client: Actor, world: World) -> Caption | None:
+def _stale_read(
+    record: ClientRecord, client: Actor, world: World, reason: Reason
+) -> Caption | None:
     change = missed_change(world, record)
     if change is None:
         return None
@@ -140,11 +181,11 @@ def _stale_read(record: ClientRecord, client: Actor, world: World) -> Caption | 
     result = Noun(clip(response, max_words=4), "fault", client.elements)
     return say(
         "{member} returns {result}, which is stale: it misses {change}.",
+        reason,
         member=CaptionSubject(record.member),
         result=result,
         change=clip(short_request(change.text)),
         label="stale read",
-        topic="stale-read",
     )
 
 
@@ -158,10 +199,3 @@ def _forwarded_to(step: Step) -> int:
 
 def _request_noun(record: ClientRecord, client: Actor) -> Noun:
     return Noun(clip(short_request(client_from_record(record).request)), "plain", client.elements)
-
-
-def _topic(record: ClientRecord) -> str:
-    kind = request_kind(record.request)
-    if kind == "write":
-        return ""  # its request and its response have separate reasons
-    return kind

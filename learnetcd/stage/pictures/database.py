@@ -17,8 +17,10 @@ from learnetcd.core.tracing import member_name
 from learnetcd.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Board, Marker, Part, Row, Text, Tile, TileStyle
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stage.reasons.disks import FILE_SIZE
 from learnetcd.text import count
 
 MIN_COLUMNS = 5
@@ -83,17 +85,18 @@ def _record_tiles(member: Member) -> list[Tile]:
     return tiles
 
 
-def describe(situation: BeatContext) -> str:
+def describe(situation: BeatContext) -> Caption | None:
     """Say how much the file holds, if that has changed."""
     id_ = contents.shown_member(situation)
     member = situation.world.machine(id_).member
     has_changed = progress(situation.world, id_) != progress(situation.before, id_)
     if member is None or not member.v3.database_bytes or not has_changed:
-        return ""
+        return None
     records = count(len(member.v3.store.keys.records), "record")
     size = member.v3.database_bytes
     alarm = " The alarm blocks all writes." if member.v3.store.alarms else ""
-    return f"{member_name(id_)}'s file has {size:,} bytes, and holds {records}.{alarm}"
+    sentence = f"{member_name(id_)}'s file has {size:,} bytes, and holds {records}.{alarm}"
+    return Caption(sentence, FILE_SIZE)
 
 
 def progress(world: World, member: int) -> Hashable:

@@ -17,13 +17,15 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
+from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
 from learnetcd.stage.pictures.contents import fit
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stage.sentence import Actor, Noun, compose
+from learnetcd.stage.reasons.requests import LATE_WRITE
+from learnetcd.stage.sentence import Actor, Noun
 
 MAX_COLUMNS = 7
 MAX_CLIENTS = 4
@@ -249,7 +251,7 @@ def _source_of_read(chart: Chart, read: Call) -> Point | None:
     return None
 
 
-def describe(situation: BeatContext) -> str:
+def describe(situation: BeatContext) -> Caption | None:
     """Report the beat's stale read if it has one, or else its latest request or response."""
     chart = Chart(situation)
     start = situation.before.step + 1
@@ -259,14 +261,15 @@ def describe(situation: BeatContext) -> str:
         call = misfits[-1] if misfits else new[-1]
         trouble = wording.describe_fault_during_call(situation, call)
         point = chart.point_of.get(call)
-        return wording.build_call_caption(chart.actor(call), call, point, trouble)
+        sentence = wording.build_call_caption(chart.actor(call), call, point, trouble)
+        return situation.request_caption(sentence, call.record)
     known = {call.id for call in recent_calls(situation.before) if call.applied_at}
     for call in chart.calls:
         if call.applied_at and call.is_indeterminate_write and call.id not in known:
             write = Noun(wording.call_text(call), "entry", (f"call {call.id}",))
             template = "The {write} takes effect after all, and {client} {client:are} not told."
-            return compose(template, client=chart.actor(call), write=write)
-    return ""
+            return say(template, LATE_WRITE, client=chart.actor(call), write=write)
+    return None
 
 
 def _last_event_time(call: Call) -> float:

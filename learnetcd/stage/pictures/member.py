@@ -29,11 +29,13 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle, Tone
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import RECENT_RECORDS
-from learnetcd.stage.reasons import request_kind
+from learnetcd.stage.reasons import NO_REASON, Reason, disks, replication, safety
+from learnetcd.stage.reasons.requests import request_kind
 from learnetcd.stage.sentence import Actor, Noun, compose
 
 HTTP = "HTTP server"
@@ -91,6 +93,8 @@ class RequestPath:
         """Whether another entry has replaced the request's entry."""
         self.caption = ""
         """A sentence about the last stage that the request has reached."""
+        self.reason: Reason | None = None
+        """The reason for that stage, unless it is the reason for the request's state."""
         if self.record is not None:
             self._trace_request(self.record)
 
@@ -102,6 +106,9 @@ class RequestPath:
 
     def _trace_request(self, record: ClientRecord) -> None:
         request = contents.request_label(record)
+        if record.is_connection_refused:
+            self.caption = f"{self.name} is down, so the connection for {request} is refused."
+            return
         response = contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id
         stage = self._add_stage(HTTP, _RECEIVE, "receive", row)
@@ -119,6 +126,8 @@ class RequestPath:
         elif not is_answered:
             action = "forward" if self.leader else "wait"
             stage = self._add_stage(RAFT, _DISPATCH, action, stage, is_done=False)
+        if record.answer:
+            self.reason = None
         if is_answered:
             self._add_response(stage, record, row, response)
             if not is_local:
@@ -137,6 +146,8 @@ class RequestPath:
     def _describe_response(self, record: ClientRecord, row: str, response: Text) -> str:
         client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
         template = "{member} responds to {client}: {response}."
+        if response.style == "refusal":
+            template = "{member} rejects {client:'s} request."
         return compose(template, member=self.name, client=client, response=response.text)
 
     def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:
@@ -144,6 +155,7 @@ class RequestPath:
         write = Noun(entry_label(entry), "entry", (appended,))
         template = "{leader} appends {write} to its log and replicates it."
         self.caption = compose(template, leader=member_name(self.leader), write=write)
+        self.reason = replication.APPEND
         synced = self._add_fsyncs(appended, entry)
         state = entry_state(self.world, self.id, entry)
         if record.outcome == "done":
@@ -185,6 +197,13 @@ class RequestPath:
         stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
         write = Noun(entry_label(entry), "committed", (stage,))
         self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
+        self.reason = replication.COMMIT
+        if GroundTruth(self.world).risk:
+            self.caption = compose(
+                "A majority has acknowledged {write}, so it commits.", write=write
+            )
+        if liars := GroundTruth(self.world).lying_disks:
+            self.reason = disks.lying_disk(liars[0])
         if is_leader:
             return stage
         return self._add_stage(RAFT, _APPLY, "commit", stage)
@@ -192,30 +211,35 @@ class RequestPath:
     def _explain_missing_commit(self, entry: Entry, write: Noun) -> None:
         """Say what has become of an entry that this member has not committed."""
         world = self.world
-        disks = sum(entry_state(world, member, entry) >= SYNCED for member in world.member_ids)
+        saved = sum(_is_on_disk(world, member, entry) for member in world.member_ids)
         status = GroundTruth(world).status(entry, self.id)
         if status is EntryStatus.COMMITTED:
             self.notes[RAFT] = Text(f"committed; {self.name} is unaware", "active")
             template = "{write} is committed, but {member} does not know that."
             self.caption = compose(template, write=write, member=self.name)
+            self.reason = replication.COMMIT_LEARNED
         elif status is EntryStatus.LOST:
             self.notes[RAFT] = Text("committed, but lost", "bad")
             self.caption = compose("{write} was committed, but the leader lacks it.", write=write)
-        elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not disks):
+            self.reason = safety.lost_commit(world)
+        elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not saved):
             self.is_overwritten = True
             raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
             self.tiles[1] = replace(raft_stage, text=write.text, tone="bad", style="dashed")
             self.notes[RAFT] = Text("overwritten, and never applied", "bad")
             template = "Another entry replaces {write} before it is applied."
             self.caption = compose(template, write=write)
+            self.reason = replication.OVERWRITE
         else:
-            copies = f"on {disks} of {len(world.member_ids)} disks"
+            copies = f"on {saved} of {len(world.member_ids)} disks"
             self.notes[RAFT] = Text(f"not committed: {copies}", "active")
             if status is EntryStatus.RULED_OUT:
                 self.caption = compose("{write} conflicts with a committed entry.", write=write)
-            elif disks:
+                self.reason = replication.RULED_OUT
+            elif saved:
                 template = "{write} is {copies}, and not committed yet."
                 self.caption = compose(template, write=write, copies=copies)
+                self.reason = replication.uncommitted(world, self.leader, entry.index)
 
     def _world_at_commit(self, entry: Entry) -> World:
         """The first known world in which an entry is committed. Later fsyncs did not count."""
@@ -311,6 +335,12 @@ def entry_state(world: World, member: int, entry: Entry) -> int:
     return COMMITTED if entry.index <= log.commit_index else SYNCED
 
 
+def _is_on_disk(world: World, member: int, entry: Entry) -> bool:
+    if entry_state(world, member, entry) < SYNCED:
+        return False
+    return not disks.is_lying(world, member) or disks.is_saved(world, member, entry.index)
+
+
 def _is_replaced(world: World, member: int, entry: Entry) -> bool:
     if not world.alive(member):
         return False
@@ -364,6 +394,8 @@ def _client_status(world: World, record: ClientRecord) -> Text:
         return Text("waiting", "active")
     if record.outcome == "unknown":
         return Text("got no response", "bad")
+    if record.is_connection_refused:
+        return Text("connection refused", "bad")
     if is_stale_read(world, record):
         return Text("got a stale result", "bad")
     if latency_ms := record.answered_at - record.asked_at:
@@ -425,17 +457,22 @@ def _slow_disk_note(world: World, member: int) -> Text | None:
     return Text(f"slow disk: {slowest:,} ms", "bad") if slowest >= SLOW_DISK_MS else None
 
 
-def describe(situation: BeatContext) -> str:
+def describe(situation: BeatContext) -> Caption | None:
     """Say how far the request has come, if it has moved in this beat."""
     path = RequestPath(situation)
     if not situation.steps:
-        return f"{path.name} has four parts: an HTTP server, a store, Raft and a WAL."
-    if situation.world.alive_ids != situation.before.alive_ids:
-        return ""
+        sentence = f"{path.name} has four parts: an HTTP server, a store, Raft and a WAL."
+        return Caption(sentence, NO_REASON)
+    if path.record is None or situation.world.alive_ids != situation.before.alive_ids:
+        return None
+    if 0 < path.record.answered_in <= situation.before.step:
+        return None
     earlier = RequestPath(replace(situation, world=situation.before))
     if path.record == earlier.record and path.caption == earlier.caption:
-        return ""
-    return path.caption
+        return None
+    if path.reason:
+        return Caption(path.caption, path.reason)
+    return situation.request_caption(path.caption, path.record)
 
 
 def progress(world: World, member: int) -> Hashable:

@@ -7,9 +7,12 @@ from dataclasses import replace
 
 from learnetcd.core.member.member import Member
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
+from learnetcd.stage.captions.phrases import Caption
+from learnetcd.stage.reasons.requests import request_reason
 from learnetcd.stage.steps import Step
 
 
@@ -41,6 +44,10 @@ class BeatContext:
     furthest_before: Member | None = None
     """The same at the start of the beat."""
 
+    def request_caption(self, sentence: str, record: ClientRecord) -> Caption:
+        """Give a sentence about a request the reason for that request's state."""
+        return Caption(sentence, request_reason(record, self.world, self.steps))
+
 
 @fast_dataclass(frozen=True, slots=True)
 class Picture:
@@ -51,8 +58,8 @@ class Picture:
     label: str
     """For the button that switches to it: `Show the store`."""
     draw: Callable[[BeatContext], Board]
-    describe: Callable[[BeatContext], str]
-    """Computes a beat's caption. If that is empty, the beat keeps the caption about Raft."""
+    describe: Callable[[BeatContext], Caption | None]
+    """Computes a beat's caption and reason. With None, the beat keeps those about Raft."""
     progress: Callable[[World, int], Hashable]
     """A cheap summary of a world, given the member. A computed beat ends when it changes."""
 

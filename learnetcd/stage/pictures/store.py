@@ -12,6 +12,7 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import reaches_a_quorum
 from learnetcd.stage.board import Board, ColumnBand, Line, Part, Row, Text
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
@@ -90,10 +91,10 @@ def _visible_clients(run: Run, room: int) -> list[Client]:
     return [client for client in run.clients if client.name in recent]
 
 
-def describe(situation: BeatContext) -> str:
+def describe(situation: BeatContext) -> Caption | None:
     """Say what the beat did to the store or to a client."""
     run = build_store_situation(situation)
-    return build_caption(run) if run else ""
+    return build_caption(run) if run else None
 
 
 def progress(world: World, member: int) -> Hashable:

@@ -347,7 +347,7 @@ def _draw_details(picture: Picture, state: StageState, width: int) -> list[Line]
     if state.shows_why:
         beat = state.view.beat
         why = f"{beat.why} [{beat.citation}]" if beat.citation else beat.why
-        return _draw_text(why, width, "")
+        return _draw_text(why or "This step has no further explanation.", width, "")
     if picture.card:
         return _draw_question(picture, width)
     return None

@@ -105,6 +105,9 @@ def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: 
             "{client} {client:get} no response, and cannot know whether {request} takes effect."
         )
         return compose(template, client=client, request=request)
+    if call.record.is_connection_refused:
+        template = "{member} is down, so the connection for {request} is refused."
+        return compose(template, member=member, request=request)
     if call.is_rejected:
         template = "{member} rejects {request}, so nothing changes."
         return compose(template, member=member, request=request)

@@ -12,11 +12,15 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
 )
 from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.versions import Version, key_text
+from learnetcd.stage.reasons import NO_REASON, leases, requests
+from learnetcd.stage.reasons.replication import APPLY
+from learnetcd.stage.reasons.store import LOST_UPDATE
 from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.text import count
 
@@ -30,36 +34,37 @@ MAX_COMPARED_KEYS = 4
 """How many of a read's keys are compared with the store, to tell whether it is out of date."""
 
 
-def build_caption(run: Run) -> str:
-    """Describe a beat, or return "" if nothing happened to the store or its clients."""
+def build_caption(run: Run) -> Caption | None:
+    """Describe a beat, or return None if nothing happened to the store or its clients."""
     situation = run.situation
     store = run.store
     if not situation.steps:
         state = f"is at {store.unit} {store.revision}" if store.key_count else "has no keys yet"
-        return f"The store {state}."
+        return Caption(f"The store {state}.", NO_REASON)
     for caption in _candidate_captions(run):
         if caption:
             return caption
-    return ""
+    return None
 
 
-def _candidate_captions(run: Run) -> Iterator[str]:
-    """Yield what could be said about a beat, the most important first. Some may be empty."""
+def _candidate_captions(run: Run) -> Iterator[Caption | None]:
+    """Yield what could be said about a beat, the most important first. Some may be None."""
     kinds = {step.cause.kind for step in run.situation.steps if step.cause}
     if "violation" in kinds:
         return
     if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
         latest = new[-1]
         if latest.record.outcome != "pending" or kinds.isdisjoint(RAFT_NEWS):
-            yield _describe_request(run, _sender_of(run, latest), latest)
+            yield _request_caption(run, _sender_of(run, latest), latest)
+    yield _describe_ended_lease(run)
     yield _describe_store_change(run)
     for client in run.clients:
         yield _describe_watch(run, client)
     leader = leader_of_latest_term(run.situation.world)
     if leader and "elected" in kinds and run.store.member.v3.store.leases.by_id:
-        yield f"S{leader} becomes the leader, and restarts every lease."
+        yield Caption(f"S{leader} becomes the leader, and restarts every lease.", leases.RESTARTED)
     if leader and kinds <= ROUTINE:
-        yield "Time passes, and no key changes."
+        yield Caption("Time passes, and no key changes.", leases.countdown(run.situation.world))
 
 
 def _sender_of(run: Run, exchange: Exchange) -> Client:
@@ -85,8 +90,23 @@ def _key(version: Version) -> Noun:
     return Noun(key_text(version.key), "plain", (version.row_id,))
 
 
-def _describe_request(run: Run, client: Client, exchange: Exchange) -> str:
+def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
     who = _actor(client)
+    if exchange.written and (update := beliefs.find_lost_update(run.store, client)):
+        template = "{who} {who:overwrite} {lost} without having seen it, so that update is lost."
+        lost = Noun(str(update.lost), "fault", (update.lost.id,))
+        reason = LOST_UPDATE.given(f"The client had read {update.read}, before {update.lost}.")
+        return say(template, reason, who=who, lost=lost)
+    record = exchange.record
+    if record.is_connection_refused:
+        template = "S{member} is down, so {who:'s} connection is refused."
+        sentence: str = compose(template, who=who, member=record.member)
+    else:
+        sentence = _describe_request(run, who, exchange)
+    return run.situation.request_caption(sentence, record)
+
+
+def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
     record = exchange.record
     revision = exchange.requested_revision
     if record.outcome == "pending":
@@ -110,9 +130,6 @@ def _describe_request(run: Run, client: Client, exchange: Exchange) -> str:
         return _describe_new_watch(run, who, exchange)
     if exchange.kind == "read":
         return _describe_read(run, who, exchange)
-    if update := beliefs.find_lost_update(run.store, client):
-        template = "{who} {who:overwrite} {lost} without having seen it, so that update is lost."
-        return compose(template, who=who, lost=Noun(str(update.lost), "fault", (update.lost.id,)))
     return _describe_result(who, exchange, f"at {run.store.unit} {exchange.revision}")
 
 
@@ -190,49 +207,61 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
     return compose(template, who=who, versions=_versions(puts), at=at, attached=attached)
 
 
-def _describe_store_change(run: Run) -> str:
+def _describe_ended_lease(run: Run) -> Caption | None:
+    for step in run.situation.steps:
+        for member, event in step.events:
+            if not isinstance(event, LeaseEnded):
+                continue
+            ends = f"Lease {lease_label(event.lease)} ends"
+            reason = leases.ended(event.lease, step)
+            if event.keys and event.revision > run.revision_before:
+                keys = count(len(event.keys), "key")
+                if len(event.keys) == 1:
+                    keys = key_text(event.keys[0])
+                return Caption(f"{ends}, so the store deletes {keys}.", reason)
+            if not event.keys and member == run.store.member.id:
+                return Caption(f"{ends}, but no key is attached to it.", reason)
+    return None
+
+
+def _describe_store_change(run: Run) -> Caption | None:
     """A change that no response has reported in this beat, such as an expiry."""
     store = run.store
     known = run.revision_before
-    for member, event in (pair for step in run.situation.steps for pair in step.events):
-        if isinstance(event, LeaseEnded):
-            ends = f"Lease {lease_label(event.lease)} ends"
-            if event.keys and event.revision > known:
-                if len(event.keys) == 1:
-                    return f"{ends}, so the store deletes {key_text(event.keys[0])}."
-                return f"{ends}, so the store deletes {count(len(event.keys), 'key')}."
-            if not event.keys and member == store.member.id:
-                return f"{ends}, but no key is attached to it."
     changes = store.changes_at(store.revision) if store.revision > known else []
     if not changes:
-        return ""
+        return None
     if changes[0].is_expiry:
         template = "The key {key} expires, because its time to live has run out."
-        return compose(template, key=_key(changes[0]))
+        return say(template, leases.KEY_EXPIRED, key=_key(changes[0]))
     template = "The store now has {versions}, at {unit} {revision}."
-    return compose(template, versions=_versions(changes), unit=store.unit, revision=store.revision)
+    return say(
+        template, APPLY, versions=_versions(changes), unit=store.unit, revision=store.revision
+    )
 
 
-def _describe_watch(run: Run, client: Client) -> str:
+def _describe_watch(run: Run, client: Client) -> Caption | None:
     watch = client.watch
     who = _actor(client)
     if watch is None:
-        return ""
+        return None
+    record = watch.record
+    reason = requests.notified(record)
     if events := run.new_events(watch):
         if len(events) > 1:
             template = "{who} {who:receive} {number} events, in order."
-            return compose(template, who=who, number=len(events))
+            return say(template, reason, who=who, number=len(events))
         if events[0].value is None:
             template = "{who} {who:are} notified that {key} is gone."
-            return compose(template, who=who, key=_key(events[0]))
+            return say(template, reason, who=who, key=_key(events[0]))
         template = "{who} {who:are} notified of {versions}."
-        return compose(template, who=who, versions=_versions(events))
-    record = watch.record
+        return say(template, reason, who=who, versions=_versions(events))
     if record.watches or record.request_id not in run.situation.before.clients.watching:
-        return ""
+        return None
     if watch.is_compacted:
         template = "{who:'s} watch is canceled, because compaction has discarded its next events."
-        return compose(template, who=who)
+        return say(template, reason, who=who)
+    reason = requests.disconnected(record)
     if run.situation.world.alive(record.member):
-        return compose("{who} {who:stop} watching.", who=who)
-    return compose("S{member} crashes, which disconnects {who}.", who=who, member=record.member)
+        return say("{who} {who:stop} watching.", reason, who=who)
+    return say("S{member} crashes, which disconnects {who}.", reason, who=who, member=record.member)

@@ -15,6 +15,7 @@ from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, 
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Line, Part, Row
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS, fit
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stage.pictures.kubernetes import cards, texts
@@ -35,12 +36,22 @@ from learnetcd.stage.pictures.kubernetes.objects import (
 )
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.store import STORE
+from learnetcd.stage.reasons import Reason
 from learnetcd.stage.sentence import Actor, Noun, compose
 
 MAX_CARDS = 3
 MAX_ARROWS = 3
 SAMPLED_KEYS = 20
 """How many keys are decoded to find out whether a store holds Kubernetes objects."""
+
+APISERVER = Reason(
+    "apiserver", "kubectl never talks to etcd. The apiserver sends etcd the requests on its behalf."
+)
+CONFLICT = Reason(
+    "rejected",
+    "The update names a resourceVersion, but the object has changed since then. The apiserver "
+    "rejects it, so that it cannot overwrite a change that its sender has not seen.",
+)
 
 
 def draw(situation: BeatContext) -> Board:
@@ -77,18 +88,27 @@ def draw(situation: BeatContext) -> Board:
     return replace(board, subjects=(*map(_row_id, current), *causes))
 
 
-def describe(situation: BeatContext) -> str:
+def describe(situation: BeatContext) -> Caption | None:
     """Report the last request that was answered in a beat, or what a user of kubectl does."""
     for call in reversed(recent_calls(situation, _keys(situation))):
         for access in reversed(call.accesses):
             is_news = access.write or access.found is not None or call.intent == DIRECT
             if is_news and access.record.answered_in > situation.before.step:
-                return _describe_access(call, access) or STORE.describe(situation)
+                return _access_caption(situation, call, access)
         is_new = call.last_step > situation.before.step
         is_named_user = call.intent.program == KUBECTL and call.actor != KUBECTL
         if is_named_user and is_new and not call.error:
-            return _describe_kubectl_call(call)
-    return ""
+            return Caption(_describe_kubectl_call(call), APISERVER)
+    return None
+
+
+def _access_caption(situation: BeatContext, call: Call, access: Access) -> Caption | None:
+    sentence = _describe_access(call, access)
+    if not sentence:
+        return STORE.describe(situation)
+    if call.error == "409 Conflict" and not access.write:
+        return Caption(sentence, CONFLICT)
+    return situation.request_caption(sentence, access.record)
 
 
 def _describe_kubectl_call(call: Call) -> str:

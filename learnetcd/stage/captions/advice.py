@@ -1,0 +1,77 @@
+"""Advice: what the reader can try in a cluster in which nothing more will happen."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from learnetcd.core.tracing import discard, member_name
+from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.disks.disk_faults import FLIPPED, FULL, SOUND
+from learnetcd.simulator.world import World
+
+DISK_STATES = {FULL: "full", FLIPPED: "corrupt"}
+
+
+class Advice(NamedTuple):
+    """Something that the reader can do now."""
+
+    action: str
+    """What follows "Try"."""
+    note: str = ""
+    """A sentence for the reason, if the action needs a command."""
+
+
+def suggestions(world: World) -> list[Advice]:
+    """The repairs that the cluster needs, or else some ways to disturb it."""
+    repairs = []
+    if world.cuts:
+        repairs.append(Advice("healing the network"))
+    members = _current_members(world)
+    for member in members:
+        if repair := _repair(world, member):
+            repairs.append(repair)
+    if not world_queries.can_commit(world) or (repairs and world_queries.has_candidate(world)):
+        return repairs
+    write = Advice("writing a key")
+    if repairs or len(members) == 1:
+        return [*repairs, write]
+    return [Advice("partitioning the network"), write, Advice("crashing the leader")]
+
+
+def _current_members(world: World) -> tuple[int, ...]:
+    """The members in the newest configuration. It does not help to restart one that was removed."""
+    running = world_queries.running_members(world)
+    if not running:
+        return world.member_ids
+    newest = max(running, key=lambda member: member.applied_index)
+    return newest.raft.configuration.members
+
+
+def _repair(world: World, member: int) -> Advice | None:
+    """What would get a member running; None if it runs, or if there is no simple way."""
+    name = member_name(member)
+    if member not in world.member_ids:
+        if _starts(world, member, decisions.StartMember(member)):
+            return Advice(f"starting {name}", f'{name} has not started yet: use "start {name}".')
+        return None
+    if world.alive(member):
+        return Advice(f"resuming {name}") if world.paused(member) else None
+    restart = decisions.Restart(member)
+    if _starts(world, member, restart):
+        return Advice(f"restarting {name}")
+    state = DISK_STATES.get(world.machine(member).disk_fault)
+    if state and _starts(world, member, decisions.FailDisk(member, SOUND), restart):
+        note = f'{name}\'s disk is {state}: it can restart after "disk {name} sound".'
+        return Advice(f"repairing {name}'s disk", note)
+    return None
+
+
+def _starts(world: World, member: int, *steps: decisions.Decision) -> bool:
+    """Whether some decisions get a member running, when tried on a copy of the world."""
+    trial = world.fork(tracer=discard)
+    try:
+        for decision in steps:
+            trial.decide(decision)
+    except decisions.ImpossibleDecisionError:
+        return False
+    return trial.alive(member)

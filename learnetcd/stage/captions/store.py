@@ -1,0 +1,65 @@
+"""Captions for what members do without a client: applying entries, and confirming reads."""
+
+from __future__ import annotations
+
+from learnetcd.core.tracing import TraceEvent, membership, storage, v3
+from learnetcd.stage.captions.phrases import Caption, say
+from learnetcd.stage.labels import clip, lease_label
+from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons import leases, requests, store
+from learnetcd.stage.reasons.membership import CHANGE, changed
+from learnetcd.stage.reasons.safety import bypassed_rule
+from learnetcd.stage.spans import Span
+from learnetcd.text import count
+
+
+def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
+    """The caption of an applied entry or a confirmed read; None for any other trace event."""
+    match event:
+        case storage.KeysExpired(keys=keys):
+            names = clip(", ".join(key.lstrip("/") for key in keys))
+            template = "{who} {who:delete} {keys}, because the TTL has expired."
+            return say(template, leases.KEY_EXPIRED, who=who, keys=names)
+        case v3.LeaseEnded(lease=lease, keys=attached):
+            template = "{who} {who:revoke} lease {lease}, which has no keys."
+            if attached:
+                template = "{who} {who:revoke} lease {lease} and {who:delete} {keys}."
+            reason = leases.ended(lease, span.causes[0])
+            names = clip(v3.describe_keys(attached))
+            return say(template, reason, who=who, lease=lease_label(lease), keys=names)
+        case membership.ConfigurationChanged():
+            return _membership_changed(who, span)
+        case v3.KeysCompacted(revision=revision):
+            template = "{who} {who:discard} the key history before revision {revision}."
+            return say(template, store.compacted(revision), who=who, revision=revision)
+        case membership.ReadIndexGiven():
+            return _read_confirmed(event, who, span)
+        case _:
+            return None
+
+
+def _membership_changed(who: CaptionSubject, span: Span) -> Caption:
+    running = [member for member in who.members if span.after.alive(member)]
+    if not running:
+        return say("{who} {who:adopt} the new membership.", CHANGE, who=who)
+    configuration = span.after.member(running[0]).raft.configuration
+    members = count(len(configuration.voters), "voter")
+    if configuration.joint:
+        members = "the old and new voters together"
+    elif configuration.learners:
+        members += f" and {count(len(configuration.learners), 'learner')}"
+    template = "{who} {who:adopt} the new membership: {members}."
+    return say(template, changed(span.after, running[0]), who=who, members=members)
+
+
+def _read_confirmed(event: membership.ReadIndexGiven, who: CaptionSubject, span: Span) -> Caption:
+    facts = event.verdict.facts
+    reason = requests.READ_INDEX
+    if facts.lease:
+        template = "{who} trusts its lease, so the read can proceed without a majority."
+        reason = requests.LEASE_READ
+    elif facts.confirmed:
+        template = "A majority confirms that {who} still leads, so the read can proceed."
+    else:
+        template = "{who} lets the read proceed without checking that it still leads."
+    return say(template, bypassed_rule("read-index", span.causes, span.after) or reason, who=who)

@@ -1,0 +1,76 @@
+"""Reasons for what a disk keeps and loses."""
+
+from __future__ import annotations
+
+from learnetcd.core.tracing import member_name
+from learnetcd.simulator.disks.disk_faults import FULL, LYING
+from learnetcd.simulator.world import World
+from learnetcd.stage.pictures.wal import read_wal
+from learnetcd.stage.reasons.reason import Reason
+
+SYNC = Reason(
+    "sync",
+    "A write is durable only after fsync returns. Votes and acknowledgments are promises, so they "
+    "wait for the sync.",
+    "Raft Figure 2",
+    states=("sync-before-reply",),
+)
+UNSYNCED = Reason(
+    "crash",
+    "A write stays in the operating system's cache until fsync returns, so a power failure before "
+    "then can lose it.",
+    "Raft Figure 2",
+)
+TORN = Reason(
+    "crash",
+    "A power failure can interrupt a write between two sectors. The torn record fails its "
+    "checksum at the next start, and is removed.",
+    "etcd 3.4 wal/repair.go",
+    states=("torn-tail",),
+)
+RECOVERY = Reason(
+    "restart",
+    "A member that starts has only its disk. It loads its latest snapshot, if there is one, and "
+    "takes its term, its vote and the later entries from the WAL.",
+    "Raft §5.5, §7",
+)
+EMPTY_DISK = Reason(
+    "restart",
+    "An empty disk suits a member that has just been added. Any other member has lost votes and "
+    "entries on which the rest still rely, so it must be removed and added again.",
+    "Thesis §3.8",
+)
+FILE_SIZE = Reason(
+    "database",
+    "Each write adds a record to the database file. Compaction removes old records, but only "
+    "defragmentation makes the file smaller.",
+)
+
+
+def is_lying(world: World, member: int) -> bool:
+    """Whether a member's disk reports syncs without saving anything."""
+    return member in world.member_ids and world.machine(member).disk_fault == LYING
+
+
+def is_saved(world: World, member: int, index: int) -> bool:
+    """Whether a member's log would still reach an index after a power failure."""
+    return index <= read_wal(world, member).synced_index
+
+
+def lying_disk(member: int, topic: str = "lying-disk") -> Reason:
+    """Why data that a member has synced is not safe."""
+    name = member_name(member)
+    rule = (
+        f"{name}'s disk lies: it reports each sync without saving anything, so a crash loses what "
+        f"{name} has written since. Raft has to trust the disk, and none of its rules helps."
+    )
+    return Reason(topic, rule, "Raft Figure 2")
+
+
+def failed_write(world: World, member: int) -> Reason:
+    """Why a member stops in the middle of a write."""
+    name = member_name(member)
+    if world.machine(member).disk_fault != FULL:
+        return TORN.given(f"{name} has lost power while writing to its WAL.")
+    rule = "A member must save each vote and entry, so etcd stops when it cannot write its WAL."
+    return Reason("crash", rule).given(f"{name}'s disk is full.")

@@ -1,0 +1,103 @@
+"""Reasons for leases, and for the TTLs of v2 keys."""
+
+from __future__ import annotations
+
+from learnetcd.core.member.api_v3.v3_request import V3Command
+from learnetcd.core.tracing import member_name
+from learnetcd.core.tracing.storage import EntryApplied
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.session.build_views.v3_keyspace import lease_view
+from learnetcd.session.explain.v3_causes import LESSOR
+from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.simulator.world import World
+from learnetcd.stage.labels import lease_label
+from learnetcd.stage.reasons.reason import NO_REASON, Reason
+from learnetcd.stage.steps import Step
+
+IN_MEMORY = Reason(
+    "lease",
+    "Only the leader tracks how much time a lease has left, so renewing or inspecting one adds no "
+    "log entry.",
+    LESSOR,
+)
+RESTARTED = Reason(
+    "lease",
+    "The old leader kept each lease's remaining time in its memory. The new one starts the "
+    "countdowns again, so that no lease expires early.",
+    LESSOR,
+)
+KEY_EXPIRED = Reason(
+    "expire",
+    "Only the leader's clock decides when a TTL ends. The deletion goes through the log, so all "
+    "members delete the key at the same index.",
+    states=("leaders-clock",),
+)
+
+
+def granted(lease: int, ttl: int) -> Reason:
+    """What a new lease does."""
+    rule = (
+        "The leader counts that time down. Unless a client renews the lease, it expires, and "
+        "every key attached to it is deleted."
+    )
+    return Reason("lease", rule, LESSOR).given(f"Lease {lease_label(lease)} has a TTL of {ttl} s.")
+
+
+def renewed(lease: int, ttl: int) -> Reason:
+    """What a keep-alive does."""
+    return IN_MEMORY.given(f"The countdown of lease {lease_label(lease)} starts again at {ttl} s.")
+
+
+def attached(key: str, lease: int) -> Reason:
+    """What it means that a put names a lease."""
+    facts = f"The put attaches {key} to lease {lease_label(lease)}."
+    rule = "When a lease expires or is revoked, the store deletes its keys."
+    return Reason("write", rule, LESSOR).given(facts)
+
+
+def missing(lease: int) -> Reason:
+    """Why a request cannot use a lease."""
+    facts = f"Lease {lease_label(lease)} has expired, was revoked, or was never granted."
+    return Reason("rejected", "The client has to get a new lease.", LESSOR).given(facts)
+
+
+def expired(lease: int) -> Reason:
+    """Why a leader revokes a lease."""
+    facts = f"No renewal of lease {lease_label(lease)} reached the leader within its TTL."
+    rule = "The leader revokes it through the log, so that all members delete the same keys."
+    return Reason("expire", rule, LESSOR).given(facts)
+
+
+def revoked(lease: int) -> Reason:
+    """Why a lease ends before its time."""
+    rule = "That ends it at once, and deletes any keys attached to it in a single revision."
+    return Reason("lease", rule, LESSOR).given(f"A client has revoked lease {lease_label(lease)}.")
+
+
+def ended(lease: int, step: Step) -> Reason:
+    """Why a lease has ended in a step. The leader's own revocations have no request ID."""
+    for _, event in step.events:
+        if isinstance(event, EntryApplied) and isinstance(event.command, V3Command):
+            command = event.command
+            if command.request.message == LeaseRevokeRequest(lease):
+                return revoked(lease) if command.request_id else expired(lease)
+    return NO_REASON
+
+
+def countdown(world: World) -> Reason:
+    """What the passing of time does to the lease that will expire first, if there is one."""
+    leader = GroundTruth(world).leader
+    if not leader:
+        return NO_REASON
+    member = world.member(leader)
+    views = [lease_view(member, lease) for _, lease in member.v3.store.leases.by_id]
+    remaining = [(view.left, view.id) for view in views if view.left is not None]
+    if not remaining:
+        return NO_REASON
+    seconds, lease = min(remaining)
+    facts = (
+        f"By {member_name(leader)}'s clock, lease {lease_label(lease)} expires within "
+        f"{seconds + 1} s unless a client renews it."
+    )
+    rule = "etcd cannot tell a slow or frozen client from a dead one."
+    return Reason("countdown", rule, LESSOR).given(facts)

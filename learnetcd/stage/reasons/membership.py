@@ -1,0 +1,66 @@
+"""Reasons for membership changes, and for who counts toward a majority."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.raft.quorum import majority
+from learnetcd.core.tracing import join_member_names, member_name
+from learnetcd.core.tracing.membership import ChangeRefused
+from learnetcd.simulator.world import World
+from learnetcd.stage.reasons.reason import Reason
+
+CHANGE = Reason(
+    "membership",
+    "A membership change is a log entry, which takes effect on each member when that member "
+    "applies it.",
+    "Raft §6",
+)
+LEADER_REMOVED = Reason(
+    "step-down",
+    "A leader commits its own removal from the voters, and then steps down so that they can elect "
+    "one of their own.",
+    "Raft §6",
+)
+
+
+def changed(world: World, member: int) -> Reason:
+    """What a change that a member has applied means for majorities."""
+    return CHANGE.given(describe_voters(world, member))
+
+
+def change_refused(event: ChangeRefused) -> Reason:
+    """Why a leader does not start a membership change."""
+    rule = "Changes must not overlap, or two majorities could have no member in common."
+    facts = f"The change cannot start, because {event.verdict.because()}."
+    return Reason("membership", rule, "Thesis §4.1").given(facts)
+
+
+def joint(topic: str, world: World, member: int) -> Reason:
+    """Why one majority is not enough."""
+    rule = "During joint consensus, neither group may decide alone."
+    return Reason(topic, rule, "Raft §6").given(describe_voters(world, member))
+
+
+def learner(member: int, world: World, leader: int) -> Reason:
+    """Why a learner's copy of an entry does not help to commit it."""
+    rule = "A learner receives the log, but does not count toward a majority until it is promoted."
+    reason = Reason("learner", rule, "Thesis §4.2.1")
+    return reason.given(f"{member_name(member)} is a learner.", describe_voters(world, leader))
+
+
+def describe_voters(world: World, member: int) -> str:
+    """Say what a majority is, as far as a member knows."""
+    if not world.alive(member):
+        return ""
+    configuration = world.member(member).raft.configuration
+    text = f"For {member_name(member)}, a majority is {_majority_of(configuration.voters)}"
+    if configuration.joint:
+        text += f", plus {_majority_of(configuration.outgoing)}"
+    return f"{text}."
+
+
+def _majority_of(voters: Sequence[int]) -> str:
+    if len(voters) == 1:
+        return f"{member_name(voters[0])} alone"
+    return f"{majority(len(voters))} of {join_member_names(voters)}"

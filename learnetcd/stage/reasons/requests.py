@@ -1,0 +1,228 @@
+"""Reasons for what has become of a client's request. Every picture gives the same one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.member.api_v3.v3_reads import is_serializable
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import (
+    KeyRequest,
+    MembershipRequest,
+    Method,
+    ReadKind,
+    Request,
+    V3MemberResponse,
+    WatchRequest,
+)
+from learnetcd.core.raft.config import ReadOption
+from learnetcd.core.store.errors import KEY_NOT_FOUND
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest, WatchResponse
+from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.session.stale_reads import missed_change
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.world import World
+from learnetcd.stage.reasons import faults, leases, membership, store
+from learnetcd.stage.reasons.reason import NO_REASON, Reason
+from learnetcd.stage.steps import Step
+
+WRITE = Reason(
+    "request",
+    "Only the leader appends to the log, so followers forward writes to it. The client gets no "
+    "response to a write until it is committed.",
+    "Raft §5.3, §8",
+)
+READ = Reason(
+    "read",
+    "A linearizable read adds no log entry. The leader first checks that a majority still follows "
+    "it, and the member responds once it has applied what was committed by then.",
+    "Raft §8",
+    states=("read-quorum", "own-entry-before-read"),
+)
+READ_INDEX = Reason(
+    "read-index",
+    "A leader may have been replaced without knowing it. Before a linearizable read, it checks "
+    "that a majority still follows it.",
+    "Raft §8",
+    states=("read-quorum",),
+)
+LEASE_READ = Reason(
+    "read",
+    "With lease reads, a leader assumes that nobody replaces it within an election timeout, and "
+    "serves reads without asking a majority. A pause or a slow clock breaks that assumption.",
+    "Thesis §6.4.1",
+)
+LOCAL_READ = Reason(
+    "local-read",
+    "A member serves a local (serializable) read from its own store, without asking the others. "
+    "That works without a leader, but the value may be stale.",
+    "Raft §8",
+)
+QUORUM_READ = Reason(
+    "quorum-read",
+    "A v2 quorum read goes through the log like a write, so it sees all earlier writes.",
+    "Raft §8",
+)
+WATCH = Reason(
+    "watch",
+    "A watch adds no log entry. The member reports each change when it applies that change.",
+)
+UNKNOWN_WRITE = Reason(
+    "unknown",
+    "A missing response is not a failure: for all the client knows, the write is in a log, and "
+    "has been committed or will be.",
+    "Raft §8",
+)
+LATE_WRITE = Reason(
+    "commit",
+    "The entry stayed in a log after its client stopped waiting, and is now committed.",
+    "Raft §8",
+)
+UNKNOWN_READ = Reason(
+    "unknown", "This request needs a leader that has a majority. It is safe to send again."
+)
+
+_PATHS = {
+    "write": WRITE,
+    "read": READ,
+    "local-read": LOCAL_READ,
+    "quorum-read": QUORUM_READ,
+    "watch": WATCH,
+    "lease": leases.IN_MEMORY,
+    "membership": membership.CHANGE,
+    "other": NO_REASON,
+}
+"""How a member serves each kind of request."""
+
+_V2_READS = {ReadKind.LOCAL: "local-read", ReadKind.QUORUM: "quorum-read", ReadKind.INDEX: "read"}
+
+
+def request_kind(request: Request) -> str:
+    """How a member serves a request: "write", "read", "local-read", "watch" and so on."""
+    match request:
+        case WatchRequest() | V3Request(WatchCreateRequest() | WatchProgressRequest()):
+            return "watch"
+        case KeyRequest(method=Method.GET):
+            return _V2_READS[request.read]
+        case V3Request(RangeRequest() | TxnRequest() as message) if is_read(request):
+            return "local-read" if is_serializable(message) else "read"
+        case V3Request(LeaseKeepAliveRequest() | LeaseTimeToLiveRequest()):
+            return "lease"
+        case MembershipRequest():
+            return "membership"
+        case _:
+            return "other" if is_read(request) else "write"
+
+
+def request_reason(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason:
+    """Why a request is in its present state, which it has reached during these steps."""
+    if change := missed_change(world, record):
+        facts = (
+            f"{member_name(record.member)} had not applied {change.text}, which a client knew of "
+            "before this read began."
+        )
+        return _path(record, world)._replace(topic="stale-read").given(facts)
+    match record.outcome:
+        case "pending":
+            return _path(record, world).given(_describe_obstacle(world, record.member))
+        case "unknown":
+            return _no_response(record, world)
+        case "refused":
+            return _rejection(record, world)
+        case "done":
+            return _result(record, world, steps)
+        case _:
+            return _watch(record, world)
+
+
+def notified(record: ClientRecord) -> Reason:
+    """Why a watcher has received its latest notification."""
+    latest = record.notices[-1] if record.notices else None
+    if isinstance(latest, WatchResponse) and latest.compact_revision:
+        return store.compacted(latest.compact_revision)
+    rule = (
+        f"The watch is on {member_name(record.member)}, which notifies its watchers of each "
+        "matching change that it has applied, in order."
+    )
+    return Reason("notify", rule)
+
+
+def disconnected(record: ClientRecord) -> Reason:
+    """What it means that a client has lost or closed its connection."""
+    if request_kind(record.request) == "watch":
+        rule = (
+            f"The watch existed only in {member_name(record.member)}'s memory. To miss nothing, "
+            "the client must start its next watch right after the last event that it received."
+        )
+        return Reason("disconnect", rule)
+    if is_read(record.request):
+        return NO_REASON
+    return Reason("disconnect", "Disconnecting does not undo a write, which may still commit.")
+
+
+def _path(record: ClientRecord, world: World) -> Reason:
+    reason = _PATHS[request_kind(record.request)]
+    if reason is READ and world.config(record.member).read_option is ReadOption.LEASE:
+        return LEASE_READ
+    return reason
+
+
+def _describe_obstacle(world: World, member: int) -> str:
+    """Say what keeps a member from a leader's help; "" if nothing does."""
+    if not world.alive(member):
+        return f"{member_name(member)} is down."
+    leader = world.member(member).raft.leader
+    if not leader:
+        return faults.describe_reach(world, member) or f"{member_name(member)} knows of no leader."
+    return (
+        faults.describe_silence(world, leader, member)
+        or faults.describe_cut(world, member, leader)
+        or faults.describe_reach(world, leader)
+    )
+
+
+def _no_response(record: ClientRecord, world: World) -> Reason:
+    reason = UNKNOWN_WRITE
+    if is_read(record.request):
+        has_timed_out = record.answer is not None and record.answer.error is not None
+        reason = UNKNOWN_READ
+        if not has_timed_out:
+            reason = Reason("unknown", "The connection has closed. It is safe to ask again.")
+    return reason.given(_describe_obstacle(world, record.member))
+
+
+def _rejection(record: ClientRecord, world: World) -> Reason:
+    answer = record.answer
+    if isinstance(answer, V3MemberResponse) and answer.refused:
+        return store.v3_rejection(answer.refused)
+    if answer and answer.error:
+        if is_read(record.request) and answer.error.code == KEY_NOT_FOUND:
+            return _path(record, world)
+        return store.v2_rejection(answer.error)
+    rule = (
+        f"{member_name(record.member)} was not running, so the connection was refused. The request "
+        "had no effect, and the client can safely send it to another member."
+    )
+    return Reason("refused", rule)
+
+
+def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason:
+    request = record.request
+    if isinstance(request, MembershipRequest):
+        return membership.changed(world, record.member)
+    if isinstance(request, V3Request) and (
+        reason := store.v3_result(record, request.message, steps)
+    ):
+        return reason
+    if is_read(request):
+        return _path(record, world)
+    return store.WRITE
+
+
+def _watch(record: ClientRecord, world: World) -> Reason:
+    if record.notices:
+        return notified(record)
+    return WATCH.given(_describe_obstacle(world, record.member))

@@ -1,0 +1,91 @@
+"""Reasons for what Raft normally prevents: which disabled rule or faulty disk allowed it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.core.raft.rules import DEFAULT_RULES
+from learnetcd.core.tracing import Verdict, elections, member_name, membership, replication
+from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.world import World
+from learnetcd.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
+from learnetcd.stage.spans import Span
+from learnetcd.stage.steps import Step
+
+GUARDED = {
+    elections.VoteGranted: ("grant_vote", "vote"),
+    replication.EntryCommitted: ("commit", "commit"),
+    replication.EntriesRemoved: ("truncate", "truncation"),
+    membership.ReadIndexGiven: ("serve_read", "read"),
+}
+"""The trace events that carry a verdict, each with its field of `Rules` and a noun."""
+
+
+def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | None:
+    """The reason for something in these steps that a disabled rule would have stopped."""
+    if not GroundTruth(world).disabled_rules:
+        return None
+    for step in steps:
+        for member, event in step.events:
+            if reason := _bypass(topic, member, event, world):
+                return reason
+    return None
+
+
+def _bypass(topic: str, member: int, event: object, world: World) -> Reason | None:
+    verdict = getattr(event, "verdict", None)
+    if type(event) not in GUARDED or not isinstance(verdict, Verdict):
+        return None
+    field, noun = GUARDED[type(event)]
+    full_rule = getattr(DEFAULT_RULES, field)
+    disabled = {BROKEN_RULES[name].clause: name for name in world.config(member).rules.broken}
+    for clause in full_rule.verdict(verdict.facts).unmet:
+        if clause.name in disabled:
+            text = (
+                f'The rule "{disabled[clause.name]}" is off. It would have stopped '
+                f"{member_name(member)}'s {noun}, because {clause.unmet(verdict.facts)}."
+            )
+            return Reason(topic, text, full_rule.citation)
+    return None
+
+
+def rule_switched(name: str, *, is_on: bool) -> Reason:
+    """What a rule is for."""
+    sentence = BROKEN_RULES[name].sentence
+    consequence = sentence[0].lower() + sentence[1:]
+    if is_on:
+        return Reason("rule", f"Without the rule, {consequence} Turning it on repairs nothing.")
+    return Reason("rule", f"Without the rule, {consequence}")
+
+
+def violation(span: Span) -> Reason:
+    """What the invariant checker has found, and what made that possible."""
+    found = world_queries.violations(span.after)[-1]
+    if bypass := bypassed_rule("violation", span.causes, span.after):
+        return bypass.given(f"{found}.")
+    return Reason("violation", _culprit(span.after, found.name), "Raft Figure 3").given(f"{found}.")
+
+
+def lost_commit(world: World) -> Reason:
+    """Why a member discards a committed entry."""
+    rule = "Where two logs conflict, the leader's wins, even if it lacks a committed entry."
+    culprit = _culprit(world, "leader completeness")
+    return Reason("lost-commit", join_sentences(rule, culprit), "Raft §5.4")
+
+
+def _culprit(world: World, invariant: str) -> str:
+    """The disabled rule or the lying disk that can break an invariant; "" if that is unclear."""
+    truth = GroundTruth(world)
+    for name in truth.disabled_rules:
+        if BROKEN_RULES[name].breaks == invariant:
+            return describe_disabled_rule(world, name)
+    if truth.lying_disks:
+        return (
+            f"{member_name(truth.lying_disks[0])}'s disk lies about its syncs. Raft assumes that "
+            "synced data survives a crash, so none of its rules can prevent this."
+        )
+    if len(truth.disabled_log_rules) == 1:
+        return describe_disabled_rule(world, truth.disabled_log_rules[0])
+    return ""
