@@ -40,7 +40,7 @@ def test_the_reason_for_a_rejected_vote_compares_the_two_logs():
     stage = play(f"{WRITTEN}; partition 12|3; put S1 x=2; run 100 ms; crash S1; heal; time out S3")
     beats = [stage.next().beat for _ in range(2)]
     (rejection,) = [beat for beat in beats if beat.kind == "vote-denied"]
-    assert "1@1 vs. 2@1" in rejection.why
+    assert "S3's log ends with entry 1 from term 1, but S2's log ends with entry 2" in rejection.why
 
 
 def test_the_history_does_not_say_that_an_overwritten_write_may_take_effect():

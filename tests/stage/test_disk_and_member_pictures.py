@@ -67,7 +67,8 @@ def test_a_scene_of_any_kind_can_be_drawn(scene: str):
             # The members take turns, and include one that does not exist in most scenes.
             situation = replace(passage.situation, member=number % 5)
             assert_well_formed(PICTURES[name].draw(situation))
-            assert len(PICTURES[name].describe(situation).split()) <= 16
+            caption = PICTURES[name].describe(situation)
+            assert caption is None or len(caption.sentence.split()) <= 16
 
 
 def test_a_crash_erases_the_memory_and_the_entries_after_the_last_fsync():

@@ -125,7 +125,8 @@ def test_a_scene_of_any_kind_can_be_drawn_and_described():
             if progress != (progress := history.progress(world, 0)):
                 situation = BeatContext(world, before, (), (before,), {}, 0)
                 assert_well_formed(history.draw(situation))
-                assert len(history.describe(situation).split()) <= 16, name
+                caption = history.describe(situation)
+                assert caption is None or len(caption.sentence.split()) <= 16, name
                 before = world.fork()
 
 

@@ -9,28 +9,27 @@ import pytest
 from learnetcd.controller.controller import Controller
 from learnetcd.figures.stage.stage_still import draw_beat
 from learnetcd.session.session import Session
-from learnetcd.stage.reasons import REASONS
 from learnetcd.widgets.stage_bridge import StageBridge
 from learnetcd_tui.stage.screen import draw_film
 from learnetcd_tui.stage.state import StageState
 
-WRITE = ("request", "response")
+WRITE = ("request", "write")
 REQUESTS = {
     "put y 2": ("v3", WRITE),
     "del x": ("v3", WRITE),
-    "lease grant 60": ("v3", WRITE),
-    "lease list": ("v3", ("lease",)),
+    "lease grant 60": ("v3", ("request", "lease")),
+    "lease list": ("v3", ("",)),
     "get x": ("v3", ("read",)),
     "get x --endpoints S2": ("v3", ("read",)),
     "get x --consistency s": ("v3", ("local-read",)),
-    "watch x --rev 1 &": ("v3", ("watch",)),
+    "watch x --rev 1 &": ("v3", ("notify",)),
     "put S2 y=2": ("v2", WRITE),
     "get S2 x": ("v2", ("local-read",)),
     "get S2 x quorum": ("v2", ("quorum-read",)),
     "get S2 x index": ("v2", ("read",)),
     "watch S2 x": ("v2", ("watch",)),
 }
-"""By request: its API, and the reasons for its own beats."""
+"""By request: its API, and the topics of its own beats."""
 
 
 def bridge_after(request: str) -> tuple[StageBridge, int]:
@@ -77,7 +76,7 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
         assert [words for words in words_of(beat["after"]) if words not in image] == []
 
     own = [beat for beat in beats if beat["kind"] in ("request", "response")]
-    assert {beat["why"] for beat in own} == {REASONS[reason][0] for reason in reasons}
+    assert {beat["topic"] for beat in own} == set(reasons)
     kinds = {meter["kind"] for beat in beats for meter in beat["after"]["meters"]}
     assert ("read" in kinds) == (reasons == ("read",))
 

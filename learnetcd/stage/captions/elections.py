@@ -204,7 +204,8 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
         they = "they" if len(rivals) > 1 else "it"
         others = CaptionSubject(*rivals)
         sentence = compose(template, who=who, term=event.term, rivals=others, they=they)
-        return Caption(sentence, reasons.TWO_LEADERS, label)
+        facts = f"{who.name} has a majority: the votes of {join_member_names(event.voters)}."
+        return Caption(sentence, reasons.TWO_LEADERS.given(facts), label)
     votes = "both the old and the new majority"
     reason = joint("elected", world, winner)
     if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint

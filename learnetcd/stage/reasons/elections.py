@@ -102,8 +102,8 @@ TWO_LEADERS = Reason(
     "two-leaders",
     "A leader learns of a later term only from a message.",
     "Raft §5.1, §5.2",
-    guarantee="Each term still has at most one leader, and the old one cannot commit a new write, "
-    "because the members that elected the new one reject its term.",
+    guarantee="The older leader cannot commit a new write, because the newer one's voters reject "
+    "its term.",
 )
 FOLLOW = Reason(
     "follow",
