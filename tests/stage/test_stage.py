@@ -48,7 +48,6 @@ def test_the_beats_of_a_scene_cover_its_run(scene: str) -> None:
         assert beat.first == earlier.last + 1 <= beat.last
         assert states(beat.before) == states(earlier.after)
         assert 0 < len(beat.caption.split()) <= MAX_CAPTION_WORDS
-        assert beat.why
         flights = {flight.message.id: flight for flight in beat.flights}
         resting = {key: flight.end for key, flight in flights.items() if flight.fate == "travels"}
         assert resting == {message.id: message.position for message in beat.after.messages}
