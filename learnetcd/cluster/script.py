@@ -37,7 +37,13 @@ class Script:
         self._commands: list[RecordedCommand] = []
         for command in body:
             start_step = timeline.step
-            session.act(command.line)
+            try:
+                session.act(command.line)
+            except UserError as error:
+                seed = timeline.setup.seed
+                raise UserError(
+                    f"With seed {seed}, the scene's `{command.line}` fails. {error}"
+                ) from None
             recorded = RecordedCommand(command, start_step, timeline.step, timeline.world.now)
             self._commands.append(recorded)
         self._decisions = timeline.decisions()

@@ -12,11 +12,12 @@ bridge a partition. This needs `Config.inherit_environment`.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from learnetcd.core.raft.config import Config
-    from learnetcd.simulator.machine import Machine
+    from learnetcd.simulator.machine import Machine, Origin
     from learnetcd.simulator.world import World
 
 
@@ -42,6 +43,16 @@ def initial_config(world: World, member: int) -> Config:
         if has_own_settings or other.config != shared:
             return config
     return shared
+
+
+def recovered_cluster(world: World, member: int) -> Origin | None:
+    """The restored or forced cluster that a member without data joins, if one is running."""
+    if not world.setup.config(member).inherit_environment:
+        return None
+    for machine in map(world.machine, world.alive_ids):
+        if machine.origin.is_restored or machine.origin.forced_in:
+            return replace(machine.origin, added_at=0)
+    return None
 
 
 def _inherit_cuts(world: World, new: int) -> None:

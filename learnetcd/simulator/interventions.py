@@ -33,6 +33,7 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.etcd.peer import messages
+from learnetcd.simulator import environment
 from learnetcd.simulator.decisions import (
     AppendNoOp,
     Campaign,
@@ -264,7 +265,11 @@ def _start_with_empty_disk(world: World, member: int) -> None:
     world.begin_step(world.now)
     # The log records members added later but not the initial ones, so supply those here.
     # Otherwise a new member would take the first added member for the only one.
-    world.add_machine(member, StoredState(Snapshot(0, 0, world.setup.configuration())))
+    origin = environment.recovered_cluster(world, member)
+    founders = origin.members if origin else world.setup.configuration()
+    world.add_machine(member, StoredState(Snapshot(0, 0, founders)))
+    if origin:
+        files.set_origin(world, member, origin)
     world.start(member)
 
 

@@ -89,6 +89,17 @@ def test_a_forced_new_cluster_discards_an_uncommitted_write(profile):
     assert cluster.get("x") == "committed"
 
 
+@EVERY_WAY_TO_ADD
+def test_a_new_member_belongs_to_the_forced_cluster_that_added_it(add):
+    cluster = Cluster(3)
+    cluster.put("x", "1")
+    cluster.etcdctl("stop S1 S2 S3; start S2 --force-new-cluster; sleep 3")
+    add(cluster)
+    cluster.etcdctl("start S1 --force-new-cluster")
+    cluster["S2"].put("x", "2")
+    assert cluster["S4"].get("x") == "2"
+
+
 @EVERY_PROFILE
 def test_a_copy_of_a_database_has_its_keys(profile):
     cluster = Cluster(3, profile=profile)

@@ -161,6 +161,16 @@ def publish(world: World, machine: Machine) -> None:
         peer_machine.origin = replace(peer_machine.origin, published=published)
 
 
+def set_origin(world: World, member: int, origin: Origin) -> None:
+    """Put a member into a cluster, and note which peers now reject it."""
+    world.writable_machine(member).origin = origin
+    world.network.mismatches = frozenset(
+        (sender, receiver)
+        for sender, receiver in permutations(world.member_ids, 2)
+        if world.machine(sender).origin != world.machine(receiver).origin
+    )
+
+
 def readable_part(machine: Machine) -> StoredState:
     """What a member would find on its disk, up to any damage."""
     try:
@@ -330,18 +340,13 @@ def _open_data_directory(world: World, machine: Machine) -> None:
 
 
 def _replace_data(world: World, member: int, origin: Origin, stored: StoredState) -> None:
-    """Replace a stopped member's disk, drop its messages, and note which peers now reject it."""
+    """Replace a stopped member's disk, and drop its messages."""
     is_first_cluster = origin == Origin(world.setup.configuration())
     has_run = _stopped_machine(world, member).incarnation > 0
     if world.judge and (has_run or not is_first_cluster):
         world.judge.is_suspended = True
     world.add_machine(member, stored)
-    world.writable_machine(member).origin = origin
+    set_origin(world, member, origin)
     for packet in world.packets():
         if member in packet.link:
             world.drop_packet(packet.key)
-    world.network.mismatches = frozenset(
-        (sender, receiver)
-        for sender, receiver in permutations(world.member_ids, 2)
-        if world.machine(sender).origin != world.machine(receiver).origin
-    )
