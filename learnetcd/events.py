@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 from learnetcd.cluster.arguments import no_attribute_error
 from learnetcd.cluster.entry import Entry
 from learnetcd.cluster.member import Member
-from learnetcd.cluster.message import Message
+from learnetcd.cluster.message import Kind, Message
 from learnetcd.cluster.request import Request, Status
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.errors import unknown_name_error
@@ -449,7 +449,7 @@ class MessageSent(Event):
     """A member puts a message in flight."""
 
     component = "network"
-    kind: str
+    kind: Kind
     """The message's type, such as `AppendEntries`."""
     sender: Member
     receiver: Member
@@ -461,7 +461,7 @@ class MessageDelivered(Event):
     """A member receives a message."""
 
     component = "network"
-    kind: str
+    kind: Kind
     """The message's type, such as `AppendEntries`."""
     sender: Member
     receiver: Member
@@ -473,7 +473,7 @@ class MessageDropped(Event):
     """A message to this member is lost."""
 
     component = "network"
-    kind: str
+    kind: Kind
     """The message's type, such as `AppendEntries`."""
     sender: Member
     receiver: Member

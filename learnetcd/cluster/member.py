@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal, TypeAlias, cast
 
 from learnetcd.cluster import arguments
 from learnetcd.cluster.arguments import Duration
@@ -20,6 +20,8 @@ from learnetcd.text import bytes_to_text
 
 if TYPE_CHECKING:
     from learnetcd.cluster.runner import Runner
+
+Role: TypeAlias = Literal["leader", "follower", "candidate", "pre-candidate", "learner", "down"]
 
 
 class Member(ClientMethods):
@@ -62,14 +64,14 @@ class Member(ClientMethods):
     # -- elections --------------------------------------------------------------------------------
 
     @property
-    def role(self) -> str:
+    def role(self) -> Role:
         """`leader`, `follower`, `candidate`, `pre-candidate`, `learner` or `down`."""
         if self.crashed:
             return "down"
         raft = self._raft()
         if raft.role.name == "follower" and self._id in raft.configuration.learners:
             return "learner"
-        return raft.role.name
+        return cast("Role", raft.role.name)
 
     @property
     def is_leader(self) -> bool:

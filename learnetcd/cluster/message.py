@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal, TypeAlias, cast
 
 from learnetcd.cluster.arguments import no_attribute_error
 from learnetcd.cluster.entry import Entry, decode_entry
@@ -15,6 +15,23 @@ if TYPE_CHECKING:
     from learnetcd.cluster.member import Member
     from learnetcd.cluster.runner import Runner
 
+Kind: TypeAlias = Literal[
+    "RequestVote",
+    "RequestVoteReply",
+    "RequestPreVote",
+    "RequestPreVoteReply",
+    "AppendEntries",
+    "AppendEntriesReply",
+    "Heartbeat",
+    "HeartbeatReply",
+    "InstallSnapshot",
+    "TimeoutNow",
+    "ForwardProposal",
+    "ForwardTransfer",
+    "ForwardRead",
+    "ForwardReadReply",
+]
+
 
 class Message:
     """A message from one member to another. You can interfere with it while it is in flight."""
@@ -26,9 +43,9 @@ class Message:
         self._packet = packet
 
     @property
-    def kind(self) -> str:
+    def kind(self) -> Kind:
         """The name of its type, such as `AppendEntries` or `RequestVoteReply`."""
-        return type(self.body).__name__
+        return cast("Kind", type(self.body).__name__)
 
     @property
     def sender(self) -> Member:

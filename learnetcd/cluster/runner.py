@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 from learnetcd.cluster import arguments, leaders
 from learnetcd.cluster.event_table import events_of
@@ -66,6 +66,12 @@ class Runner:
         self._members: dict[int, Member] = {}
         self._observer = Observer()
         self._queue: deque[Event] = deque()
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError(
+            "Cannot pickle a cluster, or its events, members, requests and messages. Use plain "
+            "values such as `event.as_dict()` and `member.name`, or `cluster.save(path)`."
+        )
 
     @property
     def world(self) -> World:

@@ -2,6 +2,9 @@
 
 from dataclasses import replace
 
+import pytest
+
+import learnetcd
 from learnetcd.core.member.effects import SaveSnapshot, SyncWal, WriteWal
 from learnetcd.core.member.inputs import MessageReceived, WalSynced
 from learnetcd.core.raft.configuration import Configuration
@@ -229,3 +232,19 @@ def test_a_delayed_append_breaks_nothing(cluster):
     cluster.feed(2, MessageReceived(cluster.at, old))
     cluster.settle()
     assert cluster.violated == []
+
+
+@pytest.mark.parametrize("fault", ["torn", "full"])
+def test_a_sync_counts_even_if_the_next_write_fails_in_the_same_step(fault):
+    cluster = learnetcd.Cluster(3, wait_for_disk=True)
+    cluster.put("x", "1")
+    cluster.run(ms=300)
+    follower = cluster.followers[0]
+    follower.hold("synced")
+    cluster.put("x", "2")
+    cluster.put("x", "3")
+    follower.fail_disk(fault)
+    follower.release("synced")
+    cluster.run(ms=300)
+    assert follower.crashed
+    assert cluster.violations == []
