@@ -23,11 +23,8 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.operations import draw_operations
 from learnetcd.progress import ProgressLine
 from learnetcd.simulator.histories.history import (
-    check_histories,
-    key_histories,
     replay_with_recorder,
 )
-from learnetcd.simulator.histories.v3_history import v3_histories
 from learnetcd.simulator.recording import Recording
 from learnetcd.student_code.trial import load_after_trial
 from learnetcd.text import count
@@ -35,7 +32,7 @@ from learnetcd.verification.jobs import runner
 from learnetcd.verification.jobs.pool import UNMODIFIED, Report
 from learnetcd.verification.mutation.mutant import Mutant
 from learnetcd.verification.mutation.mutants import MUTANTS
-from learnetcd.verification.random_runs.verdict import LINEARIZABILITY
+from learnetcd.verification.random_runs.verdict import LINEARIZABILITY, history_verdicts
 
 SECONDS_PER_MUTANT = 8.0
 """The CPU time spent on random runs before trying scenes and unit tests."""
@@ -181,8 +178,7 @@ def report_finding(finding: Report, own: str | None = None) -> None:
 def draw_history(recording: Recording, path: Path) -> None:
     """Draw the non-linearizable history in a file next to the recording."""
     world, recorder = replay_with_recorder(recording.setup, recording.decisions)
-    histories = key_histories(world, recorder) | v3_histories(world, recorder)
-    for key, operations, verdict in check_histories(histories):
+    for key, operations, verdict in history_verdicts(world, recorder):
         if verdict.stuck is not None:
             path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
             print(f"  {path}     shows the response that is not linearizable")

@@ -19,7 +19,6 @@ from learnetcd.cluster.results import WhyResult
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.simulator import decisions, world_queries
-from learnetcd.simulator.histories.linearizability import Linearizable
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.scene_header import PICTURES
 
@@ -278,6 +277,15 @@ class BaseCluster(ClientMethods):
     @overload
     def on(
         self,
+        event_type: type[SomeEvent],
+        /,
+        *,
+        where: Callable[[SomeEvent], object] | None = None,
+        once: bool = False,
+    ) -> Callable[[Callable[[SomeEvent], Value]], Callable[..., Value]]: ...
+    @overload
+    def on(
+        self,
         *types: type[SomeEvent],
         where: Callable[[SomeEvent], object] | None = None,
         once: bool = False,
@@ -286,12 +294,12 @@ class BaseCluster(ClientMethods):
     def on(
         self,
         event_type: type[SomeEvent],
-        hook: Function,
+        hook: Callable[[SomeEvent], Value],
         /,
         *,
         where: Callable[[SomeEvent], object] | None = None,
         once: bool = False,
-    ) -> Function: ...
+    ) -> Callable[..., Value]: ...
     def on(
         self, *types: object, where: Callable[[Any], object] | None = None, once: bool = False
     ) -> object:
@@ -360,18 +368,14 @@ class BaseCluster(ClientMethods):
         explanations.require_in_past(self._runner, since)
         return since.step
 
-    def is_linearizable(self, key: str) -> bool:
-        """Whether one copy of a key could have given all responses, serializable reads included."""
-        key = arguments.text("A key", key)
-        for history in self._runner.session.histories(self._runner.world.step):
-            if history.key in (key, f"v3 {key}"):
-                if history.verdict.finding is Linearizable.UNKNOWN:
-                    raise UserError(f"{key!r} has too many concurrent requests to decide.")
-                return history.verdict.stuck is None
-        raise UserError(
-            f"Cannot check {key!r}: it has had no request, or it was written with a lease, a "
-            "prefix or a transaction other than compare-and-swap."
-        )
+    def is_linearizable(self, key: str | None = None) -> bool:
+        """Whether a single store could have given all responses, or all that involve a key.
+
+        Serializable reads count too. If an operation cannot be judged, raise `UserError`.
+        """
+        if key is not None:
+            key = arguments.text("A key", key)
+        return self._runner.session.client_histories(self._runner.world.step).is_linearizable(key)
 
     @property
     def violations(self) -> list[InvariantViolated]:

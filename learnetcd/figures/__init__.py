@@ -11,6 +11,7 @@ These functions read no clock or file, so the same run always produces the same 
 
 Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `flight`, `members`, `ring`,
 `logs`, `timeline`, `cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`,
-`cause_graph`, `quorum_overlap`, `probes`, `lock_holders`, `request_path`, `operations`, `commands`,
+`cause_graph`, `quorum_overlap`, `probes`, `lock_holders`, `request_path`, `operations`,
+`v3_operations`, `commands`,
 `shiviz`, `exports`. The stage has a subpackage of its own.
 """

@@ -23,9 +23,9 @@ from learnetcd.figures.request_path import request_path
 from learnetcd.figures.role_diagram import draw_role_diagram
 from learnetcd.figures.shiviz import shiviz
 from learnetcd.figures.space_time import space_time
+from learnetcd.session.client_histories import Verdict
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.views import ClusterView, Narration
-from learnetcd.simulator.histories.history import KeyVerdict
 
 PICTURES = {
     "space-time": "all messages between the members, step by step",
@@ -33,7 +33,7 @@ PICTURES = {
     "disks": "the records on each disk, and which would survive a crash",
     "causes": "the causes of one event",
     "path": "the components that handled a request, in order",
-    "operations": "the clients' operations on a key, and whether they are linearizable",
+    "operations": "the clients' operations, and whether they are linearizable",
     "roles": "the transitions between follower, candidate and leader",
     "quorums": "the members that any two majorities share",
 }
@@ -136,23 +136,17 @@ def export_step_range(session: ReadableSession, request: ExportRequest) -> tuple
     return first, last
 
 
-def select_history(session: ReadableSession, request: ExportRequest) -> KeyVerdict:
+def select_history(session: ReadableSession, request: ExportRequest) -> Verdict:
     """Return the requested history, up to the last step of the range."""
     full_session = session.full()
     _, last = export_step_range(session, request)
-    histories = full_session.histories(last)
-    matches = [
-        history
-        for history in histories
-        if not request.subject or history.key.strip("/") == request.subject.strip("/")
-    ]
-    if not histories:
-        raise UserError("There are no client operations to check.")
-    if not matches:
-        raise unknown_name_error(
-            "history for the key", request.subject, [history.key for history in histories]
-        )
-    return matches[0]
+    histories = full_session.client_histories(last)
+    key = request.subject
+    if not key:
+        return histories.most_relevant()
+    if key not in histories.keys:  # slashes at either end are optional
+        key = next((known for known in histories.keys if known.strip("/") == key.strip("/")), key)
+    return histories.of_key(key)
 
 
 def select_request_id(session: ReadableSession, request: ExportRequest, last: int) -> int:

@@ -13,7 +13,7 @@ Calls and returns are evenly spaced from left to right, because only their order
 open-ended bar is an operation that received no response.
 
 For a long history, the figure shows only the end, or the part around the operation that doesn't
-fit. A caption gives the key's previous value.
+fit. A caption gives a v2 key's previous value.
 
 Source: Herlihy and Wing, Linearizability: A Correctness Condition for Concurrent Objects, 1990, §2.
 """
@@ -22,7 +22,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import wrap
-from typing import NamedTuple
+from typing import Any, NamedTuple, TypeAlias
 
 from learnetcd.core.member.request import Method
 from learnetcd.errors import UserError
@@ -37,7 +37,9 @@ from learnetcd.figures.svg import (
     picture,
     polygon,
     truncate_to_width,
+    width_of,
 )
+from learnetcd.figures.v3_operations import describe_v3_operation, explain_v3_misfit
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.history import SOME_VALUE, Operation, Value, apply_operation
 from learnetcd.simulator.histories.linearizability import (
@@ -45,7 +47,10 @@ from learnetcd.simulator.histories.linearizability import (
     LinearizabilityResult,
     Linearizable,
 )
+from learnetcd.simulator.histories.v3_operation import V3Operation
 from learnetcd.text import printable
+
+AnyOperation: TypeAlias = Operation | V3Operation
 
 MAX_BARS = 24
 """The maximum number of bars in a figure."""
@@ -65,9 +70,9 @@ COLUMNS = 60
 
 
 def draw_operations(
-    key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
+    key: str, history: Sequence[AnyOperation], verdict: LinearizabilityResult[Any]
 ) -> Figure:
-    """Draw the history of one key, with the verdict of the linearizability check."""
+    """Draw a history, with the verdict of the linearizability check."""
     if not history:
         raise UserError("There are no client operations to check.")
     chart = Chart(key, history, verdict)
@@ -90,14 +95,15 @@ class Chart:
     """
 
     def __init__(
-        self, key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
+        self, key: str, history: Sequence[AnyOperation], verdict: LinearizabilityResult[Any]
     ) -> None:
         self.key = key
         self.verdict = verdict
         self.visible = select_operations(history, verdict)
         self.hidden = len(history) - len(self.visible)
         visible_ids = {id(operation) for operation in self.visible}
-        self.values = dict(self._linearized_values())
+        self.is_v3 = isinstance(history[0], V3Operation)
+        self.values = {} if self.is_v3 else dict(self._linearized_values())
         self.order = [operation for operation in verdict.order if id(operation) in visible_ids]
         self.numbers = {id(operation): position for position, operation in enumerate(self.order, 1)}
         moments = sorted(self._calls_and_returns())
@@ -114,7 +120,7 @@ class Chart:
                 yield _Moment(operation.returned, is_return=True, row=row)
 
     def _linearized_values(self) -> Iterator[tuple[int, Value]]:
-        """Yield the key's value after each operation in the linearization."""
+        """Yield a v2 key's value after each operation in the linearization."""
         value: Value = None
         for operation in self.verdict.order:
             result = apply_operation(value, operation)
@@ -140,17 +146,17 @@ class Chart:
             points[id(operation)] = slot
         return points
 
-    def call_slot(self, one: Operation) -> int:
+    def call_slot(self, one: AnyOperation) -> int:
         """Return the slot of an operation's call."""
         return self.slots[_Moment(one.called, is_return=False, row=self.row_of(one))]
 
-    def return_slot(self, one: Operation) -> int:
+    def return_slot(self, one: AnyOperation) -> int:
         """Return the slot of an operation's return, or the last slot if it never returned."""
         if one.returned is None:
             return self.last_slot
         return self.slots[_Moment(one.returned, is_return=True, row=self.row_of(one))]
 
-    def row_of(self, one: Operation) -> int:
+    def row_of(self, one: AnyOperation) -> int:
         """Return an operation's row."""
         return next(row for row, other in enumerate(self.visible) if other is one)
 
@@ -179,7 +185,7 @@ class Chart:
         """Return a slot's x coordinate."""
         return MARGIN + 8 + slot * (WIDTH - 2 * MARGIN - 24) / max(1, self.last_slot)
 
-    def _draw_operation_bar(self, operation: Operation) -> Markup:
+    def _draw_operation_bar(self, operation: AnyOperation) -> Markup:
         """Draw an operation's label and, below it, its bar and outcome."""
         y = TOP + ROW * self.row_of(operation) + 30
         start = self.x(self.call_slot(operation))
@@ -195,8 +201,11 @@ class Chart:
         text = describe_operation(operation)
         anchor = "end" if start > WIDTH / 2 else "start"
         x = end if anchor == "end" else start
+        label = truncate_to_width(text, WIDTH - 2 * MARGIN, 13)
+        width = width_of(label, 13)
+        x = max(x, MARGIN + width) if anchor == "end" else min(x, WIDTH - MARGIN - width)
         return group(
-            draw_text(x, y - 21, text, color, at=anchor, size=13),
+            draw_text(x, y - 21, label, color, at=anchor, size=13),
             line((start, y), (end, y), color, 3, dash),
             *ends,
             self._draw_linearization_marker(operation, y),
@@ -204,12 +213,12 @@ class Chart:
             data_operation=operation.client,
         )
 
-    def _bar_color(self, operation: Operation) -> str:
+    def _bar_color(self, operation: AnyOperation) -> str:
         if operation is self.verdict.stuck:
             return "fault"
         return "ink" if id(operation) in self.numbers else "dim"
 
-    def _draw_linearization_marker(self, operation: Operation, y: float) -> Markup:
+    def _draw_linearization_marker(self, operation: AnyOperation, y: float) -> Markup:
         """Draw a numbered dot at the linearization point, or a cross if there can't be one."""
         if operation is self.verdict.stuck:
             middle = self.x((self.call_slot(operation) + self.return_slot(operation)) / 2)
@@ -232,6 +241,8 @@ class Chart:
         """Summarize the operations that are not shown."""
         if not self.hidden:
             return "requests and responses in time order, from left to right"
+        if self.is_v3:
+            return f"{len(self.visible)} of {len(self.visible) + self.hidden} operations are shown"
         position = self.verdict.order.index(self.order[0]) if self.order else 0
         state = describe_key_state(self._value_after(position))
         return f"{self.hidden} earlier operations are not shown; after them the key {state}"
@@ -255,22 +266,27 @@ class Chart:
             case Linearizable.NOT_LINEARIZABLE:
                 stuck = self.verdict.stuck
                 assert stuck is not None, "a search that failed says where"
-                value = self._value_after(len(self.verdict.order))
                 text = (
-                    f"✕ {describe_operation(stuck)} fits nowhere. After the others the key "
-                    f"{describe_key_state(value)}, and no other order explains more of the "
-                    "responses."
+                    f"✕ {describe_operation(stuck)} fits nowhere. After the others "
+                    f"{self._explain_misfit(stuck)}."
                 )
         return (text,)
+
+    def _explain_misfit(self, stuck: AnyOperation) -> str:
+        if isinstance(stuck, V3Operation):
+            return explain_v3_misfit(self.verdict.order, stuck)
+        state = describe_key_state(self._value_after(len(self.verdict.order)))
+        return f"the key {state}, and no other order explains more of the responses"
 
     def text_lines(self) -> Iterable[str]:
         """Yield the operations in linearization order, followed by those that weren't placed."""
         yield self.title()
         yield f"  {self.hidden_summary()}"
         for operation in self.order:
-            state = describe_key_state(self.values[id(operation)])
             text = f"{describe_operation(operation)}, {times_of(operation)}"
-            yield f"  {self.numbers[id(operation)]:>3}  {text}; then it {state}"
+            if not self.is_v3:
+                text += f"; then it {describe_key_state(self.values[id(operation)])}"
+            yield f"  {self.numbers[id(operation)]:>3}  {text}"
         for operation in self.visible:
             if operation is self.verdict.stuck:
                 yield f"    ✕  {describe_operation(operation)}, {times_of(operation)}: fits nowhere"
@@ -280,8 +296,8 @@ class Chart:
 
 
 def select_operations(
-    history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
-) -> list[Operation]:
+    history: Sequence[AnyOperation], verdict: LinearizabilityResult[Any]
+) -> list[AnyOperation]:
     """Select the operations to show, sorted by call time."""
     placed = {id(operation) for operation in verdict.order}
     stuck = verdict.stuck
@@ -301,12 +317,14 @@ def select_operations(
     return sorted(visible, key=lambda operation: operation.called)
 
 
-def _return_time(operation: Operation) -> float:
+def _return_time(operation: AnyOperation) -> float:
     return float("inf") if operation.returned is None else operation.returned
 
 
-def describe_operation(one: Operation) -> str:
+def describe_operation(one: AnyOperation) -> str:
     """Describe an operation, including its client and response."""
+    if isinstance(one, V3Operation):
+        return describe_v3_operation(one)
     text = f"{one.client} {request_text(one.asked)}"
     if one.told is None:
         if one.client == "expiry" or one.returned is not None:
@@ -329,8 +347,11 @@ def describe_key_state(value: Value) -> str:
     return "does not exist" if value is None else f"holds {value}"
 
 
-def times_of(one: Operation) -> str:
+def times_of(one: AnyOperation) -> str:
     """Describe an operation's call and return times."""
+    if isinstance(one, V3Operation):  # its fractions only order the steps
+        end = "?" if one.returned is None else int(one.returned)
+        return f"from {int(one.called)} to {end}"
     if one.returned is None:
         return f"from {one.called:g} to ?"
     return f"from {one.called:g} to {one.returned:g}"

@@ -93,7 +93,7 @@ def test_a_key_that_a_transaction_changes_is_not_judged():
     txn = "v3 txn S1 if version(x)=1 then put x=2"
     stage = stage_after("v3 put S1 x=1", "settle", txn, "settle", "v3 get S1 x", "run 99 ms")
     assert row_text(stage.view().beat.board, "Client 1")[-1] == "got x=2"
-    assert labels(stage.view().beat.board) == []
+    assert labels(stage.view().beat.board) == ["not checked"] * 3
 
 
 @pytest.mark.parametrize("seed", range(3))

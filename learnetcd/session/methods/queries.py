@@ -7,13 +7,13 @@ from collections.abc import Collection
 from learnetcd.errors import UserError
 from learnetcd.session import (
     class_votes,
-    client_histories,
     free_run,
     next_steps,
     predictions,
     spans,
 )
 from learnetcd.session.build_views import history_view
+from learnetcd.session.client_histories import ClientHistories, Verdict
 from learnetcd.session.explain import origins, why
 from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.session.free_run import STOPPED
@@ -30,7 +30,6 @@ from learnetcd.session.views import (
     RuleView,
     SpanView,
 )
-from learnetcd.simulator.histories.history import KeyVerdict
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.conditions import Condition
 from learnetcd.simulator.statelines import state_lines
@@ -157,9 +156,12 @@ class QueryMethods(SessionState):
         """The steps that led to a sentence of the narration, the earliest first."""
         return origins.origins(self._timeline, self.history.narrator, event_id)
 
-    @locked
-    def histories(self, last_step: int) -> tuple[KeyVerdict, ...]:
+    def histories(self, last_step: int) -> tuple[Verdict, ...]:
         """The operations of clients on each key up to a step, and whether they are linearizable."""
+        return self.client_histories(last_step).by_key()
+
+    @locked
+    def client_histories(self, last_step: int) -> ClientHistories:
+        """The operations of clients up to a step, to be checked by key or as a whole."""
         timeline = self._timeline
-        decisions = map(timeline.decision, range(1, last_step + 1))
-        return client_histories.check_client_histories(timeline.setup, decisions)
+        return ClientHistories(timeline.setup, map(timeline.decision, range(1, last_step + 1)))

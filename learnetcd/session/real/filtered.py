@@ -31,7 +31,7 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Submit
-from learnetcd.simulator.histories.v3_history import written_ranges
+from learnetcd.simulator.histories.v3_operation import written_ranges
 from learnetcd.text import text_to_bytes
 
 GRACE_S = 5.0

@@ -49,6 +49,7 @@ from learnetcd.simulator.histories.linearizability import (
     LinearizabilityResult,
     check,
 )
+from learnetcd.simulator.histories.v3_writes import WriteRecorder
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
@@ -158,10 +159,12 @@ class ApplyRecorder:
     def __init__(self) -> None:
         self.applied_at: dict[int, list[int]] = {}
         """The cluster times at which each request was applied, once per copy in the log."""
+        self.v3 = WriteRecorder()
         self._applied = 0
 
     def __call__(self, world: World, member_id: int, input: Input, effects: list[Effect]) -> None:
         """Note the commands that this member was the first to apply."""
+        self.v3.observe(world, member_id, input)
         member = world.member(member_id)
         if member.applied_index <= self._applied:
             return

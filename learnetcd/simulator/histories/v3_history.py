@@ -1,166 +1,154 @@
-"""Histories of v3 requests, translated so that the v2 checker can verify them.
+"""The v3 history of a run: every operation that returned keys or changed them.
 
-    v3 put a=1                                         put a 1
-    v3 get a                                           get a
-    v3 txn if value(a)=1 then put a=2 else get a       put a 2, if it is 1 (compare and swap)
+    c1 put a=1      c2 put b=1      c3 get a to c      c4 get b      c5 put z=1
 
-This lets one model of a key (`history.apply_operation`) serve both APIs. Only single-key requests
-can be translated, so a key is not checked if other requests also write it, for example through a
-lease or a key range.
+Transactions and ranges connect keys, so the history of one key also has the writes that its
+operations depend on. That of `a` is c1 and c3, and c2 because c3 may have seen it.
+
+A write that got an error or no response counts if a store applied it (see `v3_writes`). It has no
+deadline, since its client cannot know when that happened.
+
+Left out: watches and the TTLs of leases, for which etcd promises no linearizability, and requests
+that failed without any effect, which say nothing about a key.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Sequence
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3MemberResponse
-from learnetcd.core.mvcc.key_range import KeyRange, key_range
+from learnetcd.core.member.request import V3MemberResponse
+from learnetcd.core.mvcc.key_range import KeyRange
+from learnetcd.core.mvcc.sorted_map import SortedMap
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.kv import (
-    CompareResult,
-    CompareTarget,
-    DeleteRangeRequest,
     DeleteRangeResponse,
-    PutRequest,
     PutResponse,
-    RangeRequest,
     RangeResponse,
-    TxnRequest,
     TxnResponse,
 )
-from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest, LeaseRevokeResponse
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.histories.history import ApplyRecorder, KeyResponse, Operation, Value
-from learnetcd.simulator.setup import V3
+from learnetcd.simulator.histories.v3_operation import V3Operation, leased_puts, parts_of, range_of
+from learnetcd.simulator.histories.v3_writes import AppliedWrite
 from learnetcd.simulator.world import World
-from learnetcd.text import bytes_to_text
+
+KEY_RESPONSES = (RangeResponse, PutResponse, DeleteRangeResponse, TxnResponse, LeaseRevokeResponse)
 
 
-def v3_histories(
-    world: World, recorder: ApplyRecorder, *, plain_reads: bool = False
-) -> dict[str, list[Operation]]:
-    """The v3 operations of a simulated run, for each key that can be checked independently.
+class V3History:
+    """Operations, indexed by the keys that they involve."""
 
-    Serializable reads are omitted unless `plain_reads` is set, because they may be stale.
-    """
-    has_v2 = any(isinstance(record.request, KeyRequest) for record in world.clients.values())
-    # The two APIs have separate stores, so label the keys wherever they could pass for v2 keys.
-    prefix = "v3 " if has_v2 or world.setup.api != V3 else ""
-    by_key: dict[bytes, list[Operation]] = {}
-    entangled: list[KeyRange] = []  # written by requests that cannot be translated
-    for record in world.clients.values():
-        if not isinstance(record.request, V3Request):
-            continue
-        translated = to_v2_request(record.request.message, plain_reads=plain_reads)
-        if translated is None:
-            entangled += written_ranges(record.request.message)
-            continue
-        key, request = translated
-        by_key.setdefault(key, []).extend(operations_of(record, request, recorder))
-    return {
-        f"{prefix}{bytes_to_text(key)}": operations
-        for key, operations in by_key.items()
-        if not any(key in keys for keys in entangled)
-    }
+    def __init__(self, operations: Sequence[V3Operation]) -> None:
+        self.operations = operations
+        self._leased: dict[int, list[KeyRange]] = {}
+        self._by_key: SortedMap[bytes, list[V3Operation]] = SortedMap()
+        for operation in operations:
+            for put in leased_puts(operation.asked.message):
+                self._leased.setdefault(put.lease, []).append(range_of(put))
+            for part in parts_of(operation.asked.message):
+                self._by_key[part.key] = []
+        for operation in operations:
+            for key_operations in self._involved_keys(operation).values():
+                key_operations.append(operation)
+
+    @property
+    def keys(self) -> list[bytes]:
+        """The keys that requests name, including the start of each range."""
+        return [key for key, _ in self._by_key]
+
+    def of_key(self, key: bytes) -> list[V3Operation]:
+        """The operations that involve a key, and the writes on which they depend."""
+        direct = self._by_key.get(key)
+        if direct is None:
+            direct = [operation for operation in self.operations if self.involves(operation, key)]
+        selected = dict.fromkeys(direct)
+        unvisited = list(direct)
+        visited_keys = {key}
+        while unvisited:
+            for other_key, operations in self._involved_keys(unvisited.pop()).items():
+                if other_key not in visited_keys:
+                    visited_keys.add(other_key)
+                    writes = [op for op in operations if op.is_write and op not in selected]
+                    selected.update(dict.fromkeys(writes))
+                    unvisited += writes
+        return sorted(selected, key=lambda operation: operation.called)
+
+    def involves(self, operation: V3Operation, key: bytes) -> bool:
+        """Whether an operation may compare, read or write a key."""
+        return any(key in keys for keys in self._ranges(operation))
+
+    def _involved_keys(self, operation: V3Operation) -> dict[bytes, list[V3Operation]]:
+        involved: dict[bytes, list[V3Operation]] = {}
+        for keys in self._ranges(operation):
+            involved.update(self._by_key.items(keys.low, keys.high))
+        return involved
+
+    def _ranges(self, operation: V3Operation) -> list[KeyRange]:
+        message = operation.asked.message
+        if isinstance(message, LeaseRevokeRequest):
+            return self._leased.get(message.ID, [])
+        return [range_of(part) for part in parts_of(message)]
 
 
-def to_v2_request(
-    message: Message, *, plain_reads: bool = False
-) -> tuple[bytes, KeyRequest] | None:
-    """A request's key and its v2 equivalent, or None if it has no equivalent."""
-    match message:
-        case RangeRequest(key=key, range_end=b"", revision=0, serializable=False):
-            return key, KeyRequest(Method.GET, bytes_to_text(key), read=ReadKind.INDEX)
-        case RangeRequest(key=key, range_end=b"", revision=0) if plain_reads:
-            return key, KeyRequest(Method.GET, bytes_to_text(key))
-        case PutRequest(key=key, value=value, lease=0, ignore_value=False):
-            return key, KeyRequest(Method.PUT, bytes_to_text(key), bytes_to_text(value))
-        case DeleteRangeRequest(key=key, range_end=b""):
-            return key, KeyRequest(Method.DELETE, bytes_to_text(key))
-        case TxnRequest():
-            return compare_and_swap(message)
-        case _:
-            return None
+def v3_operations(world: World, writes: Sequence[AppliedWrite]) -> list[V3Operation]:
+    """The operations of a run, in the order of their calls."""
+    records = {record.request_id: record for record in world.clients.values()}
+    unacknowledged = {(write.command.request_id, write.revision): write for write in writes}
+    operations = []
+    for record in records.values():
+        if operation := _completed_operation(world, record, unacknowledged):
+            operations.append(operation)
+            if operation.is_write:
+                unacknowledged.pop((record.request_id, operation.revision), None)
+    for write in unacknowledged.values():
+        operations.append(_open_operation(world, write, records.get(write.command.request_id)))
+    return sorted(operations, key=lambda operation: operation.called)
 
 
-def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
-    """Translate a transaction that writes a key if it has a given value and otherwise reads it."""
-    if not len(request.compare) == len(request.success) == len(request.failure) == 1:
+def _completed_operation(
+    world: World, record: ClientRecord, writes: Container[tuple[int, int]]
+) -> V3Operation | None:
+    """The operation of a request that succeeded. `writes` has (request ID, revision) pairs."""
+    if not isinstance(record.request, V3Request) or not isinstance(record.answer, V3MemberResponse):
         return None
-    compare = request.compare[0]
-    if compare.target != CompareTarget.VALUE or compare.result != CompareResult.EQUAL:
+    response = record.answer.response
+    if not isinstance(response, KEY_RESPONSES):
         return None
-    if compare.range_end or not compare.value:  # in v2, an empty `prev_value` is no condition
-        return None
-    put = request.success[0].request_put
-    if put is None or put.lease or put.key != compare.key:
-        return None
-    if request.failure[0].request_range != RangeRequest(compare.key):
-        return None
-    v2_request = KeyRequest(
-        Method.PUT,
-        bytes_to_text(put.key),
-        bytes_to_text(put.value),
-        prev_value=bytes_to_text(compare.value),
-    )
-    return put.key, v2_request
-
-
-def written_ranges(message: Message | None) -> Iterator[KeyRange]:
-    """The keys that a request may write. A lease writes the keys that were put with it."""
-    match message:
-        case PutRequest():
-            yield key_range(message.key, b"")
-        case DeleteRangeRequest():
-            yield key_range(message.key, message.range_end)
-        case TxnRequest():
-            for operation in (*message.success, *message.failure):
-                yield from written_ranges(operation.request)
-
-
-# --- responses ------------------------------------------------------------------------------------
-
-
-def operations_of(
-    record: ClientRecord, request: KeyRequest, recorder: ApplyRecorder
-) -> Iterator[Operation]:
-    """Yield the client's operation, plus one for each time its command was applied again."""
+    assert response.header is not None, f"a member has sent {response} without a header"
+    revision = response.header.revision
+    if isinstance(response, LeaseRevokeResponse):  # it does not say whether the lease had keys
+        is_write = (record.request_id, revision) in writes
+    else:
+        is_write = _reports_change(response)
+    called = _exact_time(world, record.asked_at, record.asked_in)
+    returned = _exact_time(world, record.answered_at, record.answered_in)
     client = f"c{record.request_id}"
-    reply = record.answer
-    if reply is not None and reply.outcome is Outcome.REFUSED:
-        return  # nothing was done
-    apply_times = recorder.applied_at.get(record.request_id, [])
-    if isinstance(reply, V3MemberResponse) and reply.response is not None:
-        apply_times = apply_times[1:]  # the response accounts for the first
-        response = to_key_response(request, reply.response)
-        yield Operation(client, record.asked_at, record.answered_at, request, response)
-    if request.method is not Method.GET:
-        for moment in apply_times:
-            yield Operation(client, record.asked_at, moment, request, told=None)
+    return V3Operation(client, called, returned, record.request, response, revision, is_write)
 
 
-def to_key_response(request: KeyRequest, response: Message) -> KeyResponse | None:
-    """What a response reveals about the key's prior value, or None if it reveals nothing."""
+def _reports_change(response: Message | None) -> bool:
     match response:
-        case RangeResponse():
-            return KeyResponse(done=bool(response.kvs), found=first_value(response.kvs))
-        case PutResponse(prev_kv=KeyValue() as before):
-            return KeyResponse(done=True, found=bytes_to_text(before.value))
-        case DeleteRangeResponse(deleted=0):
-            return KeyResponse(done=False, found=None)
-        case DeleteRangeResponse(prev_kvs=kvs) if kvs:
-            return KeyResponse(done=True, found=first_value(kvs))
-        case TxnResponse(succeeded=True):
-            return KeyResponse(done=True, found=request.prev_value)
         case TxnResponse():
-            read = response.responses[0].response_range
-            value = first_value(read.kvs) if read else None
-            return KeyResponse(done=False, found=value)
+            return any(_reports_change(part.response) for part in response.responses)
+        case DeleteRangeResponse():
+            return response.deleted > 0
         case _:
-            return None
+            return isinstance(response, PutResponse)
 
 
-def first_value(kvs: tuple[KeyValue, ...]) -> Value:
-    """The value of the key, if it was there."""
-    return bytes_to_text(kvs[0].value) if kvs else None
+def _open_operation(world: World, write: AppliedWrite, record: ClientRecord | None) -> V3Operation:
+    """The operation of a write that no response accounts for."""
+    request = write.command.request
+    if record is not None and record.request == request:
+        client = f"c{record.request_id}"
+        called = _exact_time(world, record.asked_at, record.asked_in)
+    else:
+        client = "expiry" if isinstance(request.message, LeaseRevokeRequest) else "another client"
+        called = _exact_time(world, write.time_ms, write.step)
+    return V3Operation(client, called, None, request, None, write.revision, is_write=True)
+
+
+def _exact_time(world: World, time_ms: int, step: int) -> float:
+    """Add a fraction for the step. A request often starts in the millisecond when another ends."""
+    return time_ms + step / (world.step + 1)

@@ -213,7 +213,7 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
         return Tile(*place, f"{text} ?", "bad", "outline")
     if call.has_unknown_outcome:
         return Tile(*place, f"{text} ?", "bad", "filled")
-    if call.is_rejected:
+    if call.is_rejected or point is None:
         return Tile(*place, text, "plain", "filled")
     return Tile(*place, text, "good", "filled")
 
@@ -241,6 +241,8 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
     elif point:
         label = f"from {member}" if call.is_read else "takes effect"
         yield Marker(id_, row, column, "dot", label, "good")
+    elif call.record.outcome == "done":
+        yield Marker(id_, row, column, "dot", "not checked", "muted")
 
 
 def _source_of_read(chart: Chart, read: Call) -> Point | None:

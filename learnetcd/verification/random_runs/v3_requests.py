@@ -1,10 +1,7 @@
 """Random v3 API requests.
 
-    v3 a, b, c          puts, deletes, reads and compare-and-swap: each key has a history of its own
+    v3 a, b, c          puts, deletes, reads and compare-and-swap
     v3 lease/1 ...      keys attached to leases, and multi-key requests
-
-Keeping the two groups separate means that the first group's histories can be checked
-(`learnetcd.simulator.histories.v3_history`) regardless of what happens to the second.
 
 A request that is listed several times is that much more likely to be picked.
 """
@@ -39,7 +36,7 @@ LEASED_END = b"lease0"
 
 
 def single_key_request(number: int, rng: RandomStream) -> V3Request:
-    """A request for a key whose history is checked. The value is derived from `number`."""
+    """A request for a key of the first group. The value is derived from `number`."""
     key = rng.pick(KEYS)
     value = b"%d" % number
     old = b"%d" % rng.between(1, number)

@@ -32,11 +32,13 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.histories.history import (
     ApplyRecorder,
+    KeyVerdict,
     check_histories,
     key_histories,
     paths_overlap,
 )
-from learnetcd.simulator.histories.v3_history import v3_histories
+from learnetcd.simulator.histories.v3_history import v3_operations
+from learnetcd.simulator.histories.v3_linearizability import V3Verdict, check_guarantees
 from learnetcd.simulator.invariants.checker import InvariantChecker
 from learnetcd.simulator.invariants.elections import ElectionSafety
 from learnetcd.simulator.world import World
@@ -248,8 +250,7 @@ def is_unconditional(record: ClientRecord) -> bool:
 
 def check_linearizability(world: World, recorder: ApplyRecorder) -> str:
     """Explain why the responses are not linearizable, or return an empty string if they are."""
-    all_histories = key_histories(world, recorder) | v3_histories(world, recorder)
-    for key, operations, verdict in check_histories(all_histories):
+    for key, operations, verdict in history_verdicts(world, recorder):
         if (stuck := verdict.stuck) is not None:
             return (
                 f"no order of the {len(operations)} operations on {key} explains all responses: "
@@ -257,6 +258,12 @@ def check_linearizability(world: World, recorder: ApplyRecorder) -> str:
                 f"{len(verdict.order)}"
             )
     return ""
+
+
+def history_verdicts(world: World, recorder: ApplyRecorder) -> list[KeyVerdict | V3Verdict]:
+    """Check the writes and linearizable reads of each v2 key, and those of the v3 store."""
+    v3 = check_guarantees("all v3 keys", v3_operations(world, recorder.v3.writes))
+    return [*check_histories(key_histories(world, recorder)), v3]
 
 
 def _check_key(

@@ -11,15 +11,24 @@ from dataclasses import replace
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, V3MemberResponse
 from learnetcd.core.raft.entry import Entry
-from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
+from learnetcd.core.wire.rpcpb.errors import NO_SPACE
+from learnetcd.core.wire.rpcpb.kv import (
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    TxnRequest,
+    TxnResponse,
+)
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.build_views.request_outcomes import entry_request_id
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.histories import history, v3_history
+from learnetcd.simulator.histories import history
 from learnetcd.simulator.histories.history import KeyResponse, Operation
+from learnetcd.simulator.histories.v3_operation import written_ranges
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import running_members
+from learnetcd.stage.pictures.calls import single_key
 
 RECENT = 40
 """How many requests, and how many log entries, are examined."""
@@ -77,6 +86,14 @@ class Call:
         return self.record.outcome == Outcome.UNKNOWN.value
 
     @property
+    def may_have_exceeded_quota(self) -> bool:
+        """Whether it got NOSPACE after it was committed, in which case it may have been applied."""
+        answer = self.record.answer
+        if not self.applied_at or not isinstance(answer, V3MemberResponse):
+            return False
+        return answer.refused is not None and answer.refused.status == NO_SPACE
+
+    @property
     def is_indeterminate_write(self) -> bool:
         """Whether it may change a key at any time, although its client has stopped waiting."""
         return self.has_unknown_outcome and self.request is not None and not self.is_read
@@ -84,6 +101,10 @@ class Call:
     @property
     def is_rejected(self) -> bool:
         """Whether it failed. A read that finds no key has not failed."""
+        answer = self.record.answer
+        response = answer.response if isinstance(answer, V3MemberResponse) else None
+        if self.request is not None and isinstance(response, TxnResponse):
+            return not response.succeeded
         if self.response is None:
             return self.record.outcome == Outcome.REFUSED.value
         return not (self.response.done or self.is_read)
@@ -162,25 +183,11 @@ def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> Call
     message = request.message
     if not isinstance(message, RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest):
         return None
-    translated = _to_checkable_request(message)
+    translated = single_key.to_key_request(message)
     if translated and isinstance(answer, V3MemberResponse) and answer.response is not None:
-        response = v3_history.to_key_response(translated, answer.response)
+        response = single_key.to_key_response(translated, answer.response)
         return Call(record, translated, response, applied_at)
     return Call(record, translated, None, applied_at)
-
-
-def _to_checkable_request(
-    message: RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest,
-) -> KeyRequest | None:
-    """Like `to_v2_request`, but a serializable read is included, to show whether it is stale."""
-    if isinstance(message, RangeRequest) and (message.keys_only or message.count_only):
-        return None
-    parts = message.compare if isinstance(message, TxnRequest) else (message,)
-    translated = v3_history.to_v2_request(message, plain_reads=True)
-    if translated is None or not all(part.key for part in parts):
-        return None
-    _, request = translated
-    return request
 
 
 def may_change_key(other: Call, call: Call) -> bool:
@@ -190,8 +197,9 @@ def may_change_key(other: Call, call: Call) -> bool:
         return False
     if isinstance(request, V3Request):
         key = call.key.encode("utf-8", "surrogateescape")
-        ranges = v3_history.written_ranges(request.message)
-        return other.request is None and any(key in keys for keys in ranges)
+        ranges = written_ranges(request.message)
+        is_modeled = other.request is not None and not other.may_have_exceeded_quota
+        return not is_modeled and any(key in keys for keys in ranges)
     assert isinstance(request, KeyRequest)
     is_modeled = other.request is not None and request.ttl is None and other.key == call.key
     is_write = request.method is not Method.GET

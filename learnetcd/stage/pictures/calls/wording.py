@@ -108,9 +108,15 @@ def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: 
     if call.record.is_connection_refused:
         template = "{member} is down, so the connection for {request} is refused."
         return compose(template, member=member, request=request)
+    if call.may_have_exceeded_quota:
+        template = "{member} reports a full database, but {request} may have taken effect."
+        return compose(template, member=member, request=request)
     if call.is_rejected:
         template = "{member} rejects {request}, so nothing changes."
         return compose(template, member=member, request=request)
+    if call.request is None:
+        template = "{client} {client:get} a response to {request} from {member}."
+        return compose(template, client=client, request=request, member=member)
 
     fits = point is None or point.is_valid
     look: Look = "committed" if fits else "fault"

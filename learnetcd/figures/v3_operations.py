@@ -1,0 +1,39 @@
+"""The words for v3 operations in the figure `operations`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.member.api_v3.v3_descriptions import describe_response, describe_response_body
+from learnetcd.core.wire.rpcpb.errors import RpcError
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.simulator.formatting import request_text
+from learnetcd.simulator.histories.v3_linearizability import StoreModel, contents_of
+from learnetcd.simulator.histories.v3_operation import V3Operation
+
+
+def describe_v3_operation(operation: V3Operation) -> str:
+    """Describe an operation, including its client and response."""
+    request = f"{operation.client} {request_text(operation.asked)}"
+    if operation.told is not None:
+        return f"{request} → {describe_response(operation.told)}"
+    message = operation.asked.message
+    if operation.client == "expiry" and isinstance(message, LeaseRevokeRequest):
+        return f"lease {message.ID:x} expires at revision {operation.revision}"
+    return f"{request} → unacknowledged, but applied at revision {operation.revision}"
+
+
+def explain_v3_misfit(order: Sequence[V3Operation], misfit: V3Operation) -> str:
+    """Say why an operation cannot follow these."""
+    model = StoreModel(order)
+    for operation in order:
+        model.place(operation)
+    expected = model.respond(misfit)
+    if isinstance(expected, RpcError):
+        return f"it would fail ({expected})"
+    if misfit.told is None or contents_of(expected) == contents_of(misfit.told):
+        return f"the last write has revision {model.revision}"
+    result = describe_response_body(expected)
+    if result == describe_response_body(misfit.told):
+        return f"it would return the keys as of revision {model.revision}"
+    return f"it would return {result}"
