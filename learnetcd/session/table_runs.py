@@ -21,7 +21,7 @@ from learnetcd.simulator.log_tables import answers
 from learnetcd.simulator.log_tables.history import FIRST_NOTE, LAST_NOTE, plan_history
 from learnetcd.simulator.log_tables.model import leader_logs
 from learnetcd.simulator.log_tables.outlook import outlook_of
-from learnetcd.simulator.log_tables.table import Table, parse_table
+from learnetcd.simulator.log_tables.table import Table, parse_stored_table
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 
@@ -44,7 +44,7 @@ def table_of(timeline: Timeline) -> Table | None:
     first = timeline.decision(1) if timeline.length else None
     if isinstance(first, Note) and first.sentence.startswith(FIRST_NOTE):
         with suppress(UserError):  # a recording may have been edited
-            return parse_table(first.sentence.removeprefix(FIRST_NOTE))
+            return parse_stored_table(first.sentence.removeprefix(FIRST_NOTE))
     return None
 
 

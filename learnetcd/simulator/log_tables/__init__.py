@@ -6,6 +6,6 @@
     S4: 1            What can be lost?      `losses`; `outlook` answers these two in any run.
     S5: 1 3
 
-Modules, in reading order: `model`, `table`, `impossibility`, `search`, `driver`, `history`,
-`losses`, `outlook`, `answers`, `commands`.
+Modules, in reading order: `model`, `table`, `notation`, `impossibility`, `search`, `driver`,
+`history`, `losses`, `outlook`, `answers`, `commands`.
 """

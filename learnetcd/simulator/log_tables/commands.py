@@ -7,8 +7,9 @@ import re
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, CommandForm, Plan, matched_member
 from learnetcd.simulator.log_tables.history import plan_history
+from learnetcd.simulator.log_tables.notation.entries import EXAMPLE
 from learnetcd.simulator.log_tables.outlook import plan_loss
-from learnetcd.simulator.log_tables.table import EXAMPLE, parse_table
+from learnetcd.simulator.log_tables.table import parse_table
 
 
 def _parse_table(match: re.Match[str]) -> Plan:

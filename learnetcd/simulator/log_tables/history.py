@@ -7,7 +7,7 @@
     note These logs can happen.
 
 The notes are part of the run, so a recording or a share code keeps its table and its captions.
-At the end, all members are followers in the same term, and no message is in flight.
+At the end, the running members are followers in the same term, and no message is in flight.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.core.tracing import join_member_names
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Decision, Note
+from learnetcd.simulator.decisions import Crash, Decision, Note
 from learnetcd.simulator.log_tables.driver import Driver
-from learnetcd.simulator.log_tables.impossibility import find_impossibility
+from learnetcd.simulator.log_tables.impossibility import check_table
 from learnetcd.simulator.log_tables.model import Logs, TermPlan, format_entries
 from learnetcd.simulator.log_tables.outlook import current_logs
 from learnetcd.simulator.log_tables.search import find_plan
@@ -38,8 +38,7 @@ def plan_history(world: World, table: Table) -> list[Decision]:
     Raises `ImpossibleLogsError`, `NoHistoryFoundError`, or `UserError` for an unsuitable cluster.
     """
     _check_cluster(world, table)
-    if impossibility := find_impossibility(table.logs):
-        raise impossibility
+    check_table(table)
     plan = find_plan(table.logs)
     driver = Driver(world, CLIENT)
     driver.decide(Note(FIRST_NOTE + table.text(), is_quiet=True))
@@ -50,6 +49,8 @@ def plan_history(world: World, table: Table) -> list[Decision]:
             driver.decide(Note(_describe_term(term, logs), is_quiet=True))
             logs = term.apply(logs)
     driver.restart_timers()
+    for member in table.down:
+        driver.decide(Crash(member))
     driver.decide(Note(LAST_NOTE, is_quiet=True))
     if current_logs(driver.world) != table.logs:
         raise UserError("These logs can happen, but this cluster's settings led to other ones.")

@@ -25,7 +25,10 @@ from learnetcd.simulator.log_tables.model import (
     recency,
     starts_with,
 )
-from learnetcd.simulator.log_tables.table import HOLE
+from learnetcd.simulator.log_tables.notation.entries import HOLE
+from learnetcd.simulator.log_tables.table import Table
+
+MORE_MEMBERS = "If the cluster has more members, add a row for each, with - for an empty log."
 
 
 class ImpossibleLogsError(UserError):
@@ -40,8 +43,22 @@ class ImpossibleLogsError(UserError):
         self.rule = rule
         """`no holes`, `term order`, `log matching`, `election safety` or `election restriction`."""
         self.reason = reason
+        self.size = size
         self.entries = entries
         """The entries that break the rule, as (row, index). Both count from 1."""
+
+
+def check_table(table: Table) -> None:
+    """Raise the first rule that a table's terms or commands break, with the user's row names."""
+    found = find_impossibility(table.logs)
+    if found is None or found.size:  # prefer a proof that holds in a cluster of any size
+        found = next(_different_commands(table), found)
+    if found:
+        error = ImpossibleLogsError(
+            found.rule, table.with_names(found.reason), found.entries, found.size
+        )
+        error.add_note("\n".join(["The table was read as:", *table.describe(found.entries)]))
+        raise error
 
 
 def find_impossibility(logs: Logs) -> ImpossibleLogsError | None:
@@ -90,6 +107,20 @@ def _mismatches(logs: Logs) -> Iterator[ImpossibleLogsError]:
                 yield ImpossibleLogsError("log matching", reason, ((one, index), (other, index)))
 
 
+def _different_commands(table: Table) -> Iterator[ImpossibleLogsError]:
+    first_holders: dict[tuple[int, int], int] = {}
+    for (member, index), command in table.commands.items():
+        term = table.logs[member][index - 1]
+        first = first_holders.setdefault((index, term), member)
+        if command != table.commands[first, index]:
+            reason = (
+                f"At index {index}, S{first} has {table.commands[first, index]} and S{member} has "
+                f"{command}, both in term {term}. By Log Matching, entries with the same index and "
+                "term have the same command (Raft §5.3)."
+            )
+            yield ImpossibleLogsError("log matching", reason, ((first, index), (member, index)))
+
+
 def _second_leaders(logs: Logs) -> Iterator[ImpossibleLogsError]:
     for (one, log), (other, other_log) in combinations(logs.items(), 2):
         for term in sorted(set(log) & set(other_log)):
@@ -126,7 +157,7 @@ def _lost_elections(logs: Logs) -> Iterator[ImpossibleLogsError]:
             reason = (
                 f"The leader of term {term} was elected with {candidate}. {holders} already had "
                 f"the more up-to-date {listed}, so it could get at most {votes} of {len(logs)} "
-                "votes (Raft §5.4.1). If the cluster has more members, add their rows."
+                f"votes (Raft §5.4.1). {MORE_MEMBERS}"
             )
             entries = tuple((older[log], len(log)) for log in rivals)
             yield ImpossibleLogsError("election restriction", reason, entries, len(logs))

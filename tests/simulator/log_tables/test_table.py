@@ -3,7 +3,8 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.log_tables.table import HOLE, parse_table
+from learnetcd.simulator.log_tables.notation.entries import HOLE
+from learnetcd.simulator.log_tables.table import parse_stored_table, parse_table
 
 
 @pytest.mark.parametrize(
@@ -42,6 +43,23 @@ from learnetcd.simulator.log_tables.table import HOLE, parse_table
         "> S1: 1 1 2\n>\n> S2: 1 1\n>\n> S3: 1 3",
         "S1: 1.1 2.1 3.2\nS2: 1.1 2.1\nS3: 1.1 2.3",
         "1.1 1.2 2.3 / 1.1 1.2 / 1.1 3.2",
+        "Server 1 2 3 / S1 1 1 2 / S2 1 1 / S3 1 3",
+        "Server/Index 1 2 3\nS1 1 1 2\nS2 1 1\nS3 1 3",
+        "Rechner 1 2 3\nS1: 1 1 2\nS2: 1 1\nS3: 1 3",
+        "Quiz 3\nS1: 1 1 2\nS2: 1 1\nS3: 1 3",
+        "S1 1 1 2\nS2 1 1\nS3 1 3\n(c)",
+        "Server Log\nS1 1 1 2\nS2 1 1\nS3 1 3",
+        "Host 1 1 1 2\nHost 2 1 1\nHost 3 1 3",
+        "Leader      1 1 2\nFollower 1  1 1\nFollower 2  1 3",
+        "old leader\t1\t1\t2\na\t\t1\t1\nb\t\t1\t3",
+        "\t1\t2\t3\n1\t1\t1\t2\n2\t1\t1\n3\t1\t3",
+        "index,S1,S2,S3\n1,1,1,1\n2,1,1,3\n3,2,,",
+        "S1 - 1 1 2\nS2 - 1 1\nS3 - 1 3",
+        "S1 -> 1 1 2\nS2 -> 1 1\nS3 -> 1 3",
+        "- 1 1 2\n- 1 1\n- 1 3",
+        "1 1 2\n    1 1\n    1  3",
+        "1 2 3\n-----\n1 1 2\n1 1\n1 3",
+        "/a/b=1@1 1(y=2) 2 / 1 1 / 1 3",
         [[1, 1, 2], (1, 1), "1 3"],
         {"a": [1, 1, 2], "b": [1, 1], "c": [1, 3]},
     ],
@@ -57,14 +75,37 @@ def test_a_log_can_be_empty(empty):
     assert parse_table(f"S1: 1\n{empty}\nS3: 1").rows == ((1,), (), (1,))
 
 
-def test_a_blank_cell_before_an_entry_is_a_hole():
-    assert parse_table("| a | 1 | | 2 |").rows == ((1, HOLE, 2),)
+@pytest.mark.parametrize("text", ["| a | 1 | | 2 |", "1\t\t2", "1,,2", "a 1   2\nb 1 1"])
+def test_a_blank_cell_before_an_entry_is_a_hole(text):
+    assert parse_table(text).rows[0] == (1, HOLE, 2)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "1 2 (down) / 1 / 1",
+        "S1: 1 2 crashed\nS2: 1\nS3: 1",
+        "S1 (leader, dead): 1 2\nS2: 1\nS3: 1",
+        "S1: 1 2  <- offline\nS2: 1\nS3: 1",
+        "S1: 1 2\nS2: 1\nS3: 1\nS1 is down",
+        "leader 1 2\n(a) 1\n(b) 1\nThe leader is dead.",
+        {"a (down)": [1, 2], "b": [1], "c": [1]},
+    ],
+)
+def test_a_row_can_be_down(text):
+    table = parse_table(text)
+    assert (table.rows, table.down) == (((1, 2), (1,), (1,)), (1,))
+
+
+def test_a_stored_table_keeps_a_row_that_would_now_be_a_title():
+    assert parse_stored_table("Figure: 8 / S1: 1 / S2: 1").rows == ((8,), (1,), (1,))
 
 
 def test_row_names_are_kept_unless_they_name_the_members():
     assert parse_table("leader: 1\n(a) 1").names == ("leader", "(a)")
     assert parse_table("S0: 1\nS1: 1").names == ("S0", "S1")
-    assert parse_table("node 1: 1\nnode 2: 1").names == ()
+    assert parse_table("node 2: 1\nnode 1: 1").names == ("node 1", "node 2")
+    assert parse_table("S1: 1\nS2: 1").names == ()
 
 
 @pytest.mark.parametrize(
@@ -83,6 +124,18 @@ def test_row_names_are_kept_unless_they_name_the_members():
         ("index 999999999\nS1: 1", "limit is 30"),
         ("1 1\nS2: 1", "give it a name"),
         ("| id | term | log |\n|---|---|---|\n| S1 | 1 | 1 1 |", "Keep only"),
+        ("Leader 1 1 2 / Follower 1 1 1 2 / Follower 2 1", "'Follower 2: 1'"),
+        ("Primary 1 2 / B1 1 2 / B2 1", "heading or a member"),
+        ("Quiz 3 / 1 2 / 1", "member or a title"),
+        ("S1: 1\nS2: 1\ncommit index: 1", "only logs"),
+        ("S1: 1 2\nS2: 1\n1 2", "no name"),
+        ("S1: 1\nS2: 1\nS1: 1 2", "two rows"),
+        ("S1: 1/1 2/1\nS2: 1/1", "starts a row"),
+        ("S1: 1 (was down)\nS2: 1", "down now"),
+        ("S1: 1\nS2: 1\nthe leader is dead", "down now"),
+        ("1(1) 2(1)", "single term"),
+        ("1* 2* / 1", "not a term"),
+        ("1₁ 1₂", "which part"),
         ([1, 2], "list of terms"),
         ([[1.5]], "not a term"),
     ],
