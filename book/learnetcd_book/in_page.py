@@ -23,7 +23,12 @@ from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session import table_runs
 from learnetcd.session.opening import from_logs
 from learnetcd.session.session import Session, StepSize
+from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
+from learnetcd.simulator.log_tables.search import NoHistoryFoundError
+from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.simulator.share import read_code
+from learnetcd.stage import to_json
+from learnetcd.stage.pictures.log_table import table_grid
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 from learnetcd.widgets.transcript import Transcript
@@ -50,7 +55,10 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
         case {"cluster": int(number), "tries": str(id_), "code": str(code), "step": int(step)}:
             clusters[number] = _open_exercise(id_, code, step, request)
         case {"cluster": int(number), "logs": str(text), "code": str(code), "step": int(step)}:
-            session = _open_log_table(text, code)
+            try:
+                session = _open_log_table(text, code)
+            except (ImpossibleLogsError, NoHistoryFoundError) as error:
+                return {"error": str(error), "grid": to_json(table_grid(parse_table(text)))}
             clusters[number] = bridge_at_step(step, session)
             table = table_runs.table_of(session.history.timeline)
             table_text = table.text() if table else ""

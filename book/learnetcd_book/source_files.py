@@ -174,7 +174,7 @@ def bundle_script(*, has_python: bool) -> str:
     A page that is opened as a local file may not load modules, so the module is inlined as a
     constant.
     """
-    exports = "widget, Predictions, Stage, makeTextArea, openWalk, element, action"
+    exports = "widget, Predictions, Stage, makeTextArea, openWalk, stillGrid, element, action"
     names = ["notices.js", "book.js"]
     if has_python:
         exports += ", Sandbox, drawClientGraph, duration"

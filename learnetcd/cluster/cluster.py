@@ -208,10 +208,14 @@ class Cluster(BaseCluster):
             runner.session.seek(runner.world.step - steps)
         runner.announce_move()
 
-    def possible_leaders(self) -> dict[Member, list[Member]]:
-        """The members whose logs can win an election, each with those that can vote for it."""
+    def possible_leaders(self, *, running_only: bool = False) -> dict[Member, list[Member]]:
+        """The members whose logs can win an election, each with those that can vote for it.
+
+        Members that are down count, since they can restart, unless `running_only` is set.
+        """
         member = self._runner.member
-        winners = outlook_of(self._runner.world).winners
+        outlook = outlook_of(self._runner.world)
+        winners = outlook.running_winners if running_only else outlook.winners
         return {member(winner): list(map(member, voters)) for winner, voters in winners.items()}
 
     def can_lose(self, member: Member | str, index: int) -> bool:

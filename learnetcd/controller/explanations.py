@@ -15,6 +15,8 @@ from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.session.explain.subjects import Explanation, Line, Subject
 from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.session import Session
+from learnetcd.session.table_runs import table_of
 from learnetcd.session.views import ClusterView, PacketView, ProxyView
 from learnetcd.simulator.log_tables import answers
 from learnetcd.simulator.log_tables.outlook import outlook_of
@@ -24,7 +26,16 @@ DIRECTOR = "etcd proxy/httpproxy/director.go"
 
 
 def explain_target(session: ReadableSession, target: Target) -> Explanation:
-    """Ask the session to explain a target."""
+    """Ask the session to explain a target. The members of a table go by their rows' names."""
+    explanation = _explain_target(session, target)
+    table = table_of(session.history.timeline) if isinstance(session, Session) else None
+    if table is None:
+        return explanation
+    lines = [(sign, table.with_names(text), source) for sign, text, source in explanation.lines]
+    return replace(explanation, title=table.with_names(explanation.title), lines=tuple(lines))
+
+
+def _explain_target(session: ReadableSession, target: Target) -> Explanation:
     view = session.view()
     if target.kind == "proxy":
         return explain_proxy(view.proxy)

@@ -8,7 +8,6 @@ what can be lost.
 
 from __future__ import annotations
 
-import re
 from contextlib import suppress
 from dataclasses import replace
 
@@ -28,7 +27,6 @@ from learnetcd.simulator.timeline import Timeline
 HEADING = "What if the logs look like this?"
 OPENING = "All logs are empty. This is one way to reach the table, term by term."
 QUESTION = f"{LAST_NOTE} Who can win the next term, and what can be lost?"
-MEMBER_NAME = re.compile(r"\bS(?P<number>[1-7])\b")
 
 
 def start_timeline(table: Table, setup: Setup) -> Timeline:
@@ -48,9 +46,15 @@ def table_of(timeline: Timeline) -> Table | None:
     return None
 
 
-def is_at_table(timeline: Timeline) -> bool:
-    """Whether the current step ends the history of a table."""
-    return timeline.step > 0 and timeline.decision(timeline.step) == Note(LAST_NOTE)
+def with_row_names(sentence: str, timeline: Timeline) -> str:
+    """Call the members in a sentence what the run's table calls them, if it has one."""
+    table = table_of(timeline)
+    return table.with_names(sentence) if table else sentence
+
+
+def is_at_table(timeline: Timeline, step: int) -> bool:
+    """Whether a step ends the history of a table."""
+    return step > 0 and timeline.decision(step) == Note(LAST_NOTE)
 
 
 def table_storyboard(timeline: Timeline) -> Storyboard:
@@ -74,14 +78,8 @@ def table_storyboard(timeline: Timeline) -> Storyboard:
             first = step + 1
     with suppress(UserError):  # there are no answers with a safety rule off
         why = _answers(timeline, table, captions, last_step)
-        text = QUESTION + _row_names(table)
-        captions.append(Caption(first, last_step, text, why, subjects=subjects))
-    return Storyboard("raft", OPENING, tuple(captions), decisions=tuple(decisions))
-
-
-def _row_names(table: Table) -> str:
-    named = [f"S{member}={name}" for member, name in enumerate(table.names, 1) if name]
-    return f" Rows: {', '.join(named)}." if named else ""
+        captions.append(Caption(first, last_step, QUESTION, why, subjects=subjects))
+    return Storyboard("logs", OPENING, tuple(captions), decisions=tuple(decisions))
 
 
 def _answers(timeline: Timeline, table: Table, captions: list[Caption], step: int) -> str:
@@ -89,19 +87,5 @@ def _answers(timeline: Timeline, table: Table, captions: list[Caption], step: in
     terms = [world_queries.term(timeline.world_at(caption.last), member=1) for caption in captions]
     hidden_terms = [term for term in terms if term not in leader_logs(table.logs)]
     outlook = outlook_of(timeline.world_at(step))
-    assumptions = answers.describe_assumptions(table, outlook, hidden_terms)
-    return _with_row_names("\n".join([*answers.describe_outlook(outlook), assumptions]), table)
-
-
-def _with_row_names(text: str, table: Table) -> str:
-    """Call the members what the question calls them, unless that would be ambiguous."""
-    names = [name.split()[0].strip("()") for name in table.names if name]
-    if len(set(names)) < len(table.rows) or not all(name.isalpha() for name in names):
-        return text
-    labels = [_row_label(name) for name in names]
-    return MEMBER_NAME.sub(lambda match: labels[int(match["number"]) - 1], text)
-
-
-def _row_label(name: str) -> str:
-    """Put a single lowercase letter in parentheses, as in Raft Figure 7."""
-    return f"({name})" if len(name) == 1 and name.islower() else name
+    assumptions = answers.describe_assumptions(table, hidden_terms)
+    return "\n".join([*answers.summarize_outlook(outlook), assumptions])

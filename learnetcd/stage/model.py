@@ -21,6 +21,7 @@ from typing import Any, Literal, NamedTuple
 
 from learnetcd.code_view import CodeView
 from learnetcd.stage.board import Board
+from learnetcd.stage.log_grid import LogGrid
 from learnetcd.stage.sentence import Noun, Sentence
 
 NOT_STARTED = "not started"
@@ -107,6 +108,15 @@ class Meter:
 
 
 @dataclass(frozen=True, slots=True)
+class Progress:
+    """What a leader knows about another member's log (Raft Figure 2)."""
+
+    member: int
+    match_index: int
+    next_index: int
+
+
+@dataclass(frozen=True, slots=True)
 class Member:
     """One member. For a member that is down, the term and the log are those on its disk."""
 
@@ -139,6 +149,8 @@ class Member:
     """Its term before this beat, if the beat changed it."""
     was_leader: bool = False
     """It has stepped down or crashed as the leader in this beat."""
+    progress: tuple[Progress, ...] = ()
+    """Empty unless it leads."""
 
     @property
     def has_started(self) -> bool:
@@ -243,10 +255,10 @@ class Frame:
     """Lost messages that the caption is about. Each rests on its link, short of a cross."""
     arrived: tuple[Message, ...] = ()
     """Delivered messages that the caption is about. Each is drawn next to its receiver."""
-    is_table: bool = False
-    """Whether the run began with a table of logs. If so, long logs show only their terms."""
     marks: tuple[str, ...] = ()
     """Lasting conditions that a view shows above any picture, such as `rule off: own-term`."""
+    log_grid: LogGrid | None = None
+    """In the picture of the logs, what is drawn in place of the ring."""
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:
@@ -345,6 +357,8 @@ class Beat:
     """What the computed caption reports: the kind, or else something like "two-leaders"."""
     waypoints: tuple[Waypoint, ...] = ()
     """The states that the animation passes through between `ready` and `after`."""
+    verdicts: LogGrid | None = None
+    """At a table of logs, the grid to draw while the reason is shown."""
 
     @property
     def hops(self) -> list[Hop]:

@@ -17,6 +17,7 @@ from itertools import groupby
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
+from learnetcd.session.table_runs import table_of
 from learnetcd.simulator.decisions import Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
@@ -25,10 +26,12 @@ from learnetcd.stage.foreground import only_closes_connections
 from learnetcd.stage.memory import BeatPart, Memory
 from learnetcd.stage.passage import FAULTS, HEADLINES, NEWS, Passage
 from learnetcd.stage.pictures.catalog import (
+    LOGS,
     PICTURES,
     RAFT,
     default_picture,
     picture_of_new_cluster,
+    source_of_beats,
 )
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.stage.spans import Span, recorded_span
@@ -231,10 +234,17 @@ class Outline:
 
     @property
     def default_picture(self) -> str:
+        """The picture whose beats get the author's captions."""
+        return source_of_beats(self.own_picture)
+
+    @property
+    def own_picture(self) -> str:
         """The picture that the scene names, or else the one that suits the run."""
         named, _, _ = self.storyboard.picture.partition(" ")
         if named:
             return named
+        if table_of(self.history.timeline):
+            return LOGS
         origin = self.history.origin
         is_scene = origin.scene is not None
         if is_scene or V3 not in (origin.api, self.end.setup.api):

@@ -36,6 +36,26 @@ PALETTE = {
     "on-leader": Color("#1f2733", "#1f2733"),
 }
 
+TERM_COLORS = (
+    Color("#d5efb4", "#3a5220"),
+    Color("#e3e6ea", "#39424f"),
+    Color("#ffdfae", "#6b4312"),
+    Color("#fbcfdc", "#6e2a45"),
+    Color("#cde2fd", "#1f4678"),
+    Color("#dad1fb", "#4a3787"),
+    Color("#bdeee4", "#14564e"),
+    Color("#f6f0a6", "#57520f"),
+)
+"""The fills of the cells in a log grid, on which `ink` is readable. Later terms repeat them."""
+
+
+def term_color(term: int) -> str:
+    """The name of a term's color in the palette."""
+    return f"term-{term % len(TERM_COLORS)}"
+
+
+PALETTE |= {term_color(term): color for term, color in enumerate(TERM_COLORS)}
+
 
 def recede(color: Color, strength: float) -> Color:
     """The opaque color that looks like `color` on the ground, at an opacity of `strength`."""

@@ -12,12 +12,14 @@ other views can move the same session at any time.
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections import deque
 from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.code_view import CodeView
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session import table_runs
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import start_history
 from learnetcd.session.session import Session, StepSize
@@ -43,14 +45,26 @@ from learnetcd.stage.frames.marks import without_rule_marks
 from learnetcd.stage.goals import GoalTracker
 from learnetcd.stage.incident import incident_view
 from learnetcd.stage.live_board import with_progress
-from learnetcd.stage.model import Beat, Client, Frame, Layer, PictureSwitch, StageView, Stop
+from learnetcd.stage.model import (
+    Beat,
+    Client,
+    Frame,
+    Layer,
+    PictureSwitch,
+    StageView,
+    Stop,
+    map_frames,
+)
 from learnetcd.stage.outline import Outline
-from learnetcd.stage.pictures.catalog import PICTURES, RAFT
-from learnetcd.stage.pictures.store import STORE
+from learnetcd.stage.pictures.catalog import LABELS, LOGS, RAFT, next_picture, source_of_beats
+from learnetcd.stage.pictures.log_table import with_row_names, with_table
+from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.spans import next_decisions, recorded_span
 
 MAX_PARTS = 30
 """How many of Raft's beats one press of Next can play in another picture."""
+
+CACHED_BEATS = 32
 
 RECENT_STEPS = 20
 """How far back the caption of attached servers looks for an event."""
@@ -67,6 +81,7 @@ class Stage:
         self.chosen_picture = ""
         """The picture that the user has switched to; empty for the run's own."""
         self._storyboard: Storyboard | None = None
+        self._presented: deque[tuple[Beat, str, Beat]] = deque(maxlen=CACHED_BEATS)
         self._foreground = BackgroundFilter()
         self._goal_trackers: dict[tuple[Timeline, tuple[Goal, ...]], GoalTracker] = {}
 
@@ -89,28 +104,31 @@ class Stage:
         """The beat that led to the current step, and its context."""
         session = self.session
         if not isinstance(session, Session):
-            return _view_of_servers(session)
+            return _view_of_servers(session, self.chosen_picture)
         with session.lock:
             # This comes first, because `view` also makes a live session catch up with its cluster.
             waiting = session.view().clients if session.is_live else ()
             outline = self._update(session)
-            picture = self.chosen_picture or outline.default_picture
+            picture = self.chosen_picture or outline.own_picture
             step = session.history.timeline.step
-            passages = outline.lazy_beats(picture)
+            passages = outline.lazy_beats(source_of_beats(picture))
             stops = tuple(
                 Stop(passage.last, passage.text.label, passage.text.kind) for passage in passages
             )
+            if picture in (RAFT, LOGS) and (table := table_runs.table_of(session.history.timeline)):
+                stops = tuple(replace(stop, label=table.with_names(stop.label)) for stop in stops)
             number = bisect_left([stop.step for stop in stops], step)
             if stops[number].step == step:
                 beat = passages[number].beat
             else:  # another view stopped in the middle of this beat
-                beat = outline.partial_beat(picture, passages[: number + 1], step).beat
+                begun = passages[: number + 1]
+                beat = outline.partial_beat(source_of_beats(picture), begun, step).beat
             beat = self._with_real_clients(beat, waiting, session, outline)
             title = scripts.title(outline.scene, is_live=session.is_live, heading=outline.heading)
             return StageView(
                 title=title,
                 layers=_visible_layers(beat.after, outline),
-                beat=_without_hidden_rules(beat, session),
+                beat=self._present(beat, picture, session),
                 number=number,
                 stops=stops,
                 can_go_back=number > 0 and not session.is_live,
@@ -127,11 +145,12 @@ class Stage:
             return (self.view().beat,)
         with session.lock:
             outline = self._update(session)
-            passages = outline.lazy_beats(self.chosen_picture or outline.default_picture)
+            picture = self.chosen_picture or outline.own_picture
+            passages = outline.lazy_beats(source_of_beats(picture))
             if last is None:
                 last = len(passages) - 1
             wanted = passages[max(0, first) : max(0, last + 1)]
-            return tuple(_without_hidden_rules(passage.beat, session) for passage in wanted)
+            return tuple(self._present(passage.beat, picture, session) for passage in wanted)
 
     def code(self, beat: Beat) -> CodeView:
         """The function that mattered in one of this stage's beats, with the lines that ran."""
@@ -205,7 +224,7 @@ class Stage:
                 session.forward(StepSize.MESSAGE)
                 return self.view()
             else:
-                decisions = _plan_next_beat(outline, view.picture, timeline.world)
+                decisions = _plan_next_beat(outline, source_of_beats(view.picture), timeline.world)
             if not decisions:
                 raise UserError("Nothing can happen while no member is running. Restart one.")
             session.execute(decisions)
@@ -228,8 +247,8 @@ class Stage:
 
     def show(self, picture: str) -> StageView:
         """Switch to another picture of the same run and step, such as `raft` or `store`."""
-        if picture not in (RAFT, *PICTURES):
-            raise unknown_name_error("picture", picture, (RAFT, *PICTURES))
+        if picture not in LABELS:
+            raise unknown_name_error("picture", picture, LABELS)
         self.chosen_picture = picture
         return self.view()
 
@@ -248,6 +267,16 @@ class Stage:
         decision = Cut(tuple(sorted(cuts))) if cuts else Heal()
         session.choose(decision)
         return self.view()
+
+    def _present(self, beat: Beat, picture: str, session: Session) -> Beat:
+        """A beat as a picture shows it. Views ask for the same few beats again and again."""
+        beat = _without_hidden_rules(beat, session)
+        for source, source_picture, presented in self._presented:
+            if source is beat and source_picture == picture:
+                return presented
+        presented = _with_names_and_grids(beat, picture, session.history.timeline)
+        self._presented.append((beat, picture, presented))
+        return presented
 
     def _with_real_clients(
         self, beat: Beat, waiting: Sequence[ClientView], session: Session, outline: Outline
@@ -321,14 +350,22 @@ def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decisi
     return decisions
 
 
-def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch | None:
-    """The other picture that is on offer: Raft, or else the run's own, or else the store."""
-    if picture != RAFT:
-        return PictureSwitch(RAFT, "Show Raft")
-    if outline.default_picture == RAFT and not outline.end.clients:
-        return None
-    other = PICTURES.get(outline.default_picture, STORE)
-    return PictureSwitch(other.name, other.label)
+def _with_names_and_grids(beat: Beat, picture: str, timeline: Timeline) -> Beat:
+    """Give one of Raft's beats the row names of the run's table, and any log grids."""
+    table = table_runs.table_of(timeline)
+    if table and table.names and not beat.board:
+        beat = with_row_names(beat, table)
+    if picture != LOGS:
+        return beat
+    beat = map_frames(beat, with_log_grid)
+    if table and table_runs.is_at_table(timeline, beat.last):
+        return with_table(beat, table, timeline.world_at(beat.last))
+    return beat
+
+
+def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch:
+    other = next_picture(picture, outline.own_picture, has_requests=bool(outline.end.clients))
+    return PictureSwitch(other, LABELS[other])
 
 
 def _admits_request(session: Session) -> bool:
@@ -351,10 +388,15 @@ def _visible_layers(frame: Frame, outline: Outline | None = None) -> tuple[Layer
     return tuple(layers)
 
 
-def _view_of_servers(session: ReadableSession) -> StageView:
+def _view_of_servers(session: ReadableSession, picture: str) -> StageView:
     """Show the latest frame and event of attached servers, which report no messages."""
     view = session.view()
     frame = frame_from_view(view)
+    if picture == LOGS:
+        frame = with_log_grid(frame)
+    else:
+        picture = RAFT
+    other = next_picture(picture, RAFT, has_requests=False)
     beat_text = opening_text(frame)
     narration = session.narration(max(1, view.step - RECENT_STEPS), view.step)
     if events := [event for event in narration if event.landmark]:
@@ -378,4 +420,6 @@ def _view_of_servers(session: ReadableSession) -> StageView:
         stops=(Stop(view.step, label=""),),
         can_go_back=not session.is_live,
         at_end=view.step >= view.length,
+        picture=picture,
+        switch=PictureSwitch(other, LABELS[other]),
     )

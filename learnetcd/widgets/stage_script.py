@@ -14,6 +14,8 @@ import re
 from typing import Any
 
 from learnetcd.stage import Beat, Stage, to_json
+from learnetcd.stage.model import PictureSwitch
+from learnetcd.stage.pictures.catalog import LABELS
 
 MAX_OTHER_BEATS = 300
 """The limit for a page's second picture. Raft's needs several beats for each beat of another."""
@@ -100,6 +102,7 @@ def build_switchable_script(
     end_step = script["stops"][-1]["step"]
     other = build_recorded_script(stage, MAX_OTHER_BEATS, first_step, end_step)
     stage.show(script["picture"])
+    other["switch"] = to_json(PictureSwitch(script["picture"], LABELS[script["picture"]]))
     return script | {"other": other}
 
 

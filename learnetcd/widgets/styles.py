@@ -33,7 +33,7 @@ def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
 
 def stage_style_sheet(*panes: str) -> str:
     """The palette as variables, then the style sheets of the stage and of some of its panes."""
-    sheets = (source_of(f"stage/{name}.css") for name in ("stage", *panes))
+    sheets = (source_of(f"stage/{name}.css") for name in ("stage", "log_grid", *panes))
     return "\n".join([f".le-stage{{{_variables(PALETTE)}}}", *sheets])
 
 

@@ -142,10 +142,14 @@ const bar = element("div", "detour", notice, returnButton);
 const explanation = Object.assign(element("aside", "explanation"), { hidden: true, ariaLabel: "Why?" });
 returnButton.hidden = true;
 
+/** @type {Stage | undefined} */
+let shownStage;
+
 /** Put the stage that the class sees into a box, and return the function that shows a script on it.
  * @type {(box: HTMLElement, onRest?: () => void) => {stage: Stage, show: (script: Script) => void}} */
 export function clickableStage(box, onRest) {
   const stage = new Stage({ send, onRest });
+  shownStage = stage;
   stage.element.classList.add("bare", "clickable");
   box.prepend(stage.element);
   box.append(explanation, bar);
@@ -164,6 +168,7 @@ export function drawDetour(next) {
   returnButton.hidden = !screen.is_detour;
   if (!screen.option_count) hands.close();
   explanation.hidden = !screen.why;
+  shownStage?.showVerdicts(screen.why?.title === "Why?");
   if (!screen.why) return;
   const lines = screen.why.lines.map((line) => element("p", "", line));
   explanation.replaceChildren(element("h3", "", screen.why.title), ...lines);

@@ -17,6 +17,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.demonstrations import uses_pre_vote
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.session import Session
+from learnetcd.simulator.log_tables.impossibility import offending_entries
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.stage import Beat
 from learnetcd.widgets.stage_script import build_recorded_script
@@ -98,10 +99,8 @@ def explain_beat(beat: Beat) -> Explanation:
 
 def explain_rejected_logs(text: str, reason: str) -> Explanation:
     """A table of logs for which there is no run, with the reason."""
-    lines = []
-    for member, log in enumerate(parse_table(text).rows, 1):
-        terms = " ".join(map(str, log)) if log else "empty"
-        lines.append(_plain_line(f"S{member}: {terms}"))
+    table = parse_table(text)
+    lines = map(_plain_line, table.describe(offending_entries(table)))
     return Explanation("Can these logs happen?", (*lines, _plain_line(reason)))
 
 

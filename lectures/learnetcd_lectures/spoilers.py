@@ -24,6 +24,7 @@ from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
 from learnetcd.stage.labels import Label
 from learnetcd.stage.model import map_frames
+from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
@@ -58,7 +59,7 @@ class Spoilers:
     def remove_from_beat(self, beat: Beat) -> Beat:
         """The same beat without the spoilers."""
         if self.is_voting:
-            beat = replace(beat, caption="", why="", citation="", subjects=())
+            beat = replace(beat, caption="", why="", citation="", subjects=(), verdicts=None)
         return replace(
             map_frames(beat, self._remove_from_frame),
             board_before=self._remove_from_board(beat.board_before),
@@ -80,7 +81,10 @@ class Spoilers:
         violation = "" if self.is_voting else frame.violation
         if self.warnings:
             frame = replace(frame, clients=tuple(map(_client_without_warning, frame.clients)))
-        return replace(frame, members=members, meters=meters, violation=violation)
+        frame = replace(frame, members=members, meters=meters, violation=violation)
+        if frame.log_grid and not frame.log_grid.is_table:
+            return with_log_grid(frame)
+        return frame
 
 
 NO_SPOILERS = Spoilers()

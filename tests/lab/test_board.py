@@ -38,6 +38,7 @@ def test_switching_pictures_keeps_the_run_and_the_step(page: Page):
 
     view.press("Show Raft")
     expect(view.stage.locator(".member")).to_have_count(3)
+    view.press("Show the logs")
     expect(view.button("Show the store")).to_be_focused()
     page.keyboard.press("Enter")
     expect(view.caption).to_have_text("Ann writes first.")

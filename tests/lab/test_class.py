@@ -263,6 +263,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(projector.locator(".member")).to_have_count(5)
     projector.keyboard.press("?")
     expect(projector.locator(".explanation")).to_contain_text("S5")
+    expect(projector.locator(".log-grid")).to_contain_text("can win")
     save_screenshot(projector, "detour logs")
     click("What if")
     page.get_by_role("checkbox", name="S5").check()

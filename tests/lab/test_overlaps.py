@@ -90,9 +90,9 @@ def overlaps(page: Page, check: str, items: list[dict[str, Any]]) -> list[str]:
 def test_nothing_overlaps_in_shipped_runs_or_with_any_number_of_members(page: Page):
     clusters, boards = [], []
     for stage in map(Stage, runs()):
-        if stage.view().picture != RAFT:
+        if stage.view().beat.board:
             boards.append(board_script(build_script(stage, MAX_BEATS)))
-            stage.show(RAFT)
+        stage.show(RAFT)
         clusters.append(build_script(stage, MAX_BEATS))
     assert boards
     found = overlaps(page, OVERLAPS, distinct_frames(clusters))

@@ -452,6 +452,7 @@ def test_a_browser_draws_the_log_indexes_of_the_model(page: Page):
     stage = Stage.open("figure7-f", api="scene")
     frame = stage.seek(2).beat.after
     view = StagePage(page, stage.session.full())
+    view.press("Show Raft")
     expect(view.stage.locator(".gap")).to_have_count(1)
     labels = view.stage.locator(".row.leads").first.locator(".tile title").all_text_contents()
     assert [int(label.split()[1]) for label in labels] == frame.columns(len(labels))

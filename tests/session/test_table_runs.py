@@ -38,14 +38,31 @@ def test_the_history_has_one_beat_for_each_term_and_is_the_papers(controller):
 def test_a_share_code_keeps_the_captions_and_the_answers(controller):
     shared = Stage(Session.load(controller.session.share_code()))
     assert shared.beats() == controller.stage.beats()
-    assert "lost if S5 wins" in shared.view().beat.why
+    assert "entry 2 if S5 wins" in shared.view().beat.why
 
 
 def test_the_answers_use_the_rows_names_and_tell_doomed_entries_apart(controller):
     controller.do("logs", "A: 5 6 7 / B: 5 8 8 / C: 5 8")
-    why = controller.stage.view().beat.why
+    controller.do("outlook")
+    why = [sentence for _, sentence, _ in controller.explanation.lines]
     assert "Can be lost if C wins: entry 3 on B." in why
     assert "Never committed, whoever wins: entries 2-3 on A." in why
+
+
+def test_commands_count_for_log_matching_and_the_error_shows_what_was_read():
+    assert Cluster.from_logs("x=1@1 / x=1@1 / 1")["S1"].entry(1).key == "t1"
+    with pytest.raises(ImpossibleLogsError, match=r"S0 has x=1 and S2 has x=2") as caught:
+        Cluster.from_logs("S0: x=1@1 / S1: 1 / S2: x=2@1")
+    assert (caught.value.rule, caught.value.entries) == ("log matching", ((1, 1), (3, 1)))
+    assert caught.value.__notes__ == ["Read as: S0: [x=1@1] / S1: 1 / S2: [x=2@1]"]
+
+
+def test_a_member_that_is_down_neither_votes_nor_wins_until_it_restarts():
+    cluster = Cluster.from_logs("1 2 2 / 1 2 / 1 (down)")
+    assert list(cluster.possible_leaders()) == ["S1", "S2"]
+    assert list(cluster.possible_leaders(running_only=True)) == ["S1"]
+    cluster.put("x", "1")
+    assert cluster.leader == "S1"
 
 
 def test_another_profile_keeps_the_table(controller):

@@ -85,6 +85,8 @@ STYLES = {
     "here": "bold strong on follower",
     "link": "wire",
     "subject": "bold",
+    "underlined": "underline",
+    **{name: f"ink on {name}" for name in PALETTE if name.startswith("term-")},
     "first-side": "on entry-receded",
     "second-side": "on leader-receded",
     "third-side": "on vote-receded",

@@ -221,10 +221,11 @@ function logsView({ code, step }, onChange) {
     const started = mountStage(model);
     stage = started;
     holder.replaceChildren(started.place);
-    model.started.catch(({ message }) => {
+    model.started.catch(({ message, cause }) => {
       if (stage !== started) return;
       verdict.textContent = message;
       holder.replaceChildren();
+      if (cause?.grid) holder.append(stillGrid(cause.grid, holder.clientWidth));
       onChange(LOGS);
     });
   };
@@ -233,7 +234,11 @@ function logsView({ code, step }, onChange) {
     "aside",
     { className: "side own-logs", ariaLabel: "Your logs" },
     element("h2", {}, "Your logs"),
-    element("p", {}, "Write one row for each member, with the term of each entry. Write - for an empty log."),
+    element(
+      "p",
+      {},
+      "Write one row for each member, with the term of each entry. Write - for an empty log, and (down) after a member that is down.",
+    ),
     field,
     action("Can this happen?", submit, "primary"),
     verdict,

@@ -26,7 +26,7 @@ async function ask(request, longestMs = Infinity) {
   });
   const reply = await Promise.race([send(request), late]);
   clearTimeout(alarm);
-  if (reply?.error) throw new Error(reply.error);
+  if (reply?.error) throw new Error(reply.error, { cause: reply });
   return reply;
 }
 

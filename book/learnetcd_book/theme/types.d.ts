@@ -14,6 +14,7 @@ interface Model {
 
 declare const LAST: number;
 declare const STARTS: string;
+declare function stillGrid(grid: LogGrid, width: number): HTMLElement;
 declare const widget: {
   initialize(context: { model: Model }): void;
   render(context: { model: Model; el: HTMLElement }): () => void;

@@ -46,7 +46,8 @@ def show_loss(controller: Controller, text: str) -> None:
     controller.pause()
     session.execute_each(decisions)
     session.seek(step)
-    controller.notice = f"Step forward to see S{winner} overwrite S{member}'s entry {index}."
+    notice = f"Step forward to see S{winner} overwrite S{member}'s entry {index}."
+    controller.notice = table_runs.with_row_names(notice, timeline)
 
 
 def offers_loss(controller: Controller, explained: Target | None = None) -> bool:
@@ -58,7 +59,7 @@ def offers_loss(controller: Controller, explained: Target | None = None) -> bool
     try:
         if explained and explained.kind == "entry":
             ranges = [outlook_of(timeline.world).range_of(explained.member, explained.index)]
-        elif not explained and table_runs.is_at_table(timeline):
+        elif not explained and table_runs.is_at_table(timeline, timeline.step):
             ranges = list(outlook_of(timeline.world).ranges)
         else:
             return False

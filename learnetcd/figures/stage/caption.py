@@ -6,6 +6,7 @@ from textwrap import wrap
 
 from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.board_layout import BoardLayout
+from learnetcd.figures.stage.log_sprites import LogLayout
 from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width
 from learnetcd.figures.stage.stage_sprites import draw_rectangle, fitted_text, text
 from learnetcd.figures.svg import Markup, element
@@ -26,7 +27,9 @@ CHIPS = {
 """The fill and text colors of a chip, the rounded box around a noun, for each `Noun.look`."""
 
 
-def caption(sentence: str, layout: Layout | BoardLayout, size: int) -> tuple[Markup, float]:
+def caption(
+    sentence: str, layout: Layout | BoardLayout | LogLayout, size: int
+) -> tuple[Markup, float]:
     """Draw a sentence below the picture, and also return the height of both together."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
     lines = wrap(" ".join(sentence.split()), columns)

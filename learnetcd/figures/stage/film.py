@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from learnetcd.figures.stage.board_layout import BoardLayout
 from learnetcd.figures.stage.caption import caption
+from learnetcd.figures.stage.log_sprites import LogLayout
 from learnetcd.figures.stage.stage_layout import Box, Layout
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.svg import Markup, element
@@ -67,7 +68,7 @@ class KeyframeAnimation:
             for sprite, keys in self.tracks.items()
         ]
 
-    def _end_beat(self, beat: Beat, layout: Layout | BoardLayout, ends: float) -> None:
+    def _end_beat(self, beat: Beat, layout: Layout | BoardLayout | LogLayout, ends: float) -> None:
         """Show a beat's caption until there has been time to read it, and advance `now` to then."""
         markup, _ = caption(beat.caption, layout, CAPTION_SIZE)
         sprite = Sprite(Layer.CAPTION, markup)

@@ -26,6 +26,7 @@ from learnetcd.figures.stage.film import (
     Timeline,
     keyframe_css,
 )
+from learnetcd.figures.stage.log_animation import LogAnimationBuilder
 from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
 from learnetcd.figures.stage.stage_sprites import (
     Layer,
@@ -89,9 +90,10 @@ def animate_beats(
 
     `poster` is the beat that is shown where nothing may move.
     """
-    film: AnimationBuilder | BoardAnimationBuilder
-    if beats[0].board:
-        film = BoardAnimationBuilder(beats, WIDTH)
+    film: AnimationBuilder | BoardAnimationBuilder | LogAnimationBuilder
+    if beats[0].board or beats[0].after.log_grid:
+        builder = BoardAnimationBuilder if beats[0].board else LogAnimationBuilder
+        film = builder(beats, WIDTH)
         poster = poster or beats[-1]
         frame = film.still(beats.index(poster))
     else:

@@ -14,6 +14,7 @@ from learnetcd.figures.stage.board_layout import BoardLayout, lay_out_boards
 from learnetcd.figures.stage.board_sprites import board_sprites
 from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.colors import GROUND, RULE, in_focus
+from learnetcd.figures.stage.log_sprites import LogLayout, lay_out_logs, log_sprites
 from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.svg import Markup, element
@@ -44,7 +45,7 @@ KIND_PRIORITY = (
 def thumbnail(stage: Stage) -> Markup:
     """The decisive frame of a scene, or else one that is typical of the run."""
     (beat,) = select_key_beats(stage, 1)
-    if beat.board is None:
+    if beat.board is None and beat.after.log_grid is None:
         markup, layout = draw_beat(beat, 620)
         return image(layout.width, layout.height, beat.caption, markup)
     markup, layout = draw_beat(beat, BOARD_WIDTH)
@@ -79,6 +80,8 @@ def film_strip(stage: Stage) -> Markup:
     beats = select_key_beats(stage, 3)
     if beats[0].board:
         return board_strip(beats)
+    if beats[0].after.log_grid:
+        return log_strip(beats)
     layout = lay_out([beat.after for beat in beats], NARROW)
     height = layout.height + 80
     panels = []
@@ -105,6 +108,19 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
         panels.append(placed(Box(0, top), divider, shapes, below))
         top += height
     return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
+
+
+def log_strip(beats: Sequence[Beat]) -> Markup:
+    """Draw the log grids of some beats below each other."""
+    panels = []
+    top = 0.0
+    for beat in beats:
+        shapes, layout = draw_beat(beat, WIDE)
+        below, height = caption(beat.caption, layout, 16)
+        divider = element("path", d=f"M0,0H{WIDE}", stroke=RULE) if top else Markup()
+        panels.append(placed(Box(0, top), divider, shapes, below))
+        top += height
+    return image(WIDE, top, " ".join(beat.caption for beat in beats), *panels)
 
 
 def select_key_beats(stage: Stage, count: int) -> list[Beat]:
@@ -159,8 +175,11 @@ def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     return assemble(shapes)
 
 
-def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout]:
-    """The end of a beat in its own picture. A board can be wider than `width`."""
+def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout | LogLayout]:
+    """The end of a beat in its own picture. A board or a log grid can be wider than `width`."""
+    if grid := beat.after.log_grid:
+        log_layout = lay_out_logs([grid], max(width, BOARD_WIDTH))
+        return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
     if beat.board is None:
         layout = lay_out([beat.after], width)
         return picture(beat.after, layout, beat.subjects), layout

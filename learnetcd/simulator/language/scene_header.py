@@ -67,7 +67,7 @@ TOPICS = (
 )
 """The topics of scenes, in the order in which they are shown."""
 
-PICTURES = ("raft", "store", "kubernetes", "history", "disk", "member", "database")
+PICTURES = ("raft", "logs", "store", "kubernetes", "history", "disk", "member", "database")
 """What the stage can show. The last three show one member, as in `disk S2`."""
 
 ALERT = "Alert: "

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import join_member_names
+from learnetcd.simulator.log_tables.impossibility import MORE_MEMBERS
 from learnetcd.simulator.log_tables.model import format_entries, recency, supporters
 from learnetcd.simulator.log_tables.outlook import EntryRange, Outlook
 from learnetcd.simulator.log_tables.table import Table
@@ -41,17 +42,32 @@ def describe_entry(entries: EntryRange) -> str:
     return f"It can still be lost {_loss_condition(entries.leaders)}."
 
 
-def describe_assumptions(table: Table, outlook: Outlook, hidden_terms: list[int]) -> str:
-    """Say what the chosen history adds to a table. The leaders of `hidden_terms` left no entry."""
-    committed = format_entries(1, outlook.committed) if outlook.committed else "nothing"
-    text = f"A table does not say what is committed. This history commits {committed}."
-    if outlook.committed:
-        text += " A check mark shows who has learned that."
+def summarize_outlook(outlook: Outlook) -> list[str]:
+    """Say briefly who can win now and what can be lost, for a picture that shows the details."""
+    winners = join_member_names(outlook.running_winners) if outlook.running_winners else "none"
+    condition = " without a restart" if outlook.down else ""
+    election = f"Can win{condition}: {winners}. Voters compare last terms, then lengths."
+    safe = [entries for entries in outlook.ranges if entries.fate == "safe"]
+    lines = [election, _describe_safe_prefix(outlook, safe[-1]) if safe else "No entry is safe."]
+    if at_risk := [entries for entries in outlook.ranges if entries.fate == "can be lost"]:
+        example = max(at_risk, key=lambda entries: len(entries.holders))
+        entry = f"S{example.holders[0]}'s entry {example.first}"
+        if outlook.down and not set(example.leaders) <= set(outlook.running_winners):
+            entry += " after a restart,"
+        lines.append(f"Can be lost: for example, {entry} {_loss_condition(example.leaders)}.")
+    return lines
+
+
+def describe_assumptions(table: Table, hidden_terms: list[int]) -> str:
+    """Say what the answers add to a table. The leaders of `hidden_terms` left no entry."""
+    text = "A table does not say which of the safe entries are committed."
     if hidden_terms:
         terms = join_with_and(f"term {term}" for term in hidden_terms)
         text += f" These logs need a leader that left no entry, here in {terms}."
     if table.assumed:
         text += f" Term 1 is assumed for {format_entries(1, table.assumed)}."
+    if len(table.rows) < 3:
+        text += f" {MORE_MEMBERS}"
     return text
 
 

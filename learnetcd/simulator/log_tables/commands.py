@@ -4,17 +4,30 @@ from __future__ import annotations
 
 import re
 
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, CommandForm, Plan, matched_member
 from learnetcd.simulator.log_tables.history import plan_history
+from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
 from learnetcd.simulator.log_tables.notation.entries import EXAMPLE
 from learnetcd.simulator.log_tables.outlook import plan_loss
+from learnetcd.simulator.log_tables.search import NoHistoryFoundError
 from learnetcd.simulator.log_tables.table import parse_table
+from learnetcd.simulator.world import World
 
 
 def _parse_table(match: re.Match[str]) -> Plan:
     table = parse_table(match["table"])
-    return lambda world: plan_history(world, table)
+
+    def plan(world: World) -> list[Decision]:
+        try:
+            return plan_history(world, table)
+        except (ImpossibleLogsError, NoHistoryFoundError) as error:
+            # A script has no picture that shows what was read.
+            error.args = (" ".join([str(error), *error.__notes__]),)
+            raise
+
+    return plan
 
 
 def _parse_loss(match: re.Match[str]) -> Plan:

@@ -18,7 +18,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Crash, Decision, Note
 from learnetcd.simulator.log_tables.driver import Driver
-from learnetcd.simulator.log_tables.impossibility import check_table
+from learnetcd.simulator.log_tables.impossibility import find_broken_rule, offending_entries
 from learnetcd.simulator.log_tables.model import Logs, TermPlan, format_entries
 from learnetcd.simulator.log_tables.outlook import current_logs
 from learnetcd.simulator.log_tables.search import find_plan
@@ -38,8 +38,11 @@ def plan_history(world: World, table: Table) -> list[Decision]:
     Raises `ImpossibleLogsError`, `NoHistoryFoundError`, or `UserError` for an unsuitable cluster.
     """
     _check_cluster(world, table)
-    check_table(table)
-    plan = find_plan(table.logs)
+    try:
+        plan = _plan_terms(table)
+    except UserError as error:
+        error.add_note(f"Read as: {' / '.join(table.describe(offending_entries(table)))}")
+        raise
     driver = Driver(world, CLIENT)
     driver.decide(Note(FIRST_NOTE + table.text(), is_quiet=True))
     logs: Logs = dict.fromkeys(table.logs, ())
@@ -61,6 +64,12 @@ def started_from_table(world: World) -> bool:
     """Whether the first write of a run was for the history of a table."""
     first = world.clients.get(1)
     return first is not None and first.client == CLIENT
+
+
+def _plan_terms(table: Table) -> list[TermPlan]:
+    if error := find_broken_rule(table):
+        raise error
+    return find_plan(table.logs)
 
 
 def _check_cluster(world: World, table: Table) -> None:

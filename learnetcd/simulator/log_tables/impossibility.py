@@ -48,17 +48,22 @@ class ImpossibleLogsError(UserError):
         """The entries that break the rule, as (row, index). Both count from 1."""
 
 
-def check_table(table: Table) -> None:
-    """Raise the first rule that a table's terms or commands break, with the user's row names."""
+def find_broken_rule(table: Table) -> ImpossibleLogsError | None:
+    """The first rule that a table's terms or commands break, with the user's row names."""
     found = find_impossibility(table.logs)
     if found is None or found.size:  # prefer a proof that holds in a cluster of any size
         found = next(_different_commands(table), found)
-    if found:
-        error = ImpossibleLogsError(
-            found.rule, table.with_names(found.reason), found.entries, found.size
-        )
-        error.add_note("\n".join(["The table was read as:", *table.describe(found.entries)]))
-        raise error
+    if found is None:
+        return None
+    return ImpossibleLogsError(
+        found.rule, table.with_names(found.reason), found.entries, found.size
+    )
+
+
+def offending_entries(table: Table) -> tuple[tuple[int, int], ...]:
+    """The entries that show a table to be impossible, if there are any."""
+    error = find_broken_rule(table)
+    return error.entries if error else ()
 
 
 def find_impossibility(logs: Logs) -> ImpossibleLogsError | None:

@@ -14,6 +14,7 @@ from typing import Literal
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.messages import AppendEntries
+from learnetcd.core.raft.quorum import majority
 from learnetcd.core.raft.roles import Follower
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
@@ -62,6 +63,22 @@ class Outlook:
     ranges: tuple[EntryRange, ...]
     committed: int
     """The last index that any member has committed in this run."""
+    down: tuple[int, ...] = ()
+
+    @property
+    def running_winners(self) -> dict[int, tuple[int, ...]]:
+        """Like `winners`, for as long as no member restarts."""
+        votes = {
+            member: self.running_voters(member)
+            for member in self.winners
+            if member not in self.down
+        }
+        needed = majority(len(self.logs))
+        return {member: voters for member, voters in votes.items() if len(voters) >= needed}
+
+    def running_voters(self, candidate: int) -> tuple[int, ...]:
+        """The members that are up, and whose logs let them vote for a candidate."""
+        return tuple(voter for voter in supporters(self.logs, candidate) if voter not in self.down)
 
     def range_of(self, member: int, index: int) -> EntryRange:
         """The range that contains an entry of a member's log."""
@@ -77,7 +94,8 @@ def outlook_of(world: World) -> Outlook:
     logs = current_logs(world)
     winners = {member: supporters(logs, member) for member in logs if can_win(logs, member)}
     committed = _committed_log(world, logs)
-    return Outlook(logs, winners, _classify_entries(world, logs, committed), len(committed))
+    down = tuple(member for member in logs if not world.alive(member))
+    return Outlook(logs, winners, _classify_entries(world, logs, committed), len(committed), down)
 
 
 def _classify_entries(world: World, logs: Logs, committed: Log) -> tuple[EntryRange, ...]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 
 from learnetcd.errors import UserError
 from learnetcd.simulator.log_tables.model import Log, Logs
@@ -110,6 +111,7 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
     return _build_table(rows, heading)
 
 
+@lru_cache(maxsize=8)
 def parse_stored_table(text: str) -> Table:
     """Read the `Table.text` of any release. It has no titles, whatever its rows are called."""
     return _build_exact_table([read_row(Line(line)) for line in text.split(" / ")])

@@ -103,7 +103,6 @@ def _build_frame(
         last_index=last,
         violation="",
         diverges_at=diverges_at,
-        is_table=is_table,
         empty_meter=placeholder,
     )
 

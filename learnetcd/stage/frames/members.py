@@ -10,7 +10,7 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.views import EntryView, Mark, MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import entry_text, short_text
-from learnetcd.stage.model import NOT_STARTED, EntryState, Member, Tile
+from learnetcd.stage.model import NOT_STARTED, EntryState, Member, Progress, Tile
 
 LOOKBACK = 100
 """How many applied entries are searched for a member's removal."""
@@ -44,6 +44,9 @@ def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> M
         last_index=view.last_index,
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
+        progress=tuple(
+            Progress(peer.member, peer.match_index, peer.next_index) for peer in view.peers
+        ),
     )
     return with_timer(member, view)
 

@@ -21,9 +21,34 @@ from learnetcd.stage.pictures.store import STORE
 RAFT = "raft"
 """The picture of the cluster, which is drawn from frames and has no board."""
 
+LOGS = "logs"
+"""Another layout of Raft's frames, in which the logs take the whole stage."""
+
 PICTURES = {
     picture.name: picture for picture in (STORE, HISTORY, KUBERNETES, DISK, MEMBER, DATABASE)
 }
+
+
+LABELS = {RAFT: "Show Raft", LOGS: "Show the logs"} | {
+    name: picture.label for name, picture in PICTURES.items()
+}
+"""The button that leads to each picture."""
+
+
+def source_of_beats(picture: str) -> str:
+    """The picture whose beats and captions a picture shows."""
+    return RAFT if picture == LOGS else picture
+
+
+def next_picture(picture: str, own: str, *, has_requests: bool) -> str:
+    """The picture that follows another, in a cycle that starts with the run's `own`."""
+    cycle = [own, RAFT]
+    if has_requests and own not in PICTURES:
+        cycle.append(STORE.name)
+    cycle = list(dict.fromkeys([*cycle, LOGS]))
+    if picture not in cycle:
+        return RAFT
+    return cycle[(cycle.index(picture) + 1) % len(cycle)]
 
 
 def default_picture(world: World, *, is_scene: bool = False) -> str:

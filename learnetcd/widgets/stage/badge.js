@@ -16,9 +16,10 @@ export class Badge {
   /** Without a label, the badge only shows the cluster. @type {(beat: Beat, label: string) => void} */
   show({ board, after }, label) {
     this.#label.textContent = label;
-    this.#icon.hidden = !board || after.members.length === 1; // one dot would not read as a cluster
-    Object.assign(this.element, { hidden: !board && !label, inert: !label });
-    if (board) patch(this.#icon, [miniature(after)]);
+    const hidesRing = Boolean(board || after.log_grid);
+    this.#icon.hidden = !hidesRing || after.members.length === 1; // one dot would not read as a cluster
+    Object.assign(this.element, { hidden: !hidesRing && !label, inert: !label });
+    if (hidesRing) patch(this.#icon, [miniature(after)]);
   }
 }
 

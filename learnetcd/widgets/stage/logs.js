@@ -7,21 +7,11 @@ import { find, frameOf, LAND_MS, progress } from "./schedule.js";
 import { abridged, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
-const NARROWEST_TERM = 18;
-
-/** Whether the logs of a table are too long for whole tiles. @type {(moment: Moment) => boolean} */
-const showsOnlyTerms = ({ beat, layout }) =>
-  Boolean(beat.after.is_table) && beat.after.last_index > layout.logs.columns;
 
 /** @type {(moment: Moment) => Shape[]} */
 export function logs(moment) {
   const { beat, layout } = moment;
-  const { left, top, row, width } = layout.logs;
-  const isTable = showsOnlyTerms(moment);
-  const mostTerms = Math.floor((width - 32) / NARROWEST_TERM);
-  const columns = isTable ? Math.min(beat.after.last_index, mostTerms) : layout.logs.columns;
-  const column = (width - 32) / columns;
-  const gap = isTable ? 2 : 6;
+  const { left, top, row, columns, column } = layout.logs;
   const indexes = columnsOf(beat.after, columns);
   /** @param {number} index */
   const x = (index) => left + 32 + (indexes.indexOf(index) + 0.5) * column;
@@ -35,7 +25,7 @@ export function logs(moment) {
         text(0, 0, fitted(member?.name ?? "", 30), "strong"),
       ]),
       ...indexes.flatMap((index) =>
-        cell(moment, id, index, { x: x(index), y, width: column - gap, height: row - 6 }),
+        cell(moment, id, index, { x: x(index), y, width: column - 6, height: row - 6 }),
       ),
     ]);
   });
@@ -98,7 +88,6 @@ function cell(moment, id, index, box) {
 /** @type {(moment: Moment, id: number, entry: Tile, box: Box, scale: number, opacity: number) => Shape} */
 function tile(moment, id, entry, box, scale, opacity) {
   const { beat, button } = moment;
-  const isTerm = showsOnlyTerms(moment);
   const { width, height } = box;
   const owner = find(beat.after, id)?.name;
   const label = `entry ${entry.index} at ${owner}: ${entry.text}, term ${entry.term}, ${STATES[entry.state]}`;
@@ -116,23 +105,22 @@ function tile(moment, id, entry, box, scale, opacity) {
   const isLong = entry.text.length * CHARACTER > width - 6;
   const broken = isLong && entry.text.match(/^(.+;|.+) (.+)$/)?.slice(1);
   const showsLoss = entry.was && (hasTwoLines || beat.after.violation);
-  const texts = showsLoss ? [entry.was ?? "", entry.text] : (hasTwoLines && broken) || [entry.text];
-  const rows = isTerm ? [String(entry.term)] : texts;
+  const rows = showsLoss ? [entry.was ?? "", entry.text] : (hasTwoLines && broken) || [entry.text];
   const lineHeight = hasTwoLines ? 16 : 12;
-  const hasBand = !isTerm && beat.after.shows_terms !== false;
+  const hasBand = beat.after.shows_terms !== false;
   const isBandBelow = hasBand && hasTwoLines && rows.length === 1;
   const band = isBandBelow
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
   const x = hasBand && !isBandBelow ? 8 : 0;
-  const corner = { x: width / 2 - (isTerm ? 8 : 4), y: 4 - height / 2 };
+  const corner = { x: width / 2 - 4, y: 4 - height / 2 };
   return shape("g", attributes, [
     shape("title", {}, label),
     rectangle(width, height, 6, "face"),
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
       const y = lineHeight * (row - (rows.length - Number(!isBandBelow)) / 2);
-      return text(x, y, isTerm ? words : abridged(words, width - (x ? 20 : 4)), look);
+      return text(x, y, abridged(words, width - (x ? 20 : 4)), look);
     }),
     hasBand &&
       group(band, `band band-${entry.term % 4}`, [

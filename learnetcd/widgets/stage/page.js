@@ -1,6 +1,7 @@
 // What a page of the book needs: the widget, the predictions, the editors, the sandbox and helpers.
 
 import { drawClientGraph, duration } from "./client_graph.js";
+import { stillGrid } from "./log_grid.js";
 import { Predictions } from "./prediction.js";
 import { openWalk } from "./raft_editor.js";
 import { Sandbox } from "./sandbox.js";
@@ -15,6 +16,7 @@ export default {
   Stage,
   makeTextArea,
   openWalk,
+  stillGrid,
   Sandbox,
   drawClientGraph,
   duration,

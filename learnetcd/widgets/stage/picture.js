@@ -3,6 +3,7 @@
 import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { layOut, NARROW } from "./layout.js";
+import { gridSchedule, logGrid } from "./log_grid.js";
 import { logs } from "./logs.js";
 import { client, links, members, sides } from "./members.js";
 import { messages } from "./messages.js";
@@ -25,8 +26,14 @@ const HEIGHT_PER_MEMBER = 70;
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-/** @type {(beat: Beat) => Schedule} */
-const plan = (beat) => ({ ...schedule(beat), ...(beat.board && boardSchedule(beat)) });
+/** @typedef {Schedule & {gridAt?: (time: number) => LogGrid}} Plan */
+
+/** @type {(beat: Beat) => Plan} */
+function plan(beat) {
+  const planned = schedule(beat);
+  if (beat.board) return { ...planned, ...boardSchedule(beat) };
+  return beat.after.log_grid ? { ...planned, ...gridSchedule(planned.hops, beat.speed) } : planned;
+}
 
 export class Picture {
   element = div("picture");
@@ -34,6 +41,7 @@ export class Picture {
   /** @type {string[]} */
   layers = [];
   isInteractive = false;
+  showsVerdicts = false;
   /** The things that can be clicked although the picture is not interactive. @type {string[]} */
   choices = [];
   /** The longest election timeout that has been seen in this run. */
@@ -47,7 +55,7 @@ export class Picture {
   #fitted;
   /** @type {WeakMap<Board, {key: string, layout: BoardLayout}>} */
   #boardLayouts = new WeakMap();
-  /** @type {{beat: Beat, time: number, schedule: Schedule} | undefined} */
+  /** @type {{beat: Beat, time: number, schedule: Plan} | undefined} */
   #shown;
   /** @type {{key: string, layout: Layout} | undefined} */
   #laidOut;
@@ -114,6 +122,7 @@ export class Picture {
     const { beat, time, schedule: planned } = this.#shown;
     const { after, board } = beat;
     if (board) return this.#drawBoard(board, beat, time);
+    if (planned.gridAt) return this.#drawLogs((this.showsVerdicts && beat.verdicts) || planned.gridAt(time));
     const hop = planned.hops.findLast(({ times }) => times.begins <= time) ?? planned.hops[0];
     const everyState = planned.hops.flatMap(({ frames }) => [
       ...frames.ready.members,
@@ -138,10 +147,7 @@ export class Picture {
       time,
       longestTimeout: this.longestTimeout,
       layout,
-      button: (target, label) =>
-        this.isInteractive || this.choices.includes(target)
-          ? clickable(target, label)
-          : { role: "img", "aria-label": label },
+      button: this.#button,
     };
     const parts = [
       sides(moment),
@@ -157,6 +163,19 @@ export class Picture {
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };
     const groups = parts.map((shapes) => shape("g", {}, shapes));
     patch(this.#canvas, [shape("svg", attributes, groups)]);
+    this.highlight();
+  }
+
+  /** @type {Moment["button"]} */
+  #button = (target, label) =>
+    this.isInteractive || this.choices.includes(target)
+      ? clickable(target, label)
+      : { role: "img", "aria-label": label };
+
+  /** @param {LogGrid} grid */
+  #drawLogs(grid) {
+    this.element.style.removeProperty("--cluster-width");
+    patch(this.#canvas, [logGrid(grid, this.#size, this.#button)]);
     this.highlight();
   }
 
@@ -178,7 +197,7 @@ export class Picture {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));
       const isSubject = element.toggleAttribute("data-subject", subjects.includes(id));
-      const isLoud = isSubject || isPointed || element.matches(".flying, .lost");
+      const isLoud = isSubject || isPointed || element.matches(".flying, .lost, .log-grid *");
       element.toggleAttribute("data-receded", subjects.length > 0 && !isLoud);
     }
   }

@@ -96,7 +96,9 @@ export class Popup {
   /** @type {Element | null} */
   #opener = null;
 
-  constructor() {
+  /** @param {() => void} onDismiss Called when the content goes away. */
+  constructor(onDismiss = () => {}) {
+    this.onDismiss = onDismiss;
     this.element.onkeydown = (event) => {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       if (!step || isShortcut(event)) return;
@@ -118,6 +120,7 @@ export class Popup {
    */
   open(label, content, beside) {
     const { element } = this;
+    this.onDismiss();
     if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
     const closer = button("✕", () => this.close(), "close");
     closer.ariaLabel = "Close";
@@ -148,6 +151,7 @@ export class Popup {
   close() {
     const hadFocus = this.element.contains(document.activeElement);
     this.element.hidden = true;
+    this.onDismiss();
     if (!hadFocus) return;
     // A message that was dropped is gone, and the keyboard must stay on the stage.
     const isLasting = this.#opener?.isConnected && !this.#opener.matches(".message");

@@ -60,7 +60,7 @@ export class Stage {
   #badge = new Badge(() => this.#press(() => this.#switchPicture()));
   #code = new CodePane(() => this.#showCode(false));
   #goals = new Goals();
-  #popup = new Popup();
+  #popup = new Popup(() => this.showVerdicts(false));
   #prompt = new Prompt({
     send: (command) => {
       if (command.do === "run") this.#press(() => this.#catchUp());
@@ -154,7 +154,8 @@ export class Stage {
     this.script = script;
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
     this.#title.classList.toggle("long", script.title.length > 45);
-    this.#hint.textContent = script.interactive && !beat.board ? "Click a member, a link or a message" : "";
+    const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
+    this.#hint.textContent = script.interactive && !beat.board ? hint : "";
     if (!isSameRun) this.#goals.show(script.goals ?? []);
     if (script.prompt?.is_open) this.#prompt.element.hidden = false;
     this.element.style.setProperty("--members", String(beat.after.members.length));
@@ -162,6 +163,7 @@ export class Stage {
     if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
     this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
+    this.element.classList.toggle("has-logs", Boolean(beat.after.log_grid));
     this.#picture.title = script.title;
     this.#picture.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
     this.#picture.layers = script.layers;
@@ -213,6 +215,13 @@ export class Stage {
     if (this.#notice.textContent !== words) this.#notice.textContent = words;
     this.#notice.classList.toggle("violation", Boolean(violation));
     this.#marks.replaceChildren(...(this.beat?.after.marks ?? []).map((mark) => html("span", {}, mark)));
+  }
+
+  /** At a table of logs, add the answers to the picture, or remove them. @param {boolean} areShown */
+  showVerdicts(areShown) {
+    this.#picture.showsVerdicts = areShown;
+    this.element.classList.toggle("has-verdicts", areShown && Boolean(this.beat?.verdicts));
+    if (this.beat?.verdicts) this.#picture.draw();
   }
 
   next() {
@@ -449,6 +458,13 @@ export class Stage {
     if (!beat?.why) return;
     this.#hasEnded = false;
     this.pause();
+    if (beat.verdicts) {
+      this.#popup.open("Explanation", [
+        html("p", { className: "verdicts" }, beat.why),
+        ...this.#lossButton("any"),
+      ]);
+      return this.showVerdicts(true);
+    }
     const lines = beat.why.split("\n");
     const offersCode = this.script?.interactive && this.#code.element.hidden;
     this.#popup.open("Explanation", [

@@ -86,7 +86,7 @@ interface Frame {
   marks?: string[];
   diverges_at: number;
   shows_terms?: boolean;
-  is_table?: boolean;
+  log_grid?: LogGrid | null;
   lost?: Message[];
   arrived?: Message[];
 }
@@ -117,8 +117,38 @@ interface Beat {
   waypoints?: [path: string, value: unknown][][];
   speed?: number;
   board?: Board | null;
+  verdicts?: LogGrid | null;
   board_before?: Board | null;
   code?: CodeView | null;
+}
+
+// The JSON form of `learnetcd/stage/log_grid.py`.
+
+interface LogCell {
+  index: number;
+  term: number;
+  text: string;
+  state: "empty" | "snapshot" | "memory" | "disk";
+  is_underlined: boolean;
+  marks: string;
+  is_outlined: boolean;
+}
+
+interface LogRow {
+  member: number;
+  name: string;
+  role: string;
+  cells: LogCell[];
+  status: string;
+  tone: string;
+  note: string;
+}
+
+interface LogGrid {
+  rows: LogRow[];
+  indexes: number[];
+  legend: [string, string][];
+  summary: string;
 }
 
 // The JSON form of `learnetcd/code_view/view.py`.

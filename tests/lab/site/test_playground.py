@@ -67,3 +67,4 @@ def test_the_playground_answers_questions_about_a_table_of_logs(site: str, page:
     page.get_by_label("The table of logs").fill("1 3 2")
     page.get_by_role("button", name="Can this happen?").click()
     expect(page.locator(".side")).to_contain_text("cannot happen", timeout=PYTHON_MS)
+    expect(page.locator(".log-cell.outlined")).to_have_text(["3", "2"])

@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from learnetcd.controller.controller import Controller
-from learnetcd.simulator.log_tables.table import is_table
+from learnetcd.errors import UserError
+from learnetcd.simulator.log_tables.table import is_table, parse_table
+from learnetcd.stage.log_grid import LogGrid
+from learnetcd.stage.pictures.log_table import table_grid
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, paragraph
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed, draw_frame
+from learnetcd_tui.stage.log_grid import draw_log_grid
 
 MAX_WIDTH = 96
 TITLE = "Start from a table of logs"
 INSTRUCTIONS = (
     "Type or paste one row for each member, with the term of each entry, such as 1 1 2. "
-    "Write - for an empty log."
+    "Write - for an empty log, and (down) after a member that is down."
 )
 
 
@@ -25,17 +31,20 @@ class TableOverlay:
         self.rows = [LineEditor()]
         self.current = 0
         self.problem = ""
+        self.rejected: LogGrid | None = None
+        """What was read of a table that has no history. It is shown until the next key."""
         self.is_selected = False
         """Whether the whole table is selected, so that typing replaces it."""
 
     @property
     def text(self) -> str:
         """The table."""
-        return "\n".join(row.text for row in self.rows).strip()
+        return "\n".join(row.text for row in self.rows).strip("\n")
 
     def paste(self, text: str) -> None:
         """Insert text at the cursor. Several lines replace a table that has been rejected."""
-        first, *others = [printable(line) for line in text.expandtabs().splitlines()] or [""]
+        first, *others = map(_printable_with_tabs, text.splitlines() or [""])
+        self.rejected = None
         if self.is_selected or (others and self.problem):
             self.clear()
         self.rows[self.current].before += first
@@ -54,6 +63,7 @@ class TableOverlay:
 
     def handle_key(self, pressed: str, character: str | None) -> OverlayClosed | None:
         """Edit the table, submit it, or close the editor."""
+        self.rejected = None
         is_edit = pressed in ("backspace", "delete") or bool(character and character.isprintable())
         if self.is_selected and is_edit:
             self.clear()
@@ -86,13 +96,25 @@ class TableOverlay:
         self.problem = self.controller.notice if self.controller.was_rejected else ""
         self.controller.notice = ""
         self.is_selected = not self.problem
-        return self if self.problem else None
+        if not self.problem:
+            return None
+        with suppress(UserError):  # the problem may be that it cannot be read
+            self.rejected = table_grid(parse_table(picked))
+        return self
 
     def draw(self, width: int, height: int) -> list[Line]:
         """The instructions, the rows around the cursor, and any problem."""
         inner = min(MAX_WIDTH, width - 4)
         above = [*paragraph(INSTRUCTIONS, inner, "dim"), Line()]
         below = [Line(), *paragraph(self.problem, inner, "warn")] if self.problem else [Line()]
+        if self.rejected:
+            grid_height = min(height - 2 - len(below), 2 * len(self.rejected.rows) + 2)
+            lines = [*draw_log_grid(self.rejected, inner, max(1, grid_height)), *below][
+                : height - 2
+            ]
+            return draw_frame(
+                TITLE, "↑ edit the table   Esc close", lines, 0, inner, (width, height)
+            )
         room = max(1, height - 2 - len(above) - len(below))
         first = max(0, self.current + 1 - room)
         end = min(first + room, len(self.rows))
@@ -106,11 +128,11 @@ class TableOverlay:
     def _draw_row(self, number: int, width: int) -> Line:
         row = self.rows[number]
         if self.is_selected:
-            return Line("  ").add(row.text, "focus")
+            return Line("  ").add(row.text.expandtabs(), "focus")
         if number != self.current:
-            return Line("  ").add(row.text, "strong")
-        line = Line("  ").add(row.before[-(width - 4) :], "strong")
-        return line.add(CURSOR, "focus").add(row.after, "strong")
+            return Line("  ").add(row.text.expandtabs(), "strong")
+        line = Line("  ").add(row.before.expandtabs()[-(width - 4) :], "strong")
+        return line.add(CURSOR, "focus").add(row.after.expandtabs(), "strong")
 
     def _is_complete(self) -> bool:
         """Whether Enter submits the table, instead of adding a row."""
@@ -124,3 +146,8 @@ class TableOverlay:
     def _add_row(self) -> None:
         self.current += 1
         self.rows.insert(self.current, LineEditor())
+
+
+def _printable_with_tabs(line: str) -> str:
+    """Tabs stay, because they separate the cells of a spreadsheet."""
+    return "\t".join(map(printable, line.split("\t")))

@@ -41,7 +41,7 @@ def footer_keys(state: StageState) -> list[KeyHint]:
     if state.shows_why:
         return [NEXT, back, ("question_mark", "?", "show the code"), CLOSE, QUIT]
     switch = state.view.switch
-    if switch and (state.view.beat.board or state.has_switched):
+    if switch and (state.view.beat.board or frame.log_grid or state.has_switched):
         # Before the other actions, since a narrow footer leaves out the last ones.
         show = ("tab", "tab", switch.label[0].lower() + switch.label[1:])
         write = ETCDCTL if state.has_prompt and state.view.beat.board else put

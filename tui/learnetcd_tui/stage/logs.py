@@ -26,17 +26,23 @@ TILE_STYLES = {"memory": "entry", "disk": "entry-fill", "committed": "commit-fil
 METER_ROWS = 5
 """The rows that the logs leave for a meter."""
 
+MIN_WIDE_WIDTH = 96
+WIDE_TILES = 8
+"""Logs of that width show at least this many entries."""
+
 TIMER_LEGEND = "A leader's heartbeat refills it. If it runs out, the member starts an election."
 
 
-def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
+def draw_panel(state: StageState, width: int, height: int, *, with_logs: bool = True) -> list[Line]:
     """The logs if the run has any, and the meters; before either, what the timer bars mean."""
     frame = state.frame
     subjects = state.view.beat.subjects
     has_logs = "logs" in state.view.layers
-    lines = _draw_logs(frame, subjects, width, height - METER_ROWS) if has_logs else []
+    lines = []
+    if has_logs and with_logs:
+        lines = draw_logs(frame, subjects, width, height - METER_ROWS)
     meters = sorted(frame.meters, key=lambda meter: meter.kind != "votes")
-    if not lines and not meters:
+    if not has_logs and not meters:
         legend = [Line(row, "dim") for row in wrap(TIMER_LEGEND, width)]
         lines = [Line("▇▇▇▇▁▁", "timer").add(" election timer"), *legend]
         meters = [frame.empty_meter] if frame.empty_meter and "votes" in state.view.layers else []
@@ -44,29 +50,27 @@ def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
     for meter in meters:
         weight = emphasis(f"meter-{meter.kind}-{meter.owner}", subjects)
         lines += _draw_meter(meter, frame, weight, width, room)
-    if has_logs:
+    if has_logs and with_logs:
         tallest = 1 + 3 * len(frame.members) + 2 * METER_ROWS  # so that the logs never move
         return [Line()] * ((height - tallest) // 2) + lines
     return [Line()] * ((height - len(lines)) // 2) + lines
 
 
 def _tile_width(frame: Frame, width: int, name_width: int) -> int:
-    """Return a width that suits the longest entry, but leaves room for at least two tiles."""
+    """Return a width that suits the longest entry, but leaves room for enough tiles."""
     longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
-    odd_fifth = (width // 5) | 1  # an odd width centers a text such as `x=1`
-    preferred = max(7, odd_fifth, longest + len("[ ✓]"))
-    return min(preferred, (width - name_width) // 2 - 1, 16)
+    count = WIDE_TILES if width >= MIN_WIDE_WIDTH else 2
+    preferred = max(7, longest + len("[ ✓]"))
+    return min(preferred, (width - name_width) // count - 1, 16)
 
 
-def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
+def draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
     """Draw a header of indexes, and below it each member's log in one to three rows."""
     longest_name = max(len(member.name) for member in frame.members)
     name_width = min(8, max(3, longest_name)) + 1
     tile_width = _tile_width(frame, width, name_width)
     fitting = (width - name_width + 1) // (tile_width + 1)
-    count = min(fitting, frame.last_index - frame.first_index + 4)  # up to three empty places
-    if frame.is_table and frame.last_index > count:
-        return _draw_terms(frame, width)
+    count = min(fitting, max(WIDE_TILES, frame.last_index - frame.first_index + 2))
     indexes = frame.columns(count)
     gaps = [_gap_after(index, indexes) for index in indexes]
     rows = min(3, max(1, (height - 1) // len(frame.members)))
@@ -100,38 +104,6 @@ def _name_style(member: Member) -> str:
     if member.role == "leader":
         return "leader"
     return "strong" if member.up else "dim"
-
-
-def _draw_terms(frame: Frame, width: int) -> list[Line]:
-    """The logs as the paper draws them, with only the term of each entry: `S1 1✓ 1✓ 4  5✗`."""
-    digits = len(str(max(member.term for member in frame.members)))
-    room = width - len("S1 ")
-    cell_width = max(digits + 1, min(digits + 3, room // frame.last_index))
-    count = frame.last_index - frame.first_index + 1
-    if count * cell_width > room or frame.first_index > 1:
-        count = min(count, (room - len("…")) // cell_width)
-    header = Line("   ")
-    rows = []
-    for member in frame.members:
-        style = "leader" if member.role == "leader" else "strong"
-        rows.append(Line(f"{member.name} ", style))
-    previous = None
-    for index in frame.columns(count):
-        if previous is not None and index > previous + 1:
-            for line in (header, *rows):
-                line.add("…", "dim")
-        previous = index
-        has_room = len(str(index)) < cell_width or index % 2 == 0
-        label = str(index) if has_room else ""
-        header.cell(label, cell_width, "dim")
-        for member, row in zip(frame.members, rows, strict=True):
-            tile = next((tile for tile in member.log if tile.index == index), None)
-            if tile is not None:
-                style = "conflict" if tile.conflicts else TILE_STYLES[tile.state]
-                text = fit(f"{tile.term}{_mark(tile).strip()}", digits + 1)
-                row.add(text, style, Target("entry", member=member.id, index=index))
-            row.pad_to(header.width)
-    return [Line("each entry's term, by index", "dim"), header, *rows]
 
 
 def _mark(tile: Tile) -> str:

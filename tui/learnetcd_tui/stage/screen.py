@@ -32,7 +32,8 @@ from learnetcd_tui.stage.keys import (
     footer_keys,
     selection_keys,
 )
-from learnetcd_tui.stage.logs import METER_ROWS, draw_panel
+from learnetcd_tui.stage.log_grid import draw_log_grid
+from learnetcd_tui.stage.logs import METER_ROWS, MIN_WIDE_WIDTH, draw_logs, draw_panel
 from learnetcd_tui.stage.network import draw_network
 from learnetcd_tui.stage.state import StageState, duration_s
 
@@ -56,6 +57,7 @@ MIN_CONSOLE_ROWS = 3
 MIN_PICTURE_ROWS = 7
 MAX_TEXT_WIDTH = 130
 MIN_NETWORK_ROWS = 12
+MIN_RING_ROWS = 17
 MAX_COLUMNS_PER_BEAT = 8
 CORNER_KEY_WIDTH = 12
 
@@ -184,7 +186,7 @@ def _draw_corner(state: StageState, width: int) -> Line:
         if spare >= 2 * CORNER_KEY_WIDTH and state.has_prompt and not state.hides_future:
             keys.insert(1, ETCDCTL)
     hints = draw_key_hints("", keys, width).add(" ")
-    if beat.board:
+    if beat.board or beat.after.log_grid:
         return draw_cluster_badge(beat.after).add("   ").append(hints)
     return hints
 
@@ -241,6 +243,10 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
         return _draw_code_beside_cluster(state, width, height)
     if beat.board:
         return _draw_centered_board(state, width, height)
+    if logs := state.frame.log_grid:
+        if state.shows_why and beat.verdicts:
+            logs = beat.verdicts
+        return draw_log_grid(logs, width, height, beat.subjects, state.selected_member)
     return _draw_cluster(state, width, height)
 
 
@@ -288,11 +294,27 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
 
 
 def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
-    """The members, and beside them their logs."""
+    """The members and their logs, which go below them on a large stage, to have its whole width."""
+    members = len(state.frame.members)
+    rows_per_log = min(2, (height - MIN_RING_ROWS - 2) // members)
+    logs_width = _text_width(width)
+    if rows_per_log < 1 or logs_width < MIN_WIDE_WIDTH:
+        return _draw_ring_and_panel(state, width, height, with_logs=True)
+    logs_height = 1 + rows_per_log * members
+    lines = _draw_ring_and_panel(state, width, height - logs_height - 1, with_logs=False)
+    if "logs" in state.view.layers:
+        logs = draw_logs(state.frame, state.view.beat.subjects, logs_width, logs_height)
+        lines += [Line(), *_centered(logs, logs_width, width)]
+    return fill(lines, height)
+
+
+def _draw_ring_and_panel(
+    state: StageState, width: int, height: int, *, with_logs: bool
+) -> list[Line]:
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
     network_width = width - panel_width - 4
     network = draw_network(state, network_width, height)
-    panel = fill(draw_panel(state, panel_width, height), height)
+    panel = fill(draw_panel(state, panel_width, height, with_logs=with_logs), height)
     return [
         Line(" ").append(left).add("   ").append(right)
         for left, right in zip(network, panel, strict=False)

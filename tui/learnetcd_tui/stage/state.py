@@ -104,6 +104,10 @@ class StageState:
 def hop_seconds(beat: Beat) -> list[float]:
     """The length of each hop of a beat."""
     hops = beat.hops
+    if beat.after.log_grid:  # nothing flies or drains there
+        return [
+            STILL_S / beat.speed if hop.before.log_grid != hop.after.log_grid else 0 for hop in hops
+        ]
     moving = [flight for flight in beat.flights if flight.start != flight.end]
     with_flights = {number for flight in moving for number in flight.moves_in(len(hops))}
     lengths = []
