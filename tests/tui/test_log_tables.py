@@ -44,7 +44,9 @@ def test_a_pasted_table_of_twelve_columns_is_drawn_whole():
 def test_figure_7_and_its_verdicts_are_whole_on_the_smallest_terminal():
     app = open_app()
     app.controller.do("logs", FIGURE_7)
-    lines = [" ".join(line.split()) for line in play(app, "?", size=(80, 24)).splitlines()]
+    lines = [
+        " ".join(line.split()) for line in play(app, "question_mark", size=(80, 24)).splitlines()
+    ]
     for row in FIGURE_7.splitlines():
         name, *terms = row.split()
         cells = " ".join(f"[{term}]" for term in terms)

@@ -5,5 +5,6 @@
     S1      1  2  4      `structure` finds the title, the heading and the members, by their `names`.
     S2      1     4      `alignment` finds the holes, and `entries` reads each word.
 
-Anything ambiguous is rejected, because a guess would answer a question that the user did not ask.
+Anything ambiguous is rejected, here or in `checks`, because a guess would answer a question that
+the user did not ask.
 """

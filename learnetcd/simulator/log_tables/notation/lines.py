@@ -25,6 +25,7 @@ MARKUP = (
     (r"、", ","),
     (r"\\(?:begin|end)\{.*|\\hline|\\\\", ""),  # LaTeX
     (r"(?m)^[ \t]*(?:>|//)+", ""),  # a quotation, or a comment in code
+    (r" // ?(?=[a-z]{2})", " # "),
     (r"(?m)^ *(?:[*•] |- (?=[*`(\[]|(?![tT][0-9]|\S*@)[A-Za-z]))", ""),  # a bullet
     (r"(?<![\w*])(\*+)([^*\n]+)\1", r"\2"),  # emphasis
     (r"```\w*|[`\"“”]", ""),
@@ -127,7 +128,7 @@ def _split_rows(line: str, line_count: int) -> list[str]:
         raise UserError(f"Cannot tell whether / starts a row in {line.strip()[:40]!r}. {EXPECTED}")
     if line_count > 1 and re.match(r"[^0-9/;]*[^\W\d] ?/[^0-9/;:]*1\b[^/;]*$", line):
         return [line]  # the corner of a heading: `Server/Index 1 2 3`
-    pieces = re.findall(r"(?:(?<![^\s,|\[])/?[^\W\d][\w/=.-]*@|[^/;])+", line)
+    pieces = re.findall(r"(?:(?<![^\s,|\[])(?!t[0-9]+/|empty/)/?[^\W\d][\w/=.-]*@|[^/;])+", line)
     return [" ".join(piece.split()) for piece in pieces]
 
 

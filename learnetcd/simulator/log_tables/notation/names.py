@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 MEMBER_NOUN = re.compile(r"server|node|peer|member|replica", re.IGNORECASE)
 ROLE = re.compile(r"\b(leader|follower|candidate)\b", re.IGNORECASE)
-NUMBERED = re.compile(r"\(?(?P<prefix>[^\W\d]*)[ #]*(?P<number>[0-9]{1,3})\b")
-LETTERED = re.compile(r"(?P<prefix>\w\w+ )?\(?(?P<letter>[a-z])\)?(?: \(.*)?")
+NUMBERED = re.compile(r"\(?(?P<prefix>[^\W\d]*)[ #-]*(?P<number>[0-9]{1,3})\b(?![-.][0-9])")
+LETTERED = re.compile(r"(?P<prefix>\w\w+ )?\(?(?P<letter>[A-Za-z])\)?(?: \(.*)?")
 
 MAX_LABEL = 12
 
@@ -23,7 +23,7 @@ class Place(NamedTuple):
 
 def clean_name(name: str) -> str:
     """A name without the punctuation that separates rows and entries."""
-    name = " ".join(re.sub(r"[^\w()#]", " ", name).split())
+    name = " ".join(re.sub(r"(?!\b[-.]\b)[^\w()#]", " ", name).split())
     return name.replace(" )", ")").replace("( ", "(").replace("()", "")[:30].strip()
 
 
@@ -31,9 +31,10 @@ def place_of(name: str) -> Place | None:
     """The place that a name would have in a series."""
     if numbered := NUMBERED.match(name.lower()):
         return Place(f"{numbered['prefix']}#", int(numbered["number"]))
-    if lettered := LETTERED.fullmatch(name.lower()):
+    if lettered := LETTERED.fullmatch(name):
         prefix = lettered["prefix"] or ""
-        return Place(f"{prefix}a", ord(lettered["letter"]) - ord("a") + 1)
+        first = "a" if lettered["letter"].islower() else "A"
+        return Place(prefix + first, ord(lettered["letter"]) - ord(first) + 1)
     return None
 
 

@@ -60,6 +60,11 @@ class Row:
         return repr(" ".join(self.text.split())[:50])
 
     @property
+    def as_list(self) -> str:
+        """A spelling that can only be a member."""
+        return f"{self.name}: [{' '.join(self.words)}]"
+
+    @property
     def has_entries(self) -> bool:
         """Whether it has words, and all of them look like entries."""
         return bool(self.words) and all(map(is_entry, self.words))
@@ -142,6 +147,9 @@ def split_words(text: str) -> list[str]:
     unclear = re.findall(r"[0-9]+[(\[][0-9]+[)\]]", text)
     if len(groups) > 1:
         unclear += [group for group in groups if re.search(r"\w[ ,]+\w", group)]
+    outside = re.sub(r"[(\[{].*[)\]}]", "", text)
+    if re.fullmatch(r"[ ,]*[0-9][0-9 ,]*", outside):  # `3 [1 2]`: the brackets mean something
+        unclear += [group for group in groups if re.search("[0-9]", group)]
     if unclear:
         raise UserError(f"Found {unclear[0]!r} where a single term should be. {EXPECTED}")
     return WORD.findall(re.sub(r"\[ *\]|, *(?=,)", " - ", text))

@@ -11,7 +11,12 @@ import re
 
 from learnetcd.errors import UserError
 from learnetcd.simulator.log_tables.notation.alignment import insert_holes
-from learnetcd.simulator.log_tables.notation.entries import BLANK, EXPECTED
+from learnetcd.simulator.log_tables.notation.checks import (
+    VARIABLE,
+    check_members,
+    title_or_member_error,
+)
+from learnetcd.simulator.log_tables.notation.entries import BLANK
 from learnetcd.simulator.log_tables.notation.names import (
     MEMBER_NOUN,
     ROLE,
@@ -23,9 +28,9 @@ from learnetcd.simulator.log_tables.notation.rows import Row, unclear_down_error
 
 INDEX_HEADING = re.compile(r"(\w+ )?(index(es)?|indices|idx|slots?|position)|#", re.IGNORECASE)
 CORNER = re.compile(rf"({MEMBER_NOUN.pattern}|name|id|log|entry|entries)s?", re.IGNORECASE)
-CAPTION = re.compile(r"\W*(fig|figure|table|question|exercise|problem|example)\b|.*\blogs\b", re.I)
-VARIABLE = re.compile(r"(commit|next|match|last|current|voted)[ _]?(ted|index|term|for|applied)?")
-"""Raft's other state, which a table cannot set."""
+CAPTION = re.compile(
+    r"\W*(fig|figure|table|question|quiz|exam|homework|exercise|problem|example)\b|.*\blogs\b", re.I
+)
 
 
 def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
@@ -40,8 +45,7 @@ def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
     _find_numbers_in_names(rows, heading)
     if heading and not _indexes(heading):
         heading = None
-    for row in rows:
-        _check_member(row, rows, heading)
+    check_members(rows, heading, notes)
     for note in notes:
         if note.is_down:
             _row_named_in(note, rows).is_down = True
@@ -106,6 +110,8 @@ def _is_note(row: Row, others: list[Row]) -> bool:
         return True
     if row.has_entries and (len(row.words) > 1 or not row.name or BLANK.fullmatch(row.words[0])):
         return False
+    if series_of(row.name) and series_of(row.name) == _series(others):
+        return False
     if CAPTION.match(row.text) and not (row.is_name_closed and row.has_entries):
         return True
     is_member = _is_named_like_a_member(row, others)
@@ -138,14 +144,7 @@ def _is_set_apart(row: Row, logs: list[Row]) -> bool:
         return False
     if len(logs) < 2 or (row.is_name_closed and series_of(row.name) and row.words):
         return False
-    raise UserError(
-        f"Cannot tell whether {row.quoted} is a member or a title. "
-        f"Leave out a title, or write a member as '{_as_list(row)}'."
-    )
-
-
-def _as_list(row: Row) -> str:
-    return f"{row.name}: [{' '.join(row.words)}]"
+    raise title_or_member_error(row)
 
 
 def _rows_named_in(note: Row, rows: list[Row]) -> list[Row]:
@@ -222,7 +221,7 @@ def _counts_columns(row: Row, others: list[Row]) -> bool:
         return False
     raise UserError(
         f"Cannot tell whether {row.quoted} is a heading or a member. Write a heading as "
-        f"'index: {' '.join(row.words)}', or a member as '{_as_list(row)}'."
+        f"'index: {' '.join(row.words)}', or a member as '{row.as_list}'."
     )
 
 
@@ -282,23 +281,6 @@ def _has_column_of_numbers(rows: list[Row], heading: Row | None) -> bool:
     if heading:
         return bool(CORNER.fullmatch(heading.name)) or heading.text.startswith(",")
     return any(len(row.cells) == 2 and len(row.words) > 2 for row in rows)  # 2 | 1 1
-
-
-def _check_member(row: Row, rows: list[Row], heading: Row | None) -> None:
-    """Reject a row that would silently become a member, or a log, that the user did not mean."""
-    if VARIABLE.fullmatch(row.name.lower()):
-        raise UserError(f"Found {row.quoted}, but a table has only logs. Leave out that line.")
-    if heading and len(row.cells) > 2 and len(row.words) > len(row.cells) - bool(row.name):
-        raise UserError(f"Found more than one term in a cell of {row.quoted}. {EXPECTED}")
-    others = _others(row, rows)
-    if series_of(row.name) and any(other.name == row.name for other in others):
-        raise UserError(f"Found two rows named {row.name}. Give each member one row.")
-    is_among_named = sum(bool(other.name) for other in others) > 1
-    if not row.name and is_among_named and _indexes(row) and not row.is_list:
-        raise UserError(
-            f"Cannot tell whether {row.quoted} is a member, because it has no name. "
-            "Give it one, as in 'S3: 1 2', or leave out that line."
-        )
 
 
 def _drop_dashes_after_names(rows: list[Row]) -> None:
