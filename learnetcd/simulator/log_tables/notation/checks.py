@@ -22,7 +22,7 @@ SIZE = re.compile(r"(?:has|of|with) (?:a )?([3-7])[ -](?:server|node|member)", r
 
 
 def check_members(rows: list[Row], heading: Row | None, notes: list[Row]) -> None:
-    """Raise `UserError` unless each row is clearly one member's log. `notes` are the other lines."""
+    """Raise `UserError` unless each row is clearly one member's log. `notes` are the titles."""
     for row in rows:
         if row.name:
             _check_name(row, [other for other in rows if other is not row])
