@@ -31,7 +31,7 @@ from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.stage import scripts
-from learnetcd.stage.beats import build_still_beat, map_frames
+from learnetcd.stage.beats import build_still_beat
 from learnetcd.stage.captions import BeatText, opening_text, shorten
 from learnetcd.stage.code import NO_CODE, code_of_beat
 from learnetcd.stage.foreground import BackgroundFilter
