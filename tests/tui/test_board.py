@@ -64,10 +64,10 @@ def test_tab_shows_raft_at_the_same_step_and_returns(tmp_path: Path):
     (store, step), (raft, raft_step) = after(""), after("tab")
     assert "tab show Raft" in store
     assert "LEADER" not in store
-    assert "tab show the store" in raft
+    assert "tab show the logs" in raft
     assert "LEADER" in raft
     assert raft_step == step
-    assert after("tab tab") == (store, step)
+    assert after("tab tab tab") == (store, step)
 
 
 def test_a_click_on_the_badge_shows_raft(tmp_path: Path):
