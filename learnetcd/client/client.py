@@ -150,6 +150,8 @@ class Client:
         self, method: str, key: str, query: Mapping[str, object], **form: object
     ) -> Change:
         """Send a request with `query` in its URL and `form` in its body."""
+        if query.get("prevIndex") == 0:  # etcd would take this for no condition at all
+            raise UserError("No key has the index 0. To write a key that is absent, use `create`.")
         # False is every flag's default, except in a PUT, where `prevExist=false` is a condition.
         query_string = encode_form(query, omit_false=method != "PUT")
         path = f"{key_path(key)}?{query_string}"

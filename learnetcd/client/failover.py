@@ -121,6 +121,7 @@ class Members:
         """
         require_trio()
         give_up_at = trio.current_time() + timeout_s
+        unknown: OutcomeUnknownError | None = None
         while True:
             should_retry = False
             for _ in self.urls:
@@ -133,12 +134,14 @@ class Members:
                 except (ClusterUnreachableError, OutcomeUnknownError) as error:
                     self.fail_over(url)
                     last_error: ClientError = error
-                    if isinstance(error, OutcomeUnknownError) and not idempotent:
-                        raise
+                    if isinstance(error, OutcomeUnknownError):
+                        if not idempotent:
+                            raise
+                        unknown = error
                     if _may_be_temporary(error):
                         should_retry = True
             if trio.current_time() >= give_up_at or not should_retry:
-                raise last_error
+                raise unknown or last_error  # an earlier attempt may have taken effect
             await trio.sleep(RETRY_DELAY_S)
 
 

@@ -35,7 +35,7 @@ class Mirror:
         """The etcd index that `files` reflects."""
         self._client = client
         self._directory = directory
-        self._changed = trio.Condition()
+        self._changed = trio.Event()
 
     @classmethod
     async def of(cls, client: AnyClient, directory: str) -> Self:
@@ -48,7 +48,7 @@ class Mirror:
         """Reload the entire directory."""
         files, self.etcd_index = await self._client.files(self._directory, quorum=quorum)
         self.files = {file.key: file for file in files}
-        await self._notify()
+        self._notify()
 
     async def follow(self) -> None:
         """Apply changes as they arrive, until cancelled."""
@@ -60,27 +60,33 @@ class Mirror:
                 await self.read(quorum=True)  # a local read might be as stale as the mirror
 
     async def apply(self, change: Change) -> None:
-        """Apply one change."""
+        """Apply one change.
+
+        This lets no other task run. A watch receives a transaction's changes together, so neither
+        a reader nor a cancellation can come between them.
+        """
         key = change.node.key
-        if change.is_removal:
+        if change.is_removal and key in self.files:  # in v3, /a/b can exist beside /a
+            self.files = self.files.copy()  # a reader may be iterating over them
+            del self.files[key]
+        elif change.is_removal:  # a v2 directory
             self.files = {
                 file_key: file
                 for file_key, file in self.files.items()
-                if file_key != key and not file_key.startswith(f"{key}/")
+                if not file_key.startswith(f"{key}/")
             }
         elif change.node.value is not None:
             self.files[key] = change.node
         self.etcd_index = change.node.modified_index
-        await self._notify()
+        self._notify()
 
     async def changed(self) -> None:
         """Wait until the mirror next changes."""
-        async with self._changed:
-            await self._changed.wait()
+        await self._changed.wait()
 
-    async def _notify(self) -> None:
-        async with self._changed:
-            self._changed.notify_all()
+    def _notify(self) -> None:
+        self._changed.set()
+        self._changed = trio.Event()
 
     def values(self) -> list[str]:
         """Return the values of all files, ordered by key."""

@@ -19,9 +19,17 @@ before the first read.
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
 
-from learnetcd.client import AnyClient, KeyNotFoundError, Mirror, Node
-from learnetcd.recipes.presence import in_background
+from learnetcd.client import (
+    AnyClient,
+    CompareFailedError,
+    KeyExistsError,
+    KeyNotFoundError,
+    Mirror,
+    Node,
+)
+from learnetcd.recipes.presence import in_background, retry_through_outage
 
 
 async def wait_until(
@@ -59,12 +67,28 @@ async def wait_at_barrier(client: AnyClient, barrier: str, name: str, parties: i
     directory = f"/barriers/{barrier}"
     files, _ = await client.files(directory, quorum=True)
     generation = completed_rounds(files, parties) + 1
-    await client.set(f"{directory}/{name}", str(generation))
-    await wait_until(
-        client,
-        directory,
-        lambda mirror: completed_rounds(mirror.files.values(), parties) >= generation,
-    )
+
+    def is_complete(mirror: Mirror) -> bool:
+        return completed_rounds(mirror.files.values(), parties) >= generation
+
+    # From here on, an error would leave the caller unable to tell whether it has arrived. If it
+    # called again, it might wait alone in the next round.
+    await retry_through_outage(lambda: _arrive(client, f"{directory}/{name}", generation))
+    await retry_through_outage(lambda: wait_until(client, directory, is_complete))
+
+
+async def _arrive(client: AnyClient, key: str, generation: int) -> None:
+    """Record an arrival. The writes are conditional, so a delayed one cannot undo a later round."""
+    with suppress(KeyExistsError):
+        await client.create(key, str(generation))
+        return
+    while True:
+        file = (await client.get(key, quorum=True)).node
+        if _count_arrivals(file) >= generation:
+            return
+        with suppress(CompareFailedError):
+            await client.swap(key, str(generation), index=file.modified_index)
+            return
 
 
 def completed_rounds(files: Iterable[Node], parties: int) -> int:

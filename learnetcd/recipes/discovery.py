@@ -22,7 +22,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from learnetcd.client import AnyClient, Mirror
-from learnetcd.recipes.presence import Presence
+from learnetcd.recipes.presence import Presence, retry_through_outage
 
 TTL_S = 6
 
@@ -43,7 +43,7 @@ async def registered(
     async def stay_registered() -> None:
         while True:
             await presence.keep_alive()
-            await presence.create()  # the key expired, so register again
+            await retry_through_outage(presence.create)  # the key expired, so register again
 
     async with presence.maintained_by(stay_registered):
         yield

@@ -31,6 +31,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from learnetcd.client import AnyClient, KeyExistsError, v3
+from learnetcd.core.store.path import clean
 from learnetcd.recipes.coordinate import wait_until
 from learnetcd.recipes.presence import Presence, unique_name
 from learnetcd.recipes.wait_queue import first_in_queue
@@ -66,7 +67,7 @@ async def acquire(client: AnyClient, lock: Presence) -> None:
         try:
             return await lock.create()
         except KeyExistsError:
-            await wait_until(client, lock.key, lambda mirror: not mirror.files)
+            await wait_until(client, lock.key, lambda mirror: clean(lock.key) not in mirror.files)
 
 
 class Storage:

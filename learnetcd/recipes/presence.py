@@ -26,9 +26,9 @@ Source: etcd's Documentation/v2/api.md, "Refreshing key TTL".
 from __future__ import annotations
 
 import secrets
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
+from typing import TypeVar
 
 import trio
 
@@ -36,19 +36,20 @@ from learnetcd.client import (
     AnyClient,
     Client,
     ClientError,
+    ClusterUnreachableError,
     CompareFailedError,
     KeyExistsError,
     KeyNotFoundError,
     Node,
     OutcomeUnknownError,
 )
+from learnetcd.client.renewal import CLOCK as CLOCK  # programs import it from here
+from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 
-REFRESHES_PER_TTL = 3
-"""The number of refreshes per TTL. If a member does not respond, there is still time to send the
-next refresh to another member."""
-RETRY_DELAY_S = 0.2
-"""The delay before retrying a request."""
+Result = TypeVar("Result")
+
+REFRESHES_PER_TTL = RENEWALS_PER_TTL
 
 
 def unique_name(name: str) -> str:
@@ -67,21 +68,29 @@ class Presence:
         self.index = 0
         """The key's creation index, which increases with each new owner."""
         self._client = client
-        self._valid_until = 0.0
+        self._renewal = Renewal(ttl_s)
         self._modified_index = 0
 
     @property
     def is_valid(self) -> bool:
         """Whether the owner knows that the key exists."""
-        return now() < self._valid_until
+        return self._renewal.seconds_left > 0
 
     async def create(self) -> None:
         """Create the key. Raise `KeyExistsError` if it belongs to another owner."""
+        may_exist = False
         while True:
             requested_at = now()
-            if node := await self._try_create():
+            try:
+                node = await self._try_create()
+            except ClusterUnreachableError as error:
+                if may_exist:
+                    raise OutcomeUnknownError(f"{self.key} may exist for now: {error}") from error
+                raise
+            may_exist = True
+            if node is not None:
                 self.index = node.created_index
-                self._valid_until = requested_at + self.ttl_s
+                self._renewal.begin(requested_at)
                 self._modified_index = node.modified_index
                 if self.is_valid:  # otherwise, it may have expired while we awaited the response
                     return
@@ -130,34 +139,20 @@ class Presence:
     async def keep_alive(self) -> None:
         """Refresh the key until it is gone."""
         # A slow creation may have used up much of the TTL, so the first refresh may come early.
-        left_s = self._valid_until - now()
-        next_at = trio.current_time() + min(self.ttl_s / REFRESHES_PER_TTL, left_s / 2)
-        while True:
-            await trio.sleep_until(next_at)
-            requested_at = now()
-            next_at = trio.current_time() + self.ttl_s / REFRESHES_PER_TTL
-            try:
-                with trio.fail_at(next_at):
-                    is_ours = await self._extend_ttl()
-            except (ClientError, trio.TooSlowError):
-                next_at = min(next_at, trio.current_time() + RETRY_DELAY_S)
-                continue  # the key still has the rest of its time to live
-            if not is_ours:
-                self._valid_until = 0.0
-                return
-            self._valid_until = requested_at + self.ttl_s
+        await trio.sleep(min(self.ttl_s / REFRESHES_PER_TTL, self._renewal.seconds_left / 2))
+        await self._renewal.run(self._extend_ttl)
 
-    async def _extend_ttl(self) -> bool:
-        """Reset the TTL. Return False if the key is gone."""
+    async def _extend_ttl(self) -> int:
+        """Reset the TTL and return it, or return 0 if the key is gone."""
         try:
             await self._refresh()
         except (KeyNotFoundError, CompareFailedError):
-            return False
-        return True
+            return 0
+        return self.ttl_s
 
     async def release(self) -> None:
         """Delete the key if we still own it. If no member responds, leave it to expire."""
-        self._valid_until = 0.0
+        self._renewal.has_ended = True
         with trio.move_on_after(self.ttl_s) as cleanup_scope, suppress(ClientError):
             cleanup_scope.shield = True
             await self._remove()
@@ -175,14 +170,12 @@ class Presence:
             await self.release()
 
 
-CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""A clock that keeps running while the machine is suspended: `CLOCK_BOOTTIME` on Linux, and
-`CLOCK_MONOTONIC` on macOS."""
-
-
-def now() -> float:
-    """Return trio's time, plus the time for which the machine was suspended."""
-    return trio.current_time() + time.clock_gettime(CLOCK) - time.monotonic()
+async def retry_through_outage(attempt: Callable[[], Awaitable[Result]]) -> Result:
+    """Repeat an idempotent action until the cluster responds."""
+    while True:
+        with suppress(OutcomeUnknownError, ClusterUnreachableError):
+            return await attempt()
+        await trio.sleep(RETRY_DELAY_S)
 
 
 @asynccontextmanager

@@ -30,6 +30,7 @@ import trio
 
 from learnetcd.client import (
     AnyClient,
+    ClientError,
     CompareFailedError,
     KeyExistsError,
     KeyNotFoundError,
@@ -37,9 +38,10 @@ from learnetcd.client import (
     Node,
     OutcomeUnknownError,
 )
+from learnetcd.client.renewal import RETRY_DELAY_S
 from learnetcd.core.store.path import clean
 from learnetcd.recipes.coordinate import wait_until
-from learnetcd.recipes.presence import RETRY_DELAY_S, Presence, unique_name
+from learnetcd.recipes.presence import Presence, unique_name
 
 TTL_S = 6
 DONE_BY = "done by "
@@ -71,21 +73,32 @@ class ClaimedJob:
     claim: Presence
 
     async def mark_done(self) -> bool:
-        """Mark the job as done. Return False if another worker completed it first."""
-        note = f"{DONE_BY}{self.claim.value}"
+        """Mark the job as done. Return False if another worker completed it first.
+
+        Raise `OutcomeUnknownError` if a response was lost, and the note cannot be checked.
+        """
+        may_be_done = False
         while True:
             try:
-                index = self.job.modified_index
-                await self.client.swap(self.job.key, note, index=index, ttl_s=NOTE_TTL_S)
+                return await self._write_note()
             except OutcomeUnknownError:
-                # If the write succeeded, the next one finds our note.
+                may_be_done = True  # if the write succeeded, the next attempt finds our note
                 await trio.sleep(RETRY_DELAY_S)
-            except CompareFailedError:
-                return (await self.client.get(self.job.key, quorum=True)).node.value == note
-            except KeyNotFoundError:
-                return False
-            else:
-                return True
+            except ClientError as error:
+                if may_be_done:
+                    raise OutcomeUnknownError(f"the job may be marked as done: {error}") from error
+                if isinstance(error, KeyNotFoundError):  # another worker's note has expired
+                    return False
+                raise
+
+    async def _write_note(self) -> bool:
+        note = f"{DONE_BY}{self.claim.value}"
+        job = self.job
+        try:
+            await self.client.swap(job.key, note, index=job.modified_index, ttl_s=NOTE_TTL_S)
+        except CompareFailedError:
+            return (await self.client.get(job.key, quorum=True)).node.value == note
+        return True
 
 
 @asynccontextmanager
@@ -117,8 +130,8 @@ def unclaimed(mirror: Mirror, queue: str) -> list[Node]:
 
 
 def is_done(job: Node) -> bool:
-    """Whether a worker has marked the job as done."""
-    return (job.value or "").startswith(DONE_BY)
+    """Whether a worker has marked the job as done. A new job's text may look like a note."""
+    return job.modified_index > job.created_index and (job.value or "").startswith(DONE_BY)
 
 
 async def is_pending(client: AnyClient, job: Node) -> bool:

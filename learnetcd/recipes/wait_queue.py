@@ -20,7 +20,8 @@ from typing import Self
 import trio
 
 from learnetcd.client import ClusterUnreachableError, HistoryCompactedError, OutcomeUnknownError, v3
-from learnetcd.recipes.presence import RETRY_DELAY_S, Presence, now
+from learnetcd.client.renewal import RETRY_DELAY_S, now
+from learnetcd.recipes.presence import Presence
 
 RECHECK_INTERVAL_S = 3.0
 """How often a waiter rereads the queue, in case its member is frozen and sends no events."""
@@ -54,7 +55,7 @@ class WaitQueueEntry(Presence):
         """Get a lease for a new place."""
         requested_at = now()
         entry = cls(etcd, name, value, await etcd.grant(ttl_s))
-        entry._valid_until = requested_at + entry.ttl_s
+        entry._renewal.begin(requested_at)
         return entry
 
     async def create(self) -> None:
@@ -85,7 +86,7 @@ class WaitQueueEntry(Presence):
                 await trio.sleep(RETRY_DELAY_S)
                 continue
             keys = [pair.key for pair in queue]
-            if self.key not in keys:
+            if self.key not in keys or self._renewal.has_ended:
                 return False
             if position := keys.index(self.key):
                 await self._wait_for_change(keys[position - 1], queue.revision)
@@ -102,12 +103,16 @@ class WaitQueueEntry(Presence):
         ):
             await anext(changes)
 
-    async def _extend_ttl(self) -> bool:
+    async def _extend_ttl(self) -> int:
         try:
-            await self.lease.renew()
+            ttl_s = await self.lease.renew()
         except v3.LeaseNotFoundError:
-            return False
-        return True
+            return 0
+        if self.index:  # the lease lives on if an operator deletes the key to break the lock
+            pair = (await self._etcd.get(self.key)).pair
+            if pair is None or pair.create_revision != self.index:
+                return 0
+        return ttl_s
 
     async def _remove(self) -> None:
         await self.lease.revoke()

@@ -3,6 +3,7 @@
 import pytest
 import trio
 
+from learnetcd import UserError
 from learnetcd.client import (
     CompareFailedError,
     HistoryCompactedError,
@@ -35,6 +36,11 @@ def test_conditional_writes_check_their_conditions(make_client):
             await client.swap("/x", "4", index=created.node.modified_index)
         with pytest.raises(CompareFailedError):
             await client.delete("/x", previous="4")
+        with pytest.raises(CompareFailedError):
+            await client.delete("/x", previous="4", recursive=True)
+        for request in (client.swap("/x", "4", index=0), client.delete("/x", index=0)):
+            with pytest.raises((UserError, CompareFailedError)):
+                await request
         assert (await client.get("//x/", quorum=True)).node == swapped.node
         assert (await client.delete("/x", previous="3")).previous.value == "3"
         for request in (

@@ -12,8 +12,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from trio.testing import MockClock
 
-from learnetcd.client import ClientError, NotEtcdError, OutcomeUnknownError
-from learnetcd.client.v3 import Client, LeaseNotFoundError, get
+import learnetcd
+from learnetcd.client import ClientError, Mirror, NotEtcdError, OutcomeUnknownError
+from learnetcd.client.v3 import Client, Files, Key, LeaseNotFoundError, get, put
 from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
 from learnetcd.simulator.decisions import Cut, Heal, Pause
 from tests.client.faults import heal_all, inject_random_fault
@@ -45,6 +46,77 @@ def test_keep_alive_keeps_a_key_for_longer_than_the_ttl():
         await lease.revoke()
         with pytest.raises(LeaseNotFoundError, match="the lease does not exist"):
             await lease.keep_alive()
+
+    run_on_simulated_cluster(program)
+
+
+def test_keep_alive_renews_at_once_and_fails_one_ttl_after_its_last_renewal():
+    async def program(cluster, nursery):
+        transport = SimulatedTransport(cluster)
+        etcd = Client(cluster.urls, transport)
+        lease = await etcd.grant(6)
+        await etcd.put("/here", "me", lease=lease)
+        await trio.sleep(5)
+
+        async def cut_off():
+            await trio.sleep(3)
+            transport.unreachable.update(cluster.members)
+
+        nursery.start_soon(cut_off)
+        began = trio.current_time()
+        with pytest.raises(LeaseNotFoundError, match="no renewal was confirmed"):
+            await etcd.lease(lease.id, 600).keep_alive()  # the cluster's TTL counts
+        assert trio.current_time() - began == pytest.approx(2 + 6, abs=0.5)
+
+    run_on_simulated_cluster(program)
+
+
+def test_a_mirror_applies_whole_transactions_and_removes_only_deleted_keys():
+    async def program(cluster, nursery):
+        etcd = client_of(cluster)
+        mirror = await Mirror.of(Files(etcd), "/m")
+        children = [f"/m/db/{number}" for number in range(9)]
+        await etcd.txn(then=[put(key, "1") for key in ("/m/db", *children)])
+        nursery.start_soon(mirror.follow)
+        await mirror.changed()
+        assert len(mirror.files) == 10
+        nursery.start_soon(etcd.delete, "/m/db")
+        await mirror.changed()
+        assert sorted(mirror.files) == children
+
+    run_on_simulated_cluster(program)
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        lambda: {"when": [0 < Key("k").version < 5]},
+        lambda: {"when": [Key("k").version == 0 or Key("k").value == "1"]},
+        lambda: {"when": [Key("k") == "1"]},
+        lambda: {"when": [Key("k").value == 0]},
+        lambda: {"when": [Key("k").version == ""]},
+        lambda: {"then": ["put k 1"]},
+    ],
+)
+def test_a_transaction_that_cannot_mean_what_it_says_is_an_error(arguments):
+    async def program(cluster, nursery):
+        with pytest.raises(TypeError, match=r"truth value|expected|must be compared"):
+            await client_of(cluster).txn(**arguments())
+
+    run_on_simulated_cluster(program)
+
+
+def test_the_exceptions_of_cluster_catch_those_of_the_client():
+    async def program(cluster, nursery):
+        transport = SimulatedTransport(cluster)
+        etcd = Client(cluster.urls, transport)
+        with pytest.raises(learnetcd.RequestRejectedError):
+            await etcd.put("/x", "1", lease=7)
+        lease = await etcd.grant(60)
+        transport.responses_lost_from.add(1)
+        transport.unreachable.update((2, 3))
+        with pytest.raises(learnetcd.OutcomeUnknownError):  # although the last attempt is refused
+            await lease.revoke()
 
     run_on_simulated_cluster(program)
 

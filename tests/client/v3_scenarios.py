@@ -25,6 +25,9 @@ async def check_every_v3_operation(etcd: Client) -> None:
     assert [pair.value for pair in rest] == ["3"]
     latest = await etcd.get("/n/", prefix=True, order_by="mod_revision", descending=True)
     assert [pair.value for pair in latest] == ["2", "1", "3"]
+    await etcd.put("/n/3", "0")
+    for order in ("create_revision", "value"):
+        assert (await etcd.get("/n/", prefix=True, order_by=order, limit=1)).pair.key == "/n/3"
     assert len(await etcd.get("", prefix=True, serializable=True)) == 4
     removed = await etcd.delete("/n/", prefix=True, previous=True)
     assert (removed.count, len(removed)) == (3, 3)
@@ -32,7 +35,8 @@ async def check_every_v3_operation(etcd: Client) -> None:
     await etcd.put("/x\0", "the next key")
     for key, after, expected in (("/x", "/a", ["/x"]), ("/x", "/x", []), ("/a", "/x", [])):
         assert [pair.key for pair in await etcd.get(key, after=after)] == expected
-    await etcd.delete("/x\0")
+    assert await etcd.delete("/x\0")
+    assert not await etcd.delete("/x\0")
 
 
 async def check_transaction(etcd: Client) -> None:

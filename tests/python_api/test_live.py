@@ -6,8 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 from urllib.request import urlopen
 
 import pytest
+import trio
 
 from learnetcd import LiveCluster, UserError, events
+from learnetcd.client.v3 import Client
 
 pytestmark = pytest.mark.outside
 
@@ -78,3 +80,15 @@ def test_a_hook_crashes_a_real_leader_and_the_files_keep_the_write(tmp_path):
         assert [change.value for change in watch.changes] == ["0", "1"]
     with LiveCluster(3, folder=tmp_path) as cluster:
         assert cluster.get("x") == "1"
+
+
+def test_it_works_inside_trio():
+    async def main():
+        with LiveCluster(1) as cluster:
+            cluster.put("x", "1")
+            async with Client(cluster.urls) as etcd:
+                assert await etcd.delete("x")
+            assert cluster.get("x") is None
+            assert cluster.is_linearizable("x")
+
+    trio.run(main)

@@ -121,7 +121,7 @@ def test_presence_survives_an_unresponsive_member():
         cluster.decide(Pause(mute))
         for _ in range(80):
             await trio.sleep(0.1)
-            assert presence._valid_until > trio.current_time() + 0.5
+            assert presence._renewal.seconds_left > 0.5
 
     run_on_simulated_cluster(program)
 
@@ -186,7 +186,7 @@ def test_a_restarting_program_logs_the_reason():
 
 def test_queue_verdict_distinguishes_pending_jobs_from_lost_ones():
     jobs = [Node(f"/queues/mail/jobs/{number}", f"job {number}") for number in range(1, 5)]
-    kept = [Node(jobs[1].key, "done by w1"), jobs[2]]
+    kept = [Node(jobs[1].key, "done by w1", created_index=2, modified_index=9), jobs[2]]
     late = check_queue_result(jobs[:3], [jobs[0].key], kept)
     assert late.held
     assert late.observed == "done: job 1, job 2; not done yet: job 3"

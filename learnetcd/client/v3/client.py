@@ -32,6 +32,7 @@ from learnetcd.client.v3.lease import Lease
 from learnetcd.client.v3.requests import Order, Request, Text
 from learnetcd.client.v3.results import KeyValueResult, Pair, TxnResult
 from learnetcd.client.v3.watch import Watch
+from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
     CompactionResponse,
@@ -133,11 +134,11 @@ class Client:
     ) -> TxnResult:
         """Atomically execute `then` if all conditions hold, and `otherwise` if they don't."""
         request = TxnRequest(
-            compare=tuple(when),
+            compare=tuple(map(condition, when)),
             success=tuple(map(operation, then)),
             failure=tuple(map(operation, otherwise)),
         )
-        only_reads = all(isinstance(part, RangeRequest) for part in (*then, *otherwise))
+        only_reads = is_read_only(request)
         response = await self._caller.call("kv/txn", request, TxnResponse, idempotent=only_reads)
         results = tuple(map(result_of_operation, response.responses))
         revision = response.header.revision if response.header else 0
@@ -171,15 +172,26 @@ class Client:
         return Lease(lease_id, ttl_s, self._caller)
 
 
-def operation(request: Request) -> RequestOp:
+def operation(request: object) -> RequestOp:
     """Wrap a request as a transaction operation."""
     match request:
         case PutRequest():
             return RequestOp(request_put=request)
         case DeleteRangeRequest():
             return RequestOp(request_delete_range=request)
-        case _:
+        case RangeRequest():
             return RequestOp(request_range=request)
+        case _:
+            raise TypeError(
+                f"expected an operation from the function `put`, `get` or `delete`, not {request!r}"
+            )
+
+
+def condition(compare: object) -> Compare:
+    """Check one of a transaction's conditions."""
+    if not isinstance(compare, Compare):
+        raise TypeError(f'expected a condition such as `Key("x").value == "1"`, not {compare!r}')
+    return compare
 
 
 def result_of_operation(operation: ResponseOp) -> KeyValueResult:

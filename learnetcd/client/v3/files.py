@@ -141,7 +141,7 @@ class Files:
         recursive: bool = False,
     ) -> Change:
         """Delete a file, optionally with a condition. With `recursive`, delete a directory."""
-        if recursive:
+        if recursive and index is None and previous is None:  # as in v2, a condition needs a file
             return await self._delete_all(clean(key))
         request = delete(clean(key), previous=True)
         result = await self._modify_if(key, request, conditions(key, index, previous))

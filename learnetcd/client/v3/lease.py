@@ -19,9 +19,7 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-import trio
-
-from learnetcd.client.results import ClientError
+from learnetcd.client.renewal import Renewal, now
 from learnetcd.client.v3.calls import Caller
 from learnetcd.client.v3.results import LeaseNotFoundError, error_for_status
 from learnetcd.core.wire.rpcpb.errors import LEASE_NOT_FOUND
@@ -31,10 +29,6 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseRevokeResponse,
 )
-
-RENEWALS_PER_TTL = 3
-"""The number of renewals per TTL. If a member does not respond, there is still time to send the
-next renewal to another member."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,32 +41,36 @@ class Lease:
     _caller: Caller = field(repr=False)
 
     async def keep_alive(self) -> None:
-        """Keep the lease alive until cancelled. Raise `LeaseNotFoundError` if it ends anyway."""
-        next_at = trio.current_time() + self.ttl_s / RENEWALS_PER_TTL
-        while True:
-            await trio.sleep_until(next_at)
-            next_at = trio.current_time() + self.ttl_s / RENEWALS_PER_TTL
-            try:
-                with trio.fail_at(next_at):
-                    await self.renew()
-            except LeaseNotFoundError:
-                raise
-            except (ClientError, trio.TooSlowError):
-                continue  # the rest of the TTL remains
+        """Renew the lease now, and then regularly until cancelled.
+
+        Raise `LeaseNotFoundError` if it ends, or if no renewal is confirmed for a whole TTL. Its
+        keys may then be gone, even though no member can be reached to say so.
+        """
+        renewal = Renewal(self.ttl_s)
+        renewal.begin(now())
+        await renewal.run(self._request_renewal, gives_up=True)
+        if renewal.has_ended:
+            raise error_for_status(LEASE_NOT_FOUND)
+        message = f"the lease may have expired: no renewal was confirmed for {renewal.ttl_s} s"
+        raise LeaseNotFoundError(message, LEASE_NOT_FOUND)
 
     async def renew(self) -> int:
         """Reset the lease to its full TTL and return that.
 
         Raise `LeaseNotFoundError` if it is gone.
         """
+        ttl_s = await self._request_renewal()
+        if ttl_s <= 0:
+            raise error_for_status(LEASE_NOT_FOUND)
+        return ttl_s
+
+    async def _request_renewal(self) -> int:
         response = await self._caller.call(
             "lease/keepalive",
             LeaseKeepAliveRequest(self.id),
             LeaseKeepAliveResponse,
             idempotent=True,
         )
-        if response.TTL <= 0:
-            raise error_for_status(LEASE_NOT_FOUND)
         return response.TTL
 
     async def revoke(self) -> None:

@@ -17,7 +17,7 @@ Left out: ranges other than prefixes, and nested transactions.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal, NoReturn, TypeAlias
 
 from learnetcd.client.v3.results import to_bytes
 from learnetcd.core.mvcc.key_range import OPEN_END, end_of_prefix
@@ -75,7 +75,11 @@ def get(
         low = to_bytes(after) + b"\0"  # the first possible key after it
         if not prefix:
             end = low  # the only key is skipped, so ask for an empty range
-    sort_order = SortOrder.DESCEND if descending else SortOrder.NONE
+    sort_order = SortOrder.NONE
+    if descending:
+        sort_order = SortOrder.DESCEND
+    elif order_by != "key":  # without an explicit order, etcd applies the limit before it sorts
+        sort_order = SortOrder.ASCEND
     return RangeRequest(
         low,
         end,
@@ -132,6 +136,19 @@ TARGETS = {
 }
 
 
+class Condition(Compare):
+    """A comparison that only the cluster can evaluate."""
+
+    __slots__ = ()
+
+    def __bool__(self) -> NoReturn:
+        """Fail, because Python would reduce `0 < version < 5` or `a and b` to the second half."""
+        raise TypeError(
+            "a condition has no truth value, so it cannot be chained or used with `and`, `or`, "
+            "`not` or `if`. List each one: txn(when=[key.version > 0, key.version < 5], ...)"
+        )
+
+
 class CompareOperand:
     """The left side of a comparison."""
 
@@ -156,7 +173,10 @@ class CompareOperand:
 
     def _compare(self, result: CompareResult, other: Text | int) -> Compare:
         low, end = key_range(self._key, self._prefix)
+        if isinstance(other, int) == (self._name == "value"):
+            expected = "str or bytes" if self._name == "value" else "an int"
+            raise TypeError(f"a key's {self._name} must be compared with {expected}, not {other!r}")
         right = other if isinstance(other, int) else to_bytes(other)
         # `Compare` has a field for each target, and only the one that is compared is set.
         operand = {self._name: right}
-        return Compare(result, TARGETS[self._name], low, range_end=end, **operand)  # type: ignore[arg-type]
+        return Condition(result, TARGETS[self._name], low, range_end=end, **operand)  # type: ignore[arg-type]

@@ -108,6 +108,10 @@ class KeyValueResult:
         """Count the pairs."""
         return len(self.pairs)
 
+    def __bool__(self) -> bool:
+        """Whether the request returned a pair, or deleted a key."""
+        return bool(self.pairs or self.count)
+
 
 @fast_dataclass(frozen=True, slots=True)
 class TxnResult:
@@ -152,7 +156,7 @@ class V3RejectedError(RequestRejectedError):
 
 
 class LeaseNotFoundError(V3RejectedError):
-    """The lease has expired or been revoked, and its keys are gone."""
+    """The lease has expired or been revoked, or `Lease.keep_alive` has to assume so."""
 
 
 class RevisionCompactedError(V3RejectedError, HistoryCompactedError):

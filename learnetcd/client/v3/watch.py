@@ -118,7 +118,8 @@ class Watch:
         if response.events:
             self.after = self._changes[-1].pair.mod_revision
         elif response.header:
-            self.after = response.header.revision  # no other events so far
+            # No other events so far. A member that lags reports a revision that we have passed.
+            self.after = max(self.after, response.header.revision)
 
 
 def to_change(event: Event) -> Change:

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Awaitable, Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Protocol, TypeVar
 
@@ -71,6 +72,10 @@ class ClusterThread:
 
     def call(self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
         """Run this in the thread, and wait for its result."""
+        if trio.lowlevel.in_trio_task() and threading.current_thread() is not self._thread:
+            # trio refuses to block any event loop, but the members do not need the caller's.
+            with ThreadPoolExecutor(1) as pool:
+                return pool.submit(self.call, work, *arguments).result()
         if self._thread.is_alive():
             # Either exception means that the thread is ending.
             with suppress(trio.RunFinishedError, trio.Cancelled):

@@ -94,7 +94,7 @@ class KeyClient(TestClient):
     """A client of independent keys."""
 
     last_seen: dict[str, str] = field(default_factory=dict)
-    """The key and value of the latest successful response, for the next comparison."""
+    """The value of each key in its latest successful response, for the next comparison."""
 
     async def run(self, began: float) -> None:
         """Send requests until the history is closed."""
@@ -134,7 +134,7 @@ class KeyClient(TestClient):
             Operation(self.name, called, now, request, to_key_response(data))
         )
         if "action" in data:
-            self.last_seen = {request.key: data["node"].get("value", "")}
+            self.last_seen[request.key] = data["node"].get("value", "")
 
 
 def epoch(began: float) -> int:
