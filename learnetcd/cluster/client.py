@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Literal, overload
 
-from learnetcd.cluster import arguments
+from learnetcd.cluster import arguments, leaders
 from learnetcd.cluster.entry import Change
 from learnetcd.cluster.request import Request
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
@@ -17,7 +17,9 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import Submit
+from learnetcd.simulator import calls
+from learnetcd.simulator.decisions import AppendNoOp, Submit
+from learnetcd.simulator.server import routing
 from learnetcd.text import text_to_bytes
 
 if TYPE_CHECKING:
@@ -185,13 +187,41 @@ class ClientMethods:
         runner = self._runner
         with runner.move():
             member = self._choose_member(may_run=may_run)
+            request = V3Request(message)
+            if calls.needs_first_commit(request):
+                _append_missing_no_op(runner)
+            if routing.needs_lease_clock(request):
+                member = _choose_lease_member(runner, member, may_run=may_run)
             request_id = runner.stepper.next_request_id()
-            runner.execute(Submit(member, request_id, V3Request(message)))
+            runner.execute(Submit(member, request_id, request))
             return Request(runner, runner.world.clients[request_id])
 
     def _choose_member(self, *, may_run: bool) -> int:
         """Return the ID of the member that gets the next request."""
         raise NotImplementedError
+
+
+def _append_missing_no_op(runner: Runner) -> None:
+    """Give a scene's leader the no-op that a read needs, unless that was turned off on purpose."""
+    world = runner.world
+    if "empty_entry" in dict(world.setup.knobs):
+        return
+    leader = leaders.current_leader(world)
+    if not calls.lacks_first_entry(world, leader):
+        return
+    if "own-entry-before-read" not in world.config(leader).rules.broken:
+        runner.execute(AppendNoOp(leader))
+
+
+def _choose_lease_member(runner: Runner, member: int, *, may_run: bool) -> int:
+    """Go straight to a member's leader if no simulated server forwards, as in a live run."""
+    config = runner.world.config(member)
+    if config.simulate_server or not calls.is_up(runner.world, member):
+        return member
+    if may_run:
+        deadline = runner.world.now + config.request_timeout_ms
+        runner.run_to(deadline, lambda: routing.lease_leader(runner.world, member))
+    return routing.lease_leader(runner.world, member) or member
 
 
 def _put_request(key: str, value: str, lease: int) -> kv.PutRequest:

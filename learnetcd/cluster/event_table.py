@@ -401,6 +401,9 @@ def _crash_origin(step: ObservedStep) -> TraceEvent | Origin:
     for _, traced in reversed(step.traced):
         if isinstance(traced, MemberStopped | storage.MemberPanicked):
             return traced
+    if isinstance(step.decision, decisions.Crash) and step.decision.is_removed:
+        sentence = "{member} exits, because it has been removed from the cluster."
+        return Origin(sentence, "learnetcd.simulator.server.removals:is_removed")
     return Origin("{member} crashes.", FAULT)
 
 

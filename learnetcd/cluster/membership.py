@@ -43,6 +43,14 @@ def promote(runner: Runner, member: int) -> None:
             raise RequestRejectedError(f"{member_name(member)} is not a learner.")
         _change_and_wait(runner, leader, Change(ChangeKind.ADD_VOTER, member))
 
+        def is_informed() -> bool:
+            if not runner.world.can_reach(leader.id, member):
+                return True
+            return runner.world.member(member).raft.configuration.is_voter(member)
+
+        # Until it has applied the change, it would reject the program's next request.
+        runner.run_to(runner.world.now + leader.config.election_wait_ms, is_informed)
+
 
 def remove(runner: Runner, member: int) -> None:
     """Remove a member, and shut it down, as etcd's server does to itself."""

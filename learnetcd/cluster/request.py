@@ -188,7 +188,7 @@ def _failure_reason(record: ClientRecord) -> str:
     if isinstance(response, V3MemberResponse):
         return str(response.refused)
     if response.outcome is Outcome.REFUSED:
-        return str(response.error or "the member is down")
+        return str(response.error or "the member is down, or has been removed")
     if response.error is None:
         return "the connection was closed"
     waited_ms = record.answered_at - record.asked_at

@@ -15,10 +15,13 @@ from learnetcd.core.tracing import member_name
 from learnetcd.session.views import Choice
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
+    Crash,
     Decision,
     Deliver,
+    Dispatch,
     Drop,
     Duplicate,
+    Expire,
     FireTimer,
     KeepSnapshot,
     Report,
@@ -62,6 +65,12 @@ def choice_text(world: World, decision: Decision) -> str:
             return f"{member_name(member)} disk: save its snapshot"
         case Report(member=member, peer=peer):
             return f"{member_name(member)} learns the status of its snapshot to {member_name(peer)}"
+        case Dispatch(member=member, request_id=number):
+            return f"{member_name(member)} receives c{number}"
+        case Expire(member=member, request_id=number):
+            return f"{member_name(member)} request timeout of c{number}"
+        case Crash(member=member, is_removed=True):
+            return f"{member_name(member)} exits: it was removed"
         case _:
             return decision.text()
 

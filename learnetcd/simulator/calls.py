@@ -6,9 +6,9 @@
         world.decide(calls.next_decision(world, deadline))
     calls.response_to(world, sent.request_id)
 
-These functions only return decisions, because each client executes them in its own way: the
-apiserver in a loop like this one, the prompt as tasks, the demos under trio, and the exercises as
-scene commands.
+`server` does the rest for every client. These functions only return decisions, because each client
+executes them in its own way: the apiserver in a loop like this one, the prompt as tasks, the demos
+under trio, and the exercises as scene commands.
 """
 
 from __future__ import annotations
@@ -16,15 +16,28 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypeVar
 
+from learnetcd.core.member.api_v3.v3_reads import is_serializable
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import MemberResponse, Outcome, Request
+from learnetcd.core.mvcc.transaction import is_read_only
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.simulator.decisions import Cancel, Decision, PassTime, Submit
+from learnetcd.simulator.server import routing
 from learnetcd.simulator.world import World
 
 Name = TypeVar("Name", int, str)
 """A member's ID or name."""
 
 
-class ConnectionLostError(Exception):
+class NoResponseError(Exception):
+    """A request has ended, but no member has responded to it."""
+
+
+class NotConnectedError(NoResponseError):
+    """The connection was refused, so the request has no effect."""
+
+
+class ConnectionLostError(NoResponseError):
     """The connection closed without a response. The request may still take effect."""
 
 
@@ -50,7 +63,7 @@ def cancel(world: World, request_id: int) -> Cancel:
 
 
 def response_to(world: World, request_id: int) -> MemberResponse:
-    """Return what the member has sent, or raise `ConnectionLostError` if it has sent nothing.
+    """Return what the member has sent, or raise `NoResponseError` if it has sent nothing.
 
     A member that times out does respond: with an error, and an unknown outcome.
     """
@@ -59,7 +72,28 @@ def response_to(world: World, request_id: int) -> MemberResponse:
         raise ConnectionLostError
     if response.outcome is Outcome.UNKNOWN and response.error is None:
         raise ConnectionLostError  # the member crashed, or the client gave up
+    if world.clients[request_id].is_connection_refused:
+        raise NotConnectedError
     return response
+
+
+def needs_first_commit(request: Request) -> bool:
+    """Whether a v3 request adds no entry, but needs a leader that has committed one in its term."""
+    match request:
+        case V3Request(RangeRequest(serializable=serializable)):
+            return not serializable
+        case V3Request(TxnRequest() as transaction):
+            return is_read_only(transaction) and not is_serializable(transaction)
+        case _:
+            return routing.needs_lease_clock(request)
+
+
+def lacks_first_entry(world: World, leader: int) -> bool:
+    """Whether a leader has no entry of its term. In many scenes, it appends no no-op by itself."""
+    if not is_up(world, leader):
+        return False
+    raft = world.member(leader).raft
+    return raft.log.last_term != raft.term
 
 
 def fail_over(member: Name, candidates: Sequence[Name]) -> Name:

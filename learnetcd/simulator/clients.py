@@ -91,12 +91,14 @@ class ClientRecord:
 class Clients(Mapping[int, ClientRecord]):
     """All requests in a run, keyed by request id, in the order they were sent."""
 
-    __slots__ = ("_pending", "_records", "_watching")
+    __slots__ = ("_pending", "_records", "_watching", "queued")
 
     def __init__(self) -> None:
         self._records: Chunks[ClientRecord] = Chunks()
         self._pending: dict[int, int] = {}  # request id -> position in `_records`
         self._watching: dict[int, int] = {}  # likewise, for open watches
+        self.queued: dict[int, ClientRecord] = {}
+        """The pending requests that a server holds or has forwarded (see `server`)."""
 
     def __getitem__(self, request_id: int) -> ClientRecord:
         low, high = self._records.start, self._records.end
@@ -155,10 +157,19 @@ class Clients(Mapping[int, ClientRecord]):
         self._pending[record.request_id] = self._records.end
         self._records.append(record)
 
+    def enqueue(self, record: ClientRecord) -> None:
+        """Add a pending request to `queued`."""
+        self.queued[record.request_id] = record
+
+    def dequeue(self, request_id: int) -> None:
+        """Remove a request from `queued`, if it is there."""
+        self.queued.pop(request_id, None)
+
     def record_response(self, request_id: int, answer: MemberResponse, now: int, step: int) -> None:
         """Record the response to a request, unless it already has one."""
         position = self._pending.pop(request_id, None)
         if position is not None:
+            self.dequeue(request_id)
             is_watching = answer.outcome is Outcome.WAITING
             record = self._records[position]
             self._records[position] = ClientRecord(
@@ -212,4 +223,5 @@ class Clients(Mapping[int, ClientRecord]):
         copy._records = self._records.fork()
         copy._pending = self._pending.copy()
         copy._watching = self._watching.copy()
+        copy.queued = self.queued.copy()
         return copy

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import cast
 
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
-from learnetcd.core.member.request import MemberResponse, V3MemberResponse
+from learnetcd.core.member.request import MemberResponse
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.watch import WatchRequest
@@ -47,9 +47,6 @@ class GatewayCall:
         return Submission(request, self._respond_for_member, stream_line)
 
     def _respond_for_member(self, response: MemberResponse) -> HttpResponse:
-        if not isinstance(response, V3MemberResponse) and response.error is None:
-            # The connection was refused or lost, so no member sent this response.
-            return HttpResponse(503, (), b"the member is not there")
         try:
             return self.respond(unwrap_response(response))
         except RpcError as error:

@@ -39,7 +39,7 @@ NORMAL_RATE = 1000
 DISK = 500
 APPLYING = 600
 
-SYNC, FINISH_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER, LOAD = range(7)
+SYNC, FINISH_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER, LOAD, EXIT, SERVER = range(9)
 """The order of tasks that are due at the same time. Timers follow messages, so a heartbeat that
 arrives in the same millisecond as the election timeout still counts.
 """
@@ -130,6 +130,7 @@ class Machine:
         "origin",
         "paused",
         "rate",
+        "removed_ids",
         "snapshots",
         "sync",
         "syncs_after",
@@ -151,6 +152,8 @@ class Machine:
         """Whether the machine is gone for good."""
         self.is_ready = True
         """Whether the member serves clients, which etcd does only once it has found a leader."""
+        self.removed_ids: frozenset[int] = frozenset()
+        """The members whose removal this one has applied."""
         self.disk = disk
         disk.set_rules(self.config.rules)
         self.database = DatabaseFile()

@@ -43,6 +43,7 @@ from learnetcd.simulator.formatting import (
 from learnetcd.simulator.interventions import decode_message
 from learnetcd.simulator.machine import GATES, NORMAL_RATE
 from learnetcd.simulator.network import describe_cut
+from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
 from learnetcd.text import count, returns_printable
 
@@ -99,6 +100,8 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return _partition_sentence(describe_cut(links, world.member_ids))
         case decisions.Heal():
             return "The network heals: all links work again."
+        case decisions.Crash(member=member, is_removed=True):
+            return f"{member_name(member)} exits, because it has been removed from the cluster."
         case decisions.Crash(member=member, is_clean=True):
             return f"{member_name(member)} shuts down."
         case decisions.Crash(member=member, kept=kept, torn=torn):
@@ -249,8 +252,8 @@ def arrival_sentence(world: World, decision: Decision) -> str:
             subject = f"{member_name(message.sender)}'s {message_name(message)}"
             return f"{member_name(member)} receives {subject}: no change."
         case decisions.Submit(member=member, request_id=number):
-            return (
-                f"{member_name(member)} is down: the connection for request c{number} is refused."
-            )
+            state = "has been removed" if removals.is_removed(world, member) else "is down"
+            refusal = f"the connection for request c{number} is refused"
+            return f"{member_name(member)} {state}: {refusal}."
         case _:
             return f"{member_name(world_queries.member_of(decision))}'s state does not change."

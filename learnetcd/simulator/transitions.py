@@ -24,14 +24,13 @@ from learnetcd.core.member.inputs import (
     DatabaseMeasured,
     MessageReceived,
     RequestCancelled,
-    RequestSubmitted,
     SnapshotReported,
     SnapshotSaved,
     TimerFired,
     WallClockRead,
     WalSynced,
 )
-from learnetcd.core.member.request import MemberResponse, Outcome, Request
+from learnetcd.core.member.request import Request
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator import load
 from learnetcd.simulator.clients import ClientRecord
@@ -40,6 +39,8 @@ from learnetcd.simulator.decisions import (
     Cancel,
     Decision,
     Deliver,
+    Dispatch,
+    Expire,
     FireTimer,
     ImpossibleDecisionError,
     KeepSnapshot,
@@ -56,6 +57,7 @@ from learnetcd.simulator.disks.disk import DiskWriteError
 from learnetcd.simulator.incidents import node
 from learnetcd.simulator.interventions import apply_intervention
 from learnetcd.simulator.network import packet_name
+from learnetcd.simulator.server import removals, routing
 
 if TYPE_CHECKING:
     from learnetcd.simulator.machine import Machine, Task
@@ -76,7 +78,11 @@ def decide(world: World, decision: Decision) -> None:
         case Submit(member, request_id, request, client):
             _submit(world, member, request_id, request, client)
         case Cancel(member, request_id):
-            _cancel(world, world.active_machine(member), request_id)
+            _cancel(world, member, request_id)
+        case Dispatch():
+            routing.dispatch(world, decision)
+        case Expire():
+            routing.expire(world, decision)
         case SetLoad(per_second, key):
             _set_load(world, per_second, key)
         case ReportLayer(layer, state, problem):
@@ -126,8 +132,13 @@ def _apply(world: World, machine: Machine, through: int) -> None:
     is_partial = 0 < through < task.number  # a live run may apply only some of the entries
     if not is_partial:
         machine.apply = None
+    member = world.member(machine.id)
+    configuration = member.raft.configuration
     world.feed(machine, ApplyDue(machine.clock(world.now), through or task.number))
-    if world.load.has_started:  # in other runs, only `MeasureDatabase` changes the size
+    if machine.config.exit_on_removal:
+        removals.record(world, member, configuration)
+    # In other runs, only `MeasureDatabase` changes the size.
+    if machine.config.simulate_server or world.load.has_started:
         machine.measure_database()
 
 
@@ -189,26 +200,20 @@ def _submit(world: World, member: int, request_id: int, request: Request, client
         raise ImpossibleDecisionError(
             f"Request IDs must increase, but c{request_id} follows c{last_id}."
         )
-    alive = world.alive(member)
-    machine = world.active_machine(member) if alive else world.machine(member)
+    if not world.config(member).simulate_server and world.alive(member):
+        world.active_machine(member)  # raises if it is paused, since nothing can queue the request
     is_load = client == load.CLIENT and world.load.interval_ms > 0
     if is_load:
         world.begin_step(world.load.due)
         world.load = world.load.advanced(world.now)
     else:
         world.begin_step(world.now)
-    world.clients.add(
-        ClientRecord(request_id, member, request, world.now, world.step, client=client)
-    )
-    is_blocked = is_load and node.blocks_clients(world)
-    if alive and not is_blocked:
-        clock = machine.clock(world.now)
-        world.feed(machine, RequestSubmitted(clock, request_id, request))
+    record = ClientRecord(request_id, member, request, world.now, world.step, client=client)
+    world.clients.add(record)
+    if is_load and node.blocks_clients(world):
+        routing.refuse_connection(world, record)
     else:
-        # The connection is refused, so the client knows that nothing happened.
-        world.clients.record_response(
-            request_id, MemberResponse(Outcome.REFUSED), world.now, world.step
-        )
+        routing.receive(world, record)
 
 
 def _set_load(world: World, per_second: int, key: str) -> None:
@@ -217,11 +222,14 @@ def _set_load(world: World, per_second: int, key: str) -> None:
     world.load = load.Load(interval_ms, key, world.now, world.load.number)
 
 
-def _cancel(world: World, machine: Machine, request_id: int) -> None:
-    if not world.clients.is_open(request_id) or world.clients[request_id].member != machine.id:
+def _cancel(world: World, member: int, request_id: int) -> None:
+    is_queued = request_id in world.clients.queued
+    machine = world.writable_machine(member) if is_queued else world.active_machine(member)
+    if not world.clients.is_open(request_id) or world.clients[request_id].member != member:
         raise ImpossibleDecisionError(
-            f"Request c{request_id} is not pending on {member_name(machine.id)}."
+            f"Request c{request_id} is not pending on {member_name(member)}."
         )
     world.begin_step(world.now)
     world.clients.abandon(request_id, world.now, world.step)
-    world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))
+    if not machine.paused:
+        world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))

@@ -36,7 +36,7 @@ from learnetcd.core.member.inputs import ElectionTimerSet, Input, WallClockRead
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.config import Config
 from learnetcd.core.raft.entry import StoredState
-from learnetcd.core.tracing import Tracer, discard, member_name
+from learnetcd.core.tracing import TraceEvent, Tracer, discard, member_name
 from learnetcd.core.tracing.storage import MemberPanicked
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import environment
@@ -60,6 +60,7 @@ from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.load import Load, next_write
 from learnetcd.simulator.machine import ARRIVAL, GATE_OF, LOAD, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
+from learnetcd.simulator.server import removals, routing
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.simulator.transitions import decide
 
@@ -99,6 +100,7 @@ class World:
         "node",
         "now",
         "observer",
+        "removed_ids",
         "setup",
         "step",
     )
@@ -121,6 +123,8 @@ class World:
         self.node: dict[str, Layer] = {}
         """The layers of a kubeadm node, if there is one. It too is only replaced."""
         self.load = Load()
+        self.removed_ids: frozenset[int] = frozenset()
+        """The members that were ever removed. Only these can be due to exit (see `removals`)."""
         self.judge = None if setup.others_outside else judge
         """The invariant checker, if any. It cannot check a run that lacks some of the members."""
         self.observer: Observer | None = None
@@ -155,6 +159,11 @@ class World:
     def paused(self, member: int) -> bool:
         """Whether the member's process is suspended."""
         return member in self._machines and self._machines[member].paused
+
+    def can_reach(self, member: int, peer: int) -> bool:
+        """Whether a peer responds to a member, which takes both directions of their link."""
+        is_cut = (member, peer) in self.cuts or (peer, member) in self.cuts
+        return self.alive(peer) and not self.paused(peer) and not is_cut
 
     def is_delivery_suspended(self, member: int) -> bool:
         """Whether delivery to the member is suspended, by a pause or by a held gate."""
@@ -260,7 +269,19 @@ class World:
                 write = next_write(self)
                 if write is not None:
                     first = (key, write)
+        if self.clients.queued or self.removed_ids:
+            for key, decision, _ in self._server_decisions():
+                if first is None or is_before(key, first[0]):
+                    first = (key, decision)
         return first
+
+    def has_server_work(self) -> bool:
+        """Whether a server is about to exit, or to pass a queued request on."""
+        return any(at <= self.now for (at, _, _), _, _ in self._server_decisions())
+
+    def _server_decisions(self) -> list[tuple[DueKey, Decision, int]]:
+        """What the members' servers do next, each with its sort key and the step that caused it."""
+        return [*removals.due_decisions(self), *routing.due_decisions(self)]
 
     def arrival(self, packet: Packet) -> Decision:
         """The decision due when a packet's travel time is up: deliver, drop or duplicate it."""
@@ -282,6 +303,9 @@ class World:
         if self.load.interval_ms and (write := next_write(self)) is not None:
             due = Due(self.load.due, write, asked_in=0)
             candidates.append(((self.load.due, LOAD, 0), due))
+        for key, decision, cause in self._server_decisions():
+            at, _, _ = key
+            candidates.append((key, Due(at, decision, cause)))
         oldest: dict[Link, int] = {}  # the lowest message number on each link
         for packet in sorted(self.network.packets.values(), key=lambda p: (p.number, p.copy)):
             if packet.held or self.is_delivery_suspended(packet.receiver):
@@ -373,6 +397,10 @@ class World:
         if self.observer is not None:
             self.observer(self, machine.id, input, effects)
 
+    def trace(self, member: int, event: TraceEvent) -> None:
+        """Report what a member's server has done."""
+        self._tracer(member, event)
+
     def panic(self, member: Member, found: str) -> None:
         """Handle a failed assertion in a member: crash the member and record a violation."""
         self._tracer(member.id, MemberPanicked(found))
@@ -406,7 +434,7 @@ class World:
                 case Apply(through):
                     machine.request_apply(through, now, step)
                 case Reply(request_id, reply):
-                    self.clients.record_response(request_id, reply, now, step)
+                    routing.respond(self, machine.id, request_id, reply)
                 case NotifyWatcher(request_id, event, done):
                     self.clients.notify(request_id, event, done=done)
                 case NotifyV3Watcher(request_id, response, done):
@@ -483,6 +511,7 @@ class World:
         copy.network = self.network.fork()
         copy.clients = self.clients.fork()
         copy.load = self.load
+        copy.removed_ids = self.removed_ids
         copy.judge = None if self.judge is None else self.judge.fork()
         copy.files = self.files
         copy.node = self.node

@@ -27,10 +27,13 @@ from learnetcd.errors import UserError
 from learnetcd.simulator import load
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
+    Crash,
     Decision,
     Deliver,
+    Dispatch,
     Drop,
     Duplicate,
+    Expire,
     FireTimer,
     KeepSnapshot,
     Report,
@@ -45,6 +48,7 @@ from learnetcd.simulator.world import World
 
 LOCAL_WORK = (Sync, KeepSnapshot, ApplyCommitted)
 """Work on a member's own disk and store, which involves no other member."""
+ALWAYS_AUTOMATIC = (Deliver, FireTimer, Report, Dispatch, Expire, *LOCAL_WORK)
 
 
 # --- members --------------------------------------------------------------------------------------
@@ -274,7 +278,9 @@ def local_work(world: World, members: Iterable[int]) -> Decision | None:
 def is_quiet(world: World) -> bool:
     """Whether no local work is pending and only heartbeats can still arrive."""
     has_traffic = any(will_arrive(world, p) and not is_heartbeat(p) for p in world.packets())
-    return not has_traffic and local_work(world, world.member_ids) is None
+    if has_traffic or world.has_server_work():
+        return False
+    return local_work(world, world.member_ids) is None
 
 
 def has_response(world: World, request_id: int) -> bool:
@@ -328,5 +334,7 @@ def is_automatic(world: World, decision: Decision) -> bool:
     """
     if isinstance(decision, Drop | Duplicate):
         return any(due.decision == decision for due in world.choices())
+    if isinstance(decision, Crash):
+        return decision.is_removed
     is_load = world.load.interval_ms > 0 and load.is_write(decision)
-    return is_load or isinstance(decision, (Deliver, FireTimer, Report, *LOCAL_WORK))
+    return is_load or isinstance(decision, ALWAYS_AUTOMATIC)

@@ -154,6 +154,11 @@ class Config:
     durable_database: bool = False
     """A simulated member's database keeps what it has applied, for `--force-new-cluster` and for
     copies. Otherwise, those get only the entries up to the commit index in the WAL."""
+    simulate_server: bool = False
+    """A simulated member's requests are admitted and forwarded as by a server, and its database
+    grows toward the quota. Otherwise, each request goes straight to the member."""
+    exit_on_removal: bool = False
+    """A simulated member exits when it learns that it has been removed, as a server does."""
 
     @property
     def longest_election_ticks(self) -> int:
@@ -209,6 +214,8 @@ CORRECTIONS: Mapping[str, Any] = {
     "step_down_on_removal": True,  # a server exits instead
     "inherit_environment": True,
     "durable_database": True,
+    "simulate_server": True,
+    "exit_on_removal": True,
 }
 """What every new simulated cluster has. They are settings so that old recordings still replay."""
 

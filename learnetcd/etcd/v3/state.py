@@ -37,10 +37,20 @@ def is_learner(member: Member) -> bool:
     return not member.raft.configuration.is_voter(member.id)
 
 
-def check_learner(member: Member, request: type[Message], *, is_linearizable: bool = False) -> None:
-    """On a learner, raise `RpcError` except for status, snapshots and serializable reads."""
-    is_served = request in (StatusRequest, SnapshotRequest, RangeRequest) and not is_linearizable
-    if not is_served and is_learner(member):
+def needs_voter(request: Message | type[Message]) -> bool:
+    """Whether a learner rejects a request, or all requests of a type.
+
+    It serves only its status, snapshots and serializable reads.
+    """
+    if isinstance(request, RangeRequest):
+        return not request.serializable
+    request_type = request if isinstance(request, type) else type(request)
+    return request_type not in (StatusRequest, SnapshotRequest, RangeRequest)
+
+
+def check_learner(member: Member, request: Message | type[Message]) -> None:
+    """Raise `RpcError` if a request needs a voter, and this member is none."""
+    if is_learner(member) and needs_voter(request):
         raise errors.RpcError(errors.NOT_FOR_LEARNERS)
 
 

@@ -121,8 +121,5 @@ class Caller:
         try:
             yield from self._connection.find_leader(member, deadline)
             return (yield from self._connection.call(member, request, deadline))
-        except RequestError:
-            raise errors.Timeout("etcdserver: request timed out") from None
-        except RpcError as error:
-            kind = errors.Timeout if "timed out" in str(error) else errors.InternalError
-            raise kind(str(error)) from None
+        except (RequestError, RpcError) as error:
+            raise errors.from_etcd_error(error) from None

@@ -1,7 +1,7 @@
 """A client's connection to a simulated member.
 
-A simulated member has no server around it. The connection therefore also does the server's part:
-it responds to calls such as `Status` itself, and forwards lease renewals to the leader.
+Requests for the member take the path in `learnetcd.simulator.server`. The connection itself
+responds to the calls that only etcdctl makes, such as `Status`.
 """
 
 from __future__ import annotations
@@ -11,18 +11,15 @@ from dataclasses import replace
 from typing import cast
 
 from learnetcd.core.member.api_v3.v3_clients import header
-from learnetcd.core.member.api_v3.v3_reads import is_serializable
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.member.request import Request as MemberRequest
 from learnetcd.core.mvcc.hash_kv import hash_kv
-from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import NO_SPACE, RpcError
-from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.core.wire.rpcpb.maintenance import (
     AlarmRequest,
     DefragmentRequest,
@@ -45,6 +42,7 @@ from learnetcd.simulator.decisions import AppendNoOp, Decision, Submit
 from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.gateway import GatewayCall, stream_line
 from learnetcd.simulator.language import maintenance_commands
+from learnetcd.simulator.server import routing
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
@@ -144,24 +142,19 @@ class Connection:
         if isinstance(message, StatusRequest):
             yield from self._wait_for_first_heartbeat(member)
         yield from self.reach(member, deadline)
-        server = self.world.member(member)
-        if member in server.raft.configuration.learners:
-            is_read = isinstance(message, RangeRequest) and not message.serializable
-            state.check_learner(server, type(message), is_linearizable=is_read)
+        running = self.world.member(member)
+        if member in running.raft.configuration.learners:
+            state.check_learner(running, message)
         match message:
             case StatusRequest():
-                return _status(server)
+                return _status(running)
             case HashKVRequest():
-                keys = server.v3.store.keys
-                return replace(hash_kv(keys, message.revision), header=header(server))
+                keys = running.v3.store.keys
+                return replace(hash_kv(keys, message.revision), header=header(running))
             case DefragmentRequest():
-                if server.v3.database_bytes:  # otherwise, this run does not track sizes
+                if running.v3.database_bytes:  # otherwise, this run does not track sizes
                     yield from self._defragment(member)
                 return DefragmentResponse()
-            case LeaseKeepAliveRequest() | LeaseTimeToLiveRequest():
-                member = yield from self.find_leader(member, deadline)
-            case RangeRequest() | TxnRequest() if _is_linearizable_read(message):
-                yield from self._wait_until_readable(member, deadline)
             case _ if isinstance(message, membership.REQUESTS):
                 return (yield from membership.handle(self, member, message, deadline))
         return (yield from self._execute(member, message, deadline))
@@ -169,6 +162,10 @@ class Connection:
     def _execute(self, member: int, message: Message, deadline: int | None) -> Steps[Message]:
         """Have the member itself serve a request."""
         request = V3Request(cast("LoggedRequest | UnloggedRequest", message))
+        if routing.needs_lease_clock(request) and not self.world.config(member).simulate_server:
+            member = yield from self.find_leader(member, deadline)  # nothing else forwards it
+        elif calls.needs_first_commit(request):
+            yield from self._wait_until_readable(member, deadline)
         try:
             outcome = yield from self.submit(member, request, deadline)
             response = unwrap_response(outcome)
@@ -207,13 +204,13 @@ class Connection:
         none by itself, so the first read after an election would time out.
         """
         leader = yield from self.find_leader(member, deadline)
-        raft = self.world.member(leader).raft
-        if raft.log.term_at(raft.log.last_index) == raft.term:
+        if not calls.lacks_first_entry(self.world, leader):
             return
+        broken_rules = self.world.member(leader).config.rules.broken
         if self.world.setup.api != V3:  # stored runs of such clusters contain this request
             self._hint(etcdctl_lines.ALARM_AS_NO_OP)
             yield from self.submit(member, V3Request(AlarmRequest()), deadline)
-        elif "own-entry-before-read" not in raft.config.rules.broken:  # it would hide the effect
+        elif "own-entry-before-read" not in broken_rules:  # it would hide the effect
             self._hint(etcdctl_lines.NO_OP)
             yield from self._commit_no_op(leader, member, deadline)
 
@@ -239,19 +236,10 @@ class Connection:
 
     def find_leader(self, member: int, deadline: int | None) -> Steps[int]:
         """Wait until a member can forward a request to its leader, and return that leader."""
-
-        def leader() -> int:
-            world = self.world
-            if not world.alive(member):
-                return 0
-            known = world.member(member).raft.leader
-            is_reachable = endpoints.can_reach(world, member, known)
-            if is_reachable and world_queries.role_name(world, known) == "leader":
-                return known
-            return 0
-
-        yield from self.wait_for(lambda: bool(leader()), deadline)
-        return leader()
+        yield from self.wait_for(
+            lambda: routing.reachable_leader(self.world, member) != 0, deadline
+        )
+        return routing.reachable_leader(self.world, member)
 
     def wait_for(self, condition: Callable[[], bool], deadline: int | None) -> Steps[None]:
         """Wait until a condition holds, or raise `DeadlineExceededError`."""
@@ -291,6 +279,8 @@ class Connection:
             raise DeadlineExceededError
         try:
             return calls.response_to(self.world, sent.request_id)
+        except calls.NotConnectedError:
+            raise ConnectionFailedError("connection refused") from None
         except calls.ConnectionLostError:
             broken = ConnectionFailedError("EOF")
             broken.may_have_been_received = True
@@ -302,8 +292,3 @@ def _status(member: Member) -> StatusResponse:
     size, in_use = database_sizes(member)
     quota = member.config.quota_bytes
     return replace(state.status(member), dbSize=size, dbSizeInUse=in_use, dbSizeQuota=quota)
-
-
-def _is_linearizable_read(message: RangeRequest | TxnRequest) -> bool:
-    is_read = isinstance(message, RangeRequest) or is_read_only(message)
-    return is_read and not is_serializable(message)

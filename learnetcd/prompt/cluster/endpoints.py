@@ -13,7 +13,7 @@ import re
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.ctl.endpoints import Endpoint
-from learnetcd.simulator import calls, world_queries
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 
 FIRST_PORT = 2379
@@ -71,12 +71,6 @@ def lost_machine_error(world: World, member: int) -> str:
 def is_silent(world: World, member: int) -> bool:
     """Whether a member accepts connections without responding: it is paused, or not ready yet."""
     return world.alive(member) and (world.paused(member) or not world.machine(member).is_ready)
-
-
-def can_reach(world: World, member: int, peer: int) -> bool:
-    """Whether a peer responds to a member, which takes both directions of their link."""
-    is_cut = (member, peer) in world.cuts or (peer, member) in world.cuts
-    return calls.is_up(world, peer) and not is_cut
 
 
 def current_voters(world: World) -> tuple[int, ...]:

@@ -118,7 +118,7 @@ class Monitor:
             case MeasureDatabase(member, size) if world.load.has_started:
                 self._log(member, INFO, "defragmented", current_db_size_bytes=size)
             case Crash(member, is_clean=True):
-                if roster.is_removed(world, member):
+                if decision.is_removed or roster.is_removed(world, member):
                     self._log(member, WARNING, "server error", error=REMOVED)
                 else:
                     self._log(member, INFO, "received signal; shutting down", signal="terminated")

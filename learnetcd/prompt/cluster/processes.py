@@ -22,6 +22,7 @@ from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.simulator import calls, load
 from learnetcd.simulator.decisions import Crash, Transfer
+from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
 
 FIRST_PID = 100
@@ -153,6 +154,9 @@ def _start(
     is_removed = roster.is_removed(scheduler.world, member)
     if not scheduler.world.alive(member):
         yield from faults.run(context, ["restart", name])
+    if removals.is_removed(scheduler.world, member):
+        yield Wait(lambda: not removals.is_removed(scheduler.world, member))  # it exits by itself
+        raise _removal_error(scheduler.world, member)
     if scheduler.world.alive(member) and (arguments or scheduler.world.setup.is_strict):
         if is_removed:
             yield from stop(scheduler, member, transfers=False)
@@ -200,7 +204,9 @@ def _wait_until_ready(context: Context, member: int) -> Steps[None]:
 
 
 def _removal_error(world: World, member: int) -> UsageError:
-    advice = REJOIN.format(data_dir=world.machine(member).data_dir)
+    advice = "Use `member add` to start a new one."
+    if world.setup.is_strict:
+        advice = REJOIN.format(data_dir=world.machine(member).data_dir)
     return _exit_error(member, f"{REMOVED}. {advice}")
 
 

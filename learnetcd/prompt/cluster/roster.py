@@ -103,7 +103,7 @@ def is_removed(world: World, member: int) -> bool:
             stored.snapshot.configuration, stored.entries
         )
     for peer in (member, *configuration.members):
-        if not endpoints.can_reach(world, member, peer):
+        if not world.can_reach(member, peer):
             continue
         is_same_cluster = world.machine(peer).origin.has_id_of(origin)
         if is_same_cluster and _has_removed(world.member(peer), member, origin.added_at):

@@ -57,7 +57,8 @@ class SimulatedClient(EndpointClient):
 
         def chunks() -> Iterator[bytes]:
             yield response.body
-            while request.waits and (more := host.perform(lambda: connection.read(deadline_ms))):
+            is_open = request.waits and response.status == 200
+            while is_open and (more := host.perform(lambda: connection.read(deadline_ms))):
                 yield more
 
         yield StreamedResponse(response.status, {}, chunks(), endpoint)

@@ -249,7 +249,7 @@ def _first_responding_url(world: World, member: int, urls: Sequence[str]) -> str
     """The URL of the first peer that a member can reach, or "" if there is none."""
     for url in urls:
         peer = endpoints.peer_at(url)
-        if peer != member and endpoints.can_reach(world, member, peer):
+        if peer != member and world.can_reach(member, peer):
             return url
     return ""
 

@@ -70,7 +70,7 @@ class SimulatedCluster:
 
     def __init__(self, setup: Setup) -> None:
         """Start with newly booted members."""
-        self.world = World(setup)
+        self.world = World(setup.with_corrections())
         self.members = setup.members
         self.urls = [url_of(member) for member in self.members]
         self.request_ids = count(1)
@@ -210,14 +210,8 @@ class SimulatedTransport:
         world = self.cluster.world
         if member in self.unreachable or not world.alive(member):
             raise NotConnectedError(f"connection refused by {url}")
-        if world.paused(member):
-            await trio.sleep_forever()
         if path.startswith("/v3/"):
             result: Result = GatewayCall(path, body).submission()
-            if path == "/v3/lease/keepalive":  # only the leader can serve this
-                member = world.member(member).known_leader or member
-                if world.paused(member):
-                    raise NoResponseError("the leader is frozen")
         else:
             path, _, query = path.partition("?")
             lowercase = {name.lower(): value for name, value in headers.items()}
@@ -226,12 +220,16 @@ class SimulatedTransport:
         request_id = next(self.cluster.request_ids)
         if isinstance(result, Submission):
             self.cluster.decide(Submit(member, request_id, result.request))
+        elif world.paused(member):
+            await trio.sleep_forever()
         return result, request_id
 
     async def _wait_for_response(self, url: str, request_id: int) -> MemberResponse:
         await self.wait_for_record(url, request_id, lambda client: client.answer is not None)
         try:
             return calls.response_to(self.cluster.world, request_id)
+        except calls.NotConnectedError:
+            raise NotConnectedError(f"connection refused by {url}") from None
         except calls.ConnectionLostError:
             raise NoResponseError("the connection broke") from None
 

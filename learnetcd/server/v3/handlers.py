@@ -219,8 +219,7 @@ class V3Api:
     async def _execute_read(self, call: Call) -> Message:
         request = await call.request()
         assert isinstance(request, RangeRequest | TxnRequest), f"unexpected request: {request}"
-        if isinstance(request, RangeRequest) and not request.serializable:
-            state.check_learner(self._driver.member, RangeRequest, is_linearizable=True)
+        state.check_learner(self._driver.member, request)
         caller = await self._callers.authorize(call, request)
         response = await self._large_reads.execute(request, caller)
         self._driver.meters.store.record_served(response)

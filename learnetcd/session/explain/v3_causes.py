@@ -50,6 +50,7 @@ EARLY_REJECTION_REASONS = {
     errors.TOO_MANY_OPERATIONS: "each branch may have at most --max-txn-ops operations",
     errors.KEY_NOT_PROVIDED: "a key must not be empty",
     errors.NOT_LEADER: "only the leader tracks the TTLs of leases",
+    errors.NOT_FOR_LEARNERS: "a learner serves only serializable reads",
     errors.REQUEST_TOO_LARGE: "the request is larger than --max-request-bytes",
     errors.NOT_FOR_LEARNERS: "a learner serves only serializable reads and its status",
     errors.NO_SPACE: "the database has reached --quota-backend-bytes",

@@ -27,6 +27,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import message_text
 from learnetcd.simulator.network import Packet
+from learnetcd.simulator.server import routing
 from learnetcd.simulator.world import World
 from learnetcd.text import count
 
@@ -63,6 +64,9 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     if world.paused(record.member):
         return Wait(Awaited.RESUME, [("-", f"{name} is paused", "")])
     member = world.member(record.member)
+    if record.request_id in world.clients.queued and record.request_id not in member.waiting:
+        queued = ("-", f"{name} {routing.wait_reason(world, record)}", "")
+        return Wait(Awaited.LEADER, [queued, *_unreachable_majority(world, record.member)])
     if record.request_id in member.asked_reads:  # it has no read index yet
         return _wait_for_read_index(outcomes.truth, record)
     if record.request_id in member.fresh_reads:  # it has one, which the store must reach

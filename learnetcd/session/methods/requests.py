@@ -9,7 +9,7 @@ from learnetcd.session import reads, stores
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.lock import locked
 from learnetcd.session.methods.state import SessionState
-from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator import calls, decisions, world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.setup import V2
@@ -92,10 +92,7 @@ class RequestMethods(SessionState):
         itself.
         """
         leader = world_queries.leader_of_latest_term(self._world)
-        if not leader:
-            return False
-        raft = world_queries.raft_of(self._world, leader)
-        if raft.log.last_term == raft.term or self._world.paused(leader):
+        if not calls.lacks_first_entry(self._world, leader):
             return False
         self._perform(decisions.AppendNoOp(leader), member=leader)
         return True
@@ -117,10 +114,17 @@ class RequestMethods(SessionState):
         leader = world_queries.leader_of_latest_term(self._world)
         if not leader:
             raise UserError("There is no leader, and only a leader can change the membership.")
-        is_new = kind is not ChangeKind.REMOVE and member not in self._world.member_ids
-        starts = (decisions.StartMember(member),) if is_new else ()
+        starts = [] if kind is ChangeKind.REMOVE else self._plan_start(member)
         change = ConfigChange((Change(kind, member),))
         return self._submit(leader, MembershipRequest(change), *starts)
+
+    def _plan_start(self, member: int) -> list[Decision]:
+        """Start a member that is about to be added, if it is new or has exited after a removal."""
+        if member not in self._world.member_ids:
+            return [decisions.StartMember(member)]
+        if member in self._world.removed_ids and not self._world.alive(member):
+            return [decisions.Restart(member)]
+        return []
 
     @locked
     def _submit(self, member: int, request: Request, *first: Decision) -> int:

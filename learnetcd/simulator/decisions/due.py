@@ -66,6 +66,24 @@ class Report(Decision):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class Dispatch(Decision):
+    """A member takes a request that was queued at its own server or a follower's (see `server`)."""
+
+    form = "dispatch S{member} c{request_id}"
+    member: int
+    request_id: int
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Expire(Decision):
+    """A request that is queued at a member's server times out."""
+
+    form = "expire S{member} c{request_id}"
+    member: int
+    request_id: int
+
+
+@fast_dataclass(frozen=True, slots=True)
 class PassTime(Decision):
     """The cluster's clock advances to `ms`, and nothing else happens."""
 

@@ -10,7 +10,7 @@ from learnetcd.simulator.decisions.decision import Decision
 class Crash(Decision):
     """A member loses power, and with it its memory and any unsynced writes."""
 
-    form = "crash S{member} keep {kept}[ torn {torn}][ clean {is_clean}]"
+    form = "crash S{member} keep {kept}[ torn {torn}][ clean {is_clean}][ removed {is_removed}]"
     member: int
     kept: int = 0
     """The number of unsynced records, oldest first, that reached the disk anyway."""
@@ -18,6 +18,8 @@ class Crash(Decision):
     """On file-backed disks, a nonzero value tears the remaining writes and selects how."""
     is_clean: bool = False
     """Whether the member was shut down on purpose."""
+    is_removed: bool = False
+    """Whether it shuts itself down, because it has been removed from the cluster."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -11,10 +11,12 @@ from collections.abc import Iterable
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.mvcc.key_space import Record
+from learnetcd.core.raft.config import Config
 from learnetcd.fast_dataclass import fast_dataclass
 
 EMPTY_BYTES = 100
 """The size of a database without keys."""
+DEFAULT_QUOTA = Config().quota_bytes
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -46,6 +48,13 @@ def database_sizes(member: Member) -> tuple[int, int]:
     size = member.v3.database_bytes or estimate
     in_use = member.v3.database_bytes_in_use or min(size, estimate)
     return size, in_use
+
+
+def is_size_shown(member: Member) -> bool:
+    """Whether a run is about the file's size: it has lowered the quota, or asked for tracking."""
+    if member.config.simulate_server:
+        return member.config.quota_bytes < DEFAULT_QUOTA
+    return member.v3.database_bytes > 0
 
 
 def estimate_bytes_in_use(member: Member) -> int:

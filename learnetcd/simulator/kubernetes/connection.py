@@ -13,7 +13,6 @@ from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
-from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
@@ -21,7 +20,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Decision, PassTime
-from learnetcd.simulator.kubernetes.errors import InternalError, Timeout
+from learnetcd.simulator.kubernetes import errors
 from learnetcd.simulator.world import World
 
 REQUEST_TIMEOUT_MS = 34_000
@@ -50,14 +49,13 @@ class Connection:
         clients = self.world.clients
         if not self.run(REQUEST_TIMEOUT_MS, until=lambda: clients[request_id].answer is not None):
             self.decide(calls.cancel(self.world, request_id))
-        reply = clients[request_id].answer
-        if not isinstance(reply, V3MemberResponse):
-            self._fail_over()
-            raise Timeout("etcdserver: request timed out")
         try:
-            response = unwrap_response(reply)
-        except RpcError as error:
-            raise InternalError(str(error)) from None
+            response = unwrap_response(calls.response_to(self.world, request_id))
+        except (calls.NoResponseError, RpcError) as error:
+            failure = errors.from_etcd_error(error)
+            if isinstance(failure, errors.Timeout):
+                self._fail_over()
+            raise failure from None
         assert isinstance(response, kind), f"{request} was answered by {response}"
         return response
 

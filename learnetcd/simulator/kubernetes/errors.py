@@ -5,6 +5,9 @@ Source: k8s.io/apimachinery pkg/api/errors.
 
 from __future__ import annotations
 
+from learnetcd.core.member.proposals import TIMED_OUT
+from learnetcd.core.wire.rpcpb.errors import RpcError
+
 
 class ApiError(Exception):
     """A request failed."""
@@ -48,3 +51,10 @@ class Timeout(ApiError):
     """etcd did not respond. A write may or may not have taken effect."""
 
     code = 504
+
+
+def from_etcd_error(error: Exception) -> ApiError:
+    """The error of an API call whose request etcd has rejected, or has not responded to in time."""
+    if isinstance(error, RpcError) and not error.status.message.startswith(TIMED_OUT):
+        return InternalError(str(error))
+    return Timeout(TIMED_OUT)

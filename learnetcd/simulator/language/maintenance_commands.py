@@ -5,8 +5,9 @@
     defrag S1               S1's file shrinks to the records that it still holds
     disarm S1               the cluster's alarms are cleared
 
-The simulator has no database files, so their size is 0 unless it is tracked (see `database_file`).
-A tracked file is measured after each command. After a `load` has started, files grow by themselves.
+The simulator only estimates the files' sizes (see `database_file`). With `simulate_server` or under
+a `load`, they grow by themselves. Otherwise their size is 0, unless it is tracked: a tracked file
+is measured after each command.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 from learnetcd.errors import UserError
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Decision, MeasureDatabase, Note, SlowDisk, Submit
-from learnetcd.simulator.disks.database_file import estimate_bytes_in_use
+from learnetcd.simulator.disks.database_file import estimate_bytes_in_use, is_size_shown
 from learnetcd.simulator.language import conditions, limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, CommandForm, Plan, matched_member
 from learnetcd.simulator.language.time_commands import run_until
@@ -38,7 +39,7 @@ def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]
     """Return the measurements that follow a command's decisions, if sizes are tracked."""
     if world.load.has_started or world.setup.beginnings:  # a live run measures real files
         return []
-    if not any(member.v3.database_bytes for member in _running_members(world)):
+    if not any(map(is_size_shown, _running_members(world))):
         return []
     ahead = world.fork(tracer=discard)
     for decision in decisions:

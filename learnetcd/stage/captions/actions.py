@@ -9,7 +9,16 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
-from learnetcd.stage.reasons import NO_REASON, Reason, disks, elections, faults, requests, safety
+from learnetcd.stage.reasons import (
+    NO_REASON,
+    Reason,
+    disks,
+    elections,
+    faults,
+    membership,
+    requests,
+    safety,
+)
 from learnetcd.stage.sentence import Actor, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
@@ -103,7 +112,10 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     verb = "stops" if crash.is_clean else "crashes"
     label = f"{who.name} {verb}"
     reason = faults.CRASH
-    if _loses_quorum(span):
+    if crash.is_removed:
+        template = "{who} exits, because it has been removed from the cluster."
+        reason = membership.EXIT
+    elif _loses_quorum(span):
         template = "{who} {verb}. No majority is left, so no new write can commit."
         reason = _no_quorum(span.after)
     elif disks.is_lying(span.before, crash.member):

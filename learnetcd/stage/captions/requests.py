@@ -21,6 +21,7 @@ from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk_faults import MemberStopped
+from learnetcd.simulator.server import routing
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.frames import client_from_record
@@ -147,6 +148,8 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
         if leader == GroundTruth(world).leader or world.setup.others_outside:
             return SENDS + ", which forwards it to the leader."
         return SENDS + ", which forwards it to ex-leader {leader}."
+    if step.has(routing.RequestQueued) and record.request_id in world.clients.queued:
+        return SENDS + f", which {routing.wait_reason(world, record)}."
     if record.outcome == "watching":
         return SENDS + " and {client:wait} for changes."
     if step.has(clients.LocalReadAnswered):

@@ -16,6 +16,12 @@ CHANGE = Reason(
     "applies it.",
     "Raft §6",
 )
+EXIT = Reason(
+    "membership",
+    "A removed member gets no heartbeats, so it would keep starting elections. In etcd, it exits "
+    "as soon as its own log or a peer tells it of its removal.",
+    "Raft §6",
+)
 LEADER_REMOVED = Reason(
     "step-down",
     "A leader commits its own removal from the voters, and then steps down so that they can elect "

@@ -174,6 +174,8 @@ def _describe_obstacle(world: World, member: int) -> str:
     """Say what keeps a member from a leader's help; "" if nothing does."""
     if not world.alive(member):
         return f"{member_name(member)} is down."
+    if world.paused(member):
+        return f"{member_name(member)} is paused."
     leader = world.member(member).raft.leader
     if not leader:
         return faults.describe_reach(world, member) or f"{member_name(member)} knows of no leader."

@@ -66,7 +66,8 @@ def first_request_lost_scenario(start: str, setup: str = "", then: str = "") -> 
 
 def setup_line(scenario: ClientScenario) -> str:
     """Return the cluster's setup as a scene header line."""
-    return f"setup: {scenario.setup}\n" if scenario.setup else ""
+    settings = filter(None, (scenario.setup, "corrections on"))
+    return f"setup: {'; '.join(settings)}\n"
 
 
 class Connection:
@@ -144,8 +145,10 @@ class Connection:
         """Wait for a response; raise `NoAnswer` or `Refused` unless the request succeeded."""
         self._execute(f"run until answered c{request_id}")
         record = self._runner.world.clients[request_id]
-        response = record.answer
-        assert response is not None, "it was answered"
+        try:
+            response = calls.response_to(self._runner.world, request_id)
+        except calls.NoResponseError:
+            response = MemberResponse(Outcome.UNKNOWN)
         if self._held_link:
             self._responses_until_release -= 1
             if not self._responses_until_release:

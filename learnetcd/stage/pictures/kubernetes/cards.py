@@ -15,6 +15,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeResponse, TxnResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.disks.database_file import is_size_shown
 from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.simulator.world import World
@@ -269,7 +270,7 @@ def _database_card(member: Member, world: World) -> Card | None:
     quota = member.config.quota_bytes
     is_real_cluster = bool(world.setup.beginnings)
     ring = None
-    if size and quota > 0 and not is_real_cluster:
+    if is_size_shown(member) and quota > 0 and not is_real_cluster:
         percent = 100 * size // quota
         ring = CountdownRing(min(1, size / quota), f"{percent}%")
     if alarms := member.v3.store.alarms:
