@@ -10,7 +10,7 @@ leader is in its log right away. To watch the disk at work, use `Session.choose`
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
 from learnetcd.session import changes
@@ -47,6 +47,13 @@ class Stepper:
         if not history.jobs or self.cursor.steps_ahead:
             return None
         return history.jobs.wanted_decision(history)
+
+    def until_a_job_acts(self, decisions: Iterable[Decision]) -> Iterator[Decision]:
+        """Yield planned decisions as they are executed. The plan does not know about jobs."""
+        for decision in decisions:
+            yield decision
+            if self._job_decision():
+                return
 
     def plan_step(self, step_size: StepSize) -> list[Decision]:
         """The decisions for one key press. On recorded steps, they end by the next stop."""
@@ -94,7 +101,7 @@ class Stepper:
         listener = self.cursor.listener
         self.is_plan_outdated = listener is not None and listener.react()
 
-    def execute_all(self, decisions: list[Decision]) -> None:
+    def execute_all(self, decisions: Iterable[Decision]) -> None:
         """Execute decisions in order. If a listener intervenes, the rest no longer applies."""
         for decision in decisions:
             self.execute(decision)

@@ -330,7 +330,7 @@ class Beat:
     kind: str
     """"start", "timeout", "vote", "elected", "request", "stored", "commit", "crash", ..."""
     caption: str
-    """One sentence of at most `MAX_CAPTION_WORDS` words."""
+    """One sentence of at most `MAX_CAPTION_WORDS` words. `9.8 s later:` may precede it."""
     why: str
     """The reason, in one to three sentences."""
     citation: str

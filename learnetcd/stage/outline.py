@@ -24,7 +24,7 @@ from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 from learnetcd.stage.foreground import only_closes_connections
 from learnetcd.stage.memory import BeatPart, Memory
-from learnetcd.stage.passage import FAULTS, HEADLINES, NEWS, Passage
+from learnetcd.stage.passage import FAULTS, HEADLINES, LONG_WAIT_MS, NEWS, Passage
 from learnetcd.stage.pictures.catalog import (
     LOGS,
     PICTURES,
@@ -321,13 +321,19 @@ class Outline:
             if self.ends_beat(picture, part.span):
                 groups.append([])
         # The rest of a commit, such as the followers learning of it, needs no beat of its own.
-        if len(groups) > 1:
+        if len(groups) > 1 and (is_typed or not self._is_skipped_time(groups[-1])):
             groups[-2:] = [groups[-2] + groups[-1]]
         # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
         is_wait = not any(step.cause for part in groups[-1] for step in part.span.steps)
         if is_typed and is_wait and len(groups) > 1 and picture != RAFT:
             groups[-2:] = [groups[-2] + groups[-1]]
         return [group for group in groups if group]
+
+    def _is_skipped_time(self, parts: Sequence[BeatPart]) -> bool:
+        """Whether some parts without news took a while, and are not a script's."""
+        if not parts or parts[-1].last <= len(self.storyboard.decisions):
+            return False
+        return parts[-1].span.after.now - parts[0].span.before.now >= LONG_WAIT_MS
 
     def _build_lazy_beat(
         self,

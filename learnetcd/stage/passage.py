@@ -62,6 +62,9 @@ ALARMS = frozenset({"two-leaders", "no-quorum", "violation"})
 FAULTS = frozenset({"crash", "restart", "partition", "action"})
 """A written beat that covers one of these is about it too."""
 
+LONG_WAIT_MS = 1_000
+"""In free play, the caption of a beat that takes this long says so."""
+
 
 class Passage:
     """The parts of one beat, which is computed on first use. The opening beat has no parts."""
@@ -133,8 +136,10 @@ class Passage:
         beat = name_clients(self._build_beat(), self.situation.client_names)
         if self.board is None:
             beat = replace(beat, after=label_members(beat.after, self._labels))
-            return focus_beat(beat, self._written_subjects, self.jargon)
-        return self._with_board(beat, self.board)
+            beat = focus_beat(beat, self._written_subjects, self.jargon)
+        else:
+            beat = self._with_board(beat, self.board)
+        return _with_elapsed_time(beat) if self._is_free_play else beat
 
     def _with_board(self, beat: Beat, board: Board) -> Beat:
         """Add a board to a beat, and point its caption and subjects at the board's parts."""
@@ -220,3 +225,11 @@ def _importance(text: BeatText) -> tuple[int, bool, bool]:
     """A sort key that puts the most important part of a beat first."""
     rank = HEADLINES.index(text.kind) if text.kind in HEADLINES else len(HEADLINES)
     return rank, not text.label, text.kind in (*MINOR_KINDS, "heartbeat")
+
+
+def _with_elapsed_time(beat: Beat) -> Beat:
+    """Say how much time a beat has skipped, unless an election timer is seen running out."""
+    elapsed_ms = beat.after.now_ms - beat.before.now_ms
+    if elapsed_ms < LONG_WAIT_MS or (beat.kind == "timeout" and beat.board is None):
+        return beat
+    return replace(beat, caption=Sentence(f"{elapsed_ms / 1000:.1f} s later: ", beat.caption))

@@ -34,6 +34,9 @@ CLOSING_KINDS = ("follow", "commit-learned")
 MAX_STEPS = 1_500
 """The longest span."""
 
+MAX_SKIPPED_STEPS = 1_300
+"""How much idle time one press of Next skips at most: 26 seconds of three members' heartbeats."""
+
 CHECKPOINT_INTERVAL = 50
 
 _RECENT_REQUESTS = 20
@@ -75,28 +78,44 @@ def recorded_span(world: World, recorded: Iterable[Decision], *, shows_disks: bo
     return Span(world, tuple(steps), after)
 
 
-def next_decisions(world: World, *, shows_disks: bool) -> list[Decision]:
+def next_decisions(
+    world: World, *, shows_disks: bool, max_idle_steps: int = MAX_SKIPPED_STEPS
+) -> list[Decision]:
     """The decisions of the next beat, if the cluster runs on its own from `world`."""
     tracer = Tracer(world, shows_disks=shows_disks)
-    steps = _first_beat(_run_until_timeout(tracer), tracer)
-    if not any(step.cause for step in steps):
-        steps = _trim_to_one_heartbeat(steps)
+    steps = _first_beat(_run_until_timeout(tracer), tracer, max_idle_steps)
+    rounds = _heartbeat_rounds(steps)
+    if len(rounds) > 1 and not any(step.cause for step in steps):
+        # Get closer to a distant expiry. If nothing is coming, one round shows all there is.
+        end = rounds[-1] if awaits_expiry(world) else rounds[1]
+        steps = steps[:end]
     return [step.decision for step in steps]
 
 
+def awaits_expiry(world: World) -> bool:
+    """Whether a lease or a key will expire if nothing else happens."""
+    if world.setup.beginnings:
+        return False  # real clients renew their leases in real time, which Next must not outrun
+    members = world_queries.running_members(world)
+    has_ttl = any(member.store.deadlines or member.v3.store.leases.by_id for member in members)
+    return has_ttl and world_queries.can_commit(world)
+
+
 def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:
-    """Run long enough for any election timer to fire, or for a waiting client to time out."""
+    """Run long enough for any timer to fire, and for slow disks and messages to finish."""
     world = tracer.world
     configs = [world.config(member) for member in world.member_ids]
     limit_ms = max(config.election_wait_ms for config in configs) + REPETITION_WINDOW_MS
     if any(record.outcome == "pending" for record in world.clients.latest(_RECENT_REQUESTS)):
         limit_ms = max(limit_ms, CLIENT_WAIT_MS)
-    until = world.now + limit_ms
-    while world.now <= until and (decision := world.next_decision()) is not None:
+    last_due = max((due.at for due in world.choices()), default=world.now)
+    until = max(world.now + limit_ms, last_due + REPETITION_WINDOW_MS)
+    is_unlimited = awaits_expiry(world)
+    while (is_unlimited or world.now <= until) and (decision := world.next_decision()):
         yield tracer.step(decision)
 
 
-def _first_beat(run: Iterator[Step], tracer: Tracer) -> list[Step]:
+def _first_beat(run: Iterator[Step], tracer: Tracer, max_idle_steps: int = MAX_STEPS) -> list[Step]:
     """Take the steps of one beat from `run`, which advances `tracer.world` as it is consumed."""
     steps: list[Step] = []
     for step in run:
@@ -106,7 +125,7 @@ def _first_beat(run: Iterator[Step], tracer: Tracer) -> list[Step]:
         steps.append(step)
         if step.cause:
             return steps + _rest_of_beat(step, run, tracer)
-        if len(steps) == MAX_STEPS:
+        if len(steps) >= max_idle_steps:
             break
     return steps
 
@@ -137,11 +156,10 @@ def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step
     return steps[:length]
 
 
-def _trim_to_one_heartbeat(steps: list[Step]) -> list[Step]:
-    """Cut a run in which nothing happens after one round of heartbeats."""
+def _heartbeat_rounds(steps: list[Step]) -> list[int]:
+    """The positions at which rounds of heartbeats begin, in a run in which nothing happens."""
     timers = [at for at, step in enumerate(steps) if isinstance(step.decision, FireTimer)]
-    sending = [at for at in timers if steps[at].sent] or timers
-    return steps[: sending[1]] if len(sending) > 1 else steps
+    return [at for at in timers if steps[at].sent] or timers
 
 
 def _is_action(step: Step) -> bool:

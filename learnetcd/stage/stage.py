@@ -15,6 +15,7 @@ from bisect import bisect_left
 from collections import deque
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import count
 
 from learnetcd.code_view import CodeView
 from learnetcd.core.tracing import discard, member_name
@@ -59,10 +60,10 @@ from learnetcd.stage.outline import Outline
 from learnetcd.stage.pictures.catalog import LABELS, LOGS, RAFT, next_picture, source_of_beats
 from learnetcd.stage.pictures.log_table import with_row_names, with_table
 from learnetcd.stage.pictures.logs import with_log_grid
-from learnetcd.stage.spans import next_decisions, recorded_span
+from learnetcd.stage.spans import MAX_SKIPPED_STEPS, awaits_expiry, next_decisions, recorded_span
 
 MAX_PARTS = 30
-"""How many of Raft's beats one press of Next can play in another picture."""
+"""How many of Raft's beats one press of Next can play in another picture, with no expiry ahead."""
 
 CACHED_BEATS = 32
 
@@ -227,7 +228,7 @@ class Stage:
                 decisions = _plan_next_beat(outline, source_of_beats(view.picture), timeline.world)
             if not decisions:
                 raise UserError("Nothing can happen while no member is running. Restart one.")
-            session.execute(decisions)
+            session.execute(decisions, yields_to_jobs=True)
             return self.view()
 
     def back(self) -> StageView:
@@ -336,16 +337,19 @@ def _queued_clients(requests: list[ClientView], frame: Frame) -> list[Client]:
 def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decision]:
     """The decisions of a picture's next beat, if the cluster runs on its own."""
     decisions: list[Decision] = []
-    for _ in range(MAX_PARTS):
-        part = next_decisions(world, shows_disks=outline.shows_disks)
+    for parts in count(1):
+        steps_left = MAX_SKIPPED_STEPS - len(decisions)
+        if steps_left <= 0 or (parts > MAX_PARTS and not awaits_expiry(world)):
+            break
+        part = next_decisions(world, shows_disks=outline.shows_disks, max_idle_steps=steps_left)
         decisions += part
         if not part or picture == RAFT:
             break
         span = recorded_span(world, part, shows_disks=outline.shows_disks)
         if outline.ends_beat(picture, span):
             break
-        world = world.fork(tracer=discard)
-        for decision in part:
+        world = span.after.fork(tracer=discard)
+        for decision in part[len(span.steps) :]:
             world.decide(decision)
     return decisions
 

@@ -68,10 +68,15 @@ class NavigationMethods(SessionState):
         self.execute([decision])
 
     @locked
-    def execute(self, decisions: list[Decision]) -> None:
-        """Execute some decisions as one move, which `back` or `undo` takes back as a whole."""
+    def execute(self, decisions: Iterable[Decision], *, yields_to_jobs: bool = False) -> None:
+        """Execute some decisions as one move, which `back` or `undo` takes back as a whole.
+
+        With `yields_to_jobs`, it ends early if a job of the prompt acts, as to renew a lease.
+        """
         with self._stepper.move(StepSize.CHANGE):
             self._cursor.later_ms = 0
+            if yields_to_jobs:
+                decisions = self._stepper.until_a_job_acts(decisions)
             self._stepper.execute_all(decisions)
 
     @locked

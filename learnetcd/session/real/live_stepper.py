@@ -7,7 +7,7 @@ members, then to their simulated copy (`lockstep`).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace
 
@@ -221,7 +221,7 @@ class LiveStepper(Stepper):
         if error:
             raise UserError(error)
 
-    def execute_all(self, decisions: list[Decision]) -> None:
+    def execute_all(self, decisions: Iterable[Decision]) -> None:
         """Apply the decisions, stopping early if a planned one has become impossible."""
         for index, decision in enumerate(decisions):
             try:

@@ -103,9 +103,12 @@ def progress(world: World, member: int) -> Hashable:
     records = world.clients.latest(RECENT_REQUESTS)
     # A client's write is news when its response arrives, but an expiry has no response.
     is_idle = not any(record.answer is None for record in records)
-    stores = [(m.v3.store.revision, m.store.etcd_index) for m in members] if is_idle else []
     outcomes = tuple((record.request_id, record.outcome, len(record.notices)) for record in records)
-    return outcomes, max(stores, default=None)
+    if not is_idle or not members:
+        return outcomes
+    newest = max(members, key=lambda running: running.applied_index)
+    store = newest.v3.store
+    return outcomes, store.revision, len(store.leases.by_id), newest.store.etcd_index
 
 
 STORE = Picture("store", "Show the store", draw, describe, progress)
