@@ -14,6 +14,7 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 
 from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted
+from learnetcd.core.tracing.storage import LogSynced
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Campaign, Submit
 from learnetcd.simulator.world_queries import member_of
@@ -56,7 +57,7 @@ def _divide(span: Span, journeys: Sequence[Journey]) -> list[HopPlan]:
     visible = {*sending, *(journey.ended_in for journey in journeys), span.after.step}
     hops = [HopPlan([], span.before.step)]
     for step in span.steps:
-        if not (step.number in visible or step.cause or step.changes_member):
+        if not (step.number in visible or step.cause or step.has(LogSynced) or step.changes_member):
             continue
         hop = hops[-1]
         if hop.steps and _is_unrelated(hop.steps[-1], step):
@@ -111,7 +112,7 @@ def _abridge(hops: list[HopPlan]) -> list[HopPlan]:
 
 
 def _flights(journeys: Sequence[Journey], shown: Sequence[HopPlan]) -> Iterator[Flight]:
-    """Time the messages. One that leaves or arrives in a skipped hop is not seen doing so."""
+    """Time the messages. One that was sent in a skipped hop is not seen leaving."""
     hop_of = {step.number: number for number, hop in enumerate(shown) for step in hop.steps}
     count = len(shown)
     for journey in journeys:

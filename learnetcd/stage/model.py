@@ -31,7 +31,8 @@ CLIENT = 0
 
 MAX_CAPTION_WORDS = 16
 
-UNHURRIED_HOPS = 3
+UNHURRIED_HOPS = 2
+"""A beat with more hops plays each of them faster."""
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 EntryState = Literal["memory", "disk", "committed"]

@@ -15,9 +15,11 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
 from learnetcd.session.table_runs import table_of
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
@@ -34,7 +36,7 @@ from learnetcd.stage.pictures.catalog import (
     source_of_beats,
 )
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.stage.spans import Span, recorded_span
+from learnetcd.stage.spans import Span, awaits_expiry, recorded_span
 
 __all__ = [
     "BRIEF_MS",
@@ -291,6 +293,8 @@ class Outline:
             return True
         if span.before.setup.beginnings:  # real clients wait while the user steps; see `live_board`
             return True
+        if "timeout" in kinds and self._is_free_play(span.after.step) and _is_stalled(span):
+            return True
         progress = PICTURES[picture].progress
         return progress(span.before, self._member) != progress(span.after, self._member)
 
@@ -321,7 +325,7 @@ class Outline:
             if self.ends_beat(picture, part.span):
                 groups.append([])
         # The rest of a commit, such as the followers learning of it, needs no beat of its own.
-        if len(groups) > 1 and (is_typed or not self._is_skipped_time(groups[-1])):
+        if len(groups) > 1 and not self._is_skipped_time(groups[-1]):
             groups[-2:] = [groups[-2] + groups[-1]]
         # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
         is_wait = not any(step.cause for part in groups[-1] for step in part.span.steps)
@@ -329,9 +333,13 @@ class Outline:
             groups[-2:] = [groups[-2] + groups[-1]]
         return [group for group in groups if group]
 
+    def _is_free_play(self, step: int) -> bool:
+        """Whether neither the script nor a typed line has caused a step."""
+        return step > len(self.storyboard.decisions) and not self._typed_line_at(step)
+
     def _is_skipped_time(self, parts: Sequence[BeatPart]) -> bool:
-        """Whether some parts without news took a while, and are not a script's."""
-        if not parts or parts[-1].last <= len(self.storyboard.decisions):
+        """Whether some parts without news took a while in free play."""
+        if not parts or not self._is_free_play(parts[-1].last):
             return False
         return parts[-1].span.after.now - parts[0].span.before.now >= LONG_WAIT_MS
 
@@ -370,7 +378,7 @@ class Outline:
             furthest_before=memory.furthest,
         )
         previous = earlier[-1] if earlier else None
-        is_free_play = not caption and not line and world.step > len(self.storyboard.decisions)
+        is_free_play = not caption and self._is_free_play(world.step)
         return Passage(
             parts, situation, PICTURES.get(picture), previous, caption, is_free_play=is_free_play
         )
@@ -380,3 +388,14 @@ class Outline:
         """The member in a header such as `picture: disk S2`, or 0."""
         _, _, member = self.storyboard.picture.partition(" S")
         return int(member or 0)
+
+
+def _is_stalled(span: Span) -> bool:
+    """Whether a span starts an election that cannot be won, with nothing else to wait for."""
+    world = span.after
+    if world.clients.pending or awaits_expiry(world):
+        return False
+    if not GroundTruth(world).has_quorum:
+        return True
+    candidate = world_queries.member_of(span.causes[0].decision)
+    return world_queries.can_commit(world) and not world_queries.reaches_a_quorum(world, candidate)

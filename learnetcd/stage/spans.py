@@ -96,9 +96,10 @@ def awaits_expiry(world: World) -> bool:
     """Whether a lease or a key will expire if nothing else happens."""
     if world.setup.beginnings:
         return False  # real clients renew their leases in real time, which Next must not outrun
-    members = world_queries.running_members(world)
-    has_ttl = any(member.store.deadlines or member.v3.store.leases.by_id for member in members)
-    return has_ttl and world_queries.can_commit(world)
+    if not world_queries.can_commit(world):
+        return False
+    newest = max(world_queries.running_members(world), key=lambda member: member.applied_index)
+    return bool(newest.store.deadlines or newest.v3.store.leases.by_id)
 
 
 def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:

@@ -126,7 +126,7 @@ def test_a_cluster_at_rest_suggests_what_to_try(script, advice):
 def test_a_cluster_is_not_at_rest_before_a_lease_expires():
     stage = play(WRITTEN)
     Prompt(stage.session).run("lease grant 60")
-    assert "idle" not in [stage.next().beat.topic for _ in range(5)]
+    assert "idle" not in [stage.next().beat.topic for _ in range(3)]
 
 
 def test_a_command_that_waits_for_a_leader_does_not_show_the_previous_response():

@@ -65,7 +65,8 @@ function cell(moment, id, index, box) {
   );
   const isCompacted = index <= (find(frameOf(moment), id)?.snapshot_index ?? 0);
   const element = after ? undefined : `entry-${id}-${index}`;
-  const slot = shape("g", { key: index, class: "slot", transform: place(box), "data-element": element }, [
+  const key = element ?? index; // a slot that is filled must not keep its highlight
+  const slot = shape("g", { key, class: "slot", transform: place(box), "data-element": element }, [
     rectangle(box.width, box.height, 6, isCompacted ? "compacted" : undefined),
     isCompacted && !after && text(0, 0, "snapshot", "dim"),
   ]);

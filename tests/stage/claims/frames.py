@@ -3,10 +3,13 @@
 `expect(kind, is_true, *details)` receives each claim, as in `Audit.expect`.
 """
 
+from random import Random
 from typing import NamedTuple
 
 from learnetcd.simulator.decisions import Deliver, Drop
 from learnetcd.stage import CLIENT
+from learnetcd.stage.beats import build_beat
+from learnetcd.stage.captions import opening_text
 
 
 class State(NamedTuple):
@@ -41,6 +44,17 @@ def check_animations(timeline, beats, expect=assert_claim):
             check_hop(hop, replay, expect)
         for flight in beat.flights:
             check_flight(flight, beat, replay, expect)
+
+
+def merged_beats(stage, seed):
+    """A run's beats in random groups, as a script's captions would merge them."""
+    random = Random(seed)
+    text = opening_text(stage.view().beat.after)
+    parts = stage._outline.parts
+    while parts:
+        count = random.randint(2, 20)
+        yield build_beat(parts[:count], text, has_board=False)
+        parts = parts[count:]
 
 
 class Replay:

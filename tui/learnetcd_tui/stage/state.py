@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 DRAIN_S = 0.8
 """The longest time for which timers are seen draining."""
 
-FLIGHT_S = 0.6
+FLIGHT_S = 0.7
 """The flight time of one message."""
 
 STILL_S = 0.3
