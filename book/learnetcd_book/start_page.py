@@ -55,7 +55,11 @@ pickle.dump(last_act([*BEGINNING, ENDING_WITHOUT_LINE]), sys.stdout.buffer)
 
 def files() -> Texts:
     """Return the page's script, which contains the story, its style sheet and its line of code."""
-    story = json.dumps(to_json(acts()), separators=(",", ":"))
+    recorded = to_json(acts())
+    for act in recorded:
+        for beat in act:
+            del beat["before"]  # without timers, it looks the same as `ready`
+    story = json.dumps(recorded, separators=(",", ":"))
     return {
         "source/_static/start.js": f"{scripts.script('stage/story.js')}.tell({story});",
         "source/_static/stage.css": styles.stage_style_sheet(),

@@ -8,6 +8,9 @@ from dataclasses import replace
 from learnetcd.core.raft.messages import AppendEntriesReply
 from learnetcd.core.raft.roles import Leader
 from learnetcd.simulator.world import World
+from learnetcd.stage.animation.hops import plan_hops
+from learnetcd.stage.animation.journeys import as_heartbeat_reply, journeys_in, responses_in
+from learnetcd.stage.animation.waypoints import with_waypoints
 from learnetcd.stage.captions import BeatText
 from learnetcd.stage.frames import (
     client_from_record,
@@ -16,12 +19,9 @@ from learnetcd.stage.frames import (
     mark_if_stale,
     message_id,
 )
-from learnetcd.stage.hops import plan_hops
-from learnetcd.stage.journeys import as_heartbeat_reply, journeys_in, responses_in
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Frame, map_frames
 from learnetcd.stage.spans import Span
-from learnetcd.stage.waypoints import with_waypoints
 
 
 def build_beat(parts: Sequence[BeatPart], text: BeatText, *, has_board: bool) -> Beat:

@@ -2,7 +2,7 @@
 
 A *frame* is the cluster at one step. A *beat* is one cause and its effect: the frames before and
 after it, the messages that travel in between, and one caption. It plays in *hops*, each of which
-ends with a state that the run really had (see `hops`).
+ends with a state that the run really had (see `animation`).
 
     before --(timers drain, flights travel)--> waypoint --> ... --> after
 

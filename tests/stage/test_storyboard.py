@@ -18,7 +18,7 @@ from learnetcd.simulator.language.scene_runner import play
 from learnetcd.simulator.language.storyboard import Storyboard, build_storyboard
 from learnetcd.simulator.share import read_code
 from learnetcd.stage import CLIENT, Stage, scripts
-from learnetcd.stage.hops import OUTER_HOPS
+from learnetcd.stage.animation.hops import OUTER_HOPS
 from learnetcd_book.storyboards import storyboard_from_json, storyboard_to_json
 from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lessons.terminal.pages import played

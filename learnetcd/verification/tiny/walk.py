@@ -13,7 +13,7 @@ import trio
 from trio.testing import MockClock
 
 from learnetcd import code_view, stage
-from learnetcd.stage.journeys import client_message
+from learnetcd.stage.animation.journeys import client_message
 from learnetcd.tiny.member import TICK_SECONDS
 from learnetcd.verification.tiny.drawing import Animation, arrival, departure
 from learnetcd.verification.tiny.editions import FOLDER

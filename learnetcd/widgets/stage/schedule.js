@@ -49,7 +49,7 @@ export function schedule(beat) {
 }
 
 /** A beat's frames in order: `before` and `ready` for each hop, and then `after`. @param {Beat} beat */
-function framesOf({ before, ready, waypoints = [], after }) {
+function framesOf({ ready, before = ready, waypoints = [], after }) {
   const frames = [before, ready];
   for (const changes of waypoints) {
     const frame = structuredClone(frames[frames.length - 1]);

@@ -9,9 +9,9 @@ from itertools import pairwise
 from learnetcd.core.tracing import discard
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.simulator.decisions import Campaign
+from learnetcd.stage.animation.hops import HopPlan
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.frames.members import with_timer
-from learnetcd.stage.hops import HopPlan
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Frame, Waypoint
 from learnetcd.stage.spans import Span

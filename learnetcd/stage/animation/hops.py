@@ -18,7 +18,7 @@ from learnetcd.core.tracing.storage import LogSynced
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Campaign, Submit
 from learnetcd.simulator.world_queries import member_of
-from learnetcd.stage.journeys import Journey
+from learnetcd.stage.animation.journeys import Journey
 from learnetcd.stage.model import CLIENT, Flight
 from learnetcd.stage.spans import REPETITION_WINDOW_MS, Span
 from learnetcd.stage.steps import ACTIONS, Step

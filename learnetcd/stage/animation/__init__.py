@@ -1,0 +1,4 @@
+"""The animation of a beat: which messages fly when, and the states between them.
+
+Modules, in reading order: `journeys`, `hops`, `waypoints`.
+"""
