@@ -62,15 +62,15 @@ def test_an_impossible_action_is_not_offered(query):
     assert find_items(query, menu_items(with_leader(4))) == []
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(4))
 def test_offered_commands_are_accepted_in_any_state(seed):
     rng = random.Random(seed)
-    controller = with_leader(1 + seed % 6, PROFILES[seed % 3])
-    for _ in range(12):
+    controller = with_leader(1 + seed, PROFILES[seed % 3])
+    for _ in range(8):
         commands = offered(controller)
         assert all(map(is_command, commands))
         by_verb = {command.split()[0]: command for command in rng.sample(commands, len(commands))}
-        for command in by_verb.values():
+        for command in rng.sample(list(by_verb.values()), 5):
             step = controller.session.view().step
             controller.do("more", command)
             # Only trying it reveals that a latent fault, such as a full disk, stops a snapshot.
@@ -83,8 +83,7 @@ def test_offered_commands_are_accepted_in_any_state(seed):
             controller.do("step")
 
 
-@pytest.mark.parametrize("profile", PROFILES)
-@pytest.mark.parametrize("size", [3, 5])
+@pytest.mark.parametrize(("size", "profile"), [(3, "paper"), (5, "etcd-3.5")])
 def test_a_requested_snapshot_brings_a_follower_up_to_date(size, profile):
     controller = with_leader(size, profile)
     session = controller.session

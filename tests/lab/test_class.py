@@ -253,6 +253,14 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     save_screenshot(page, "detour why")
 
     click("What if")
+    click("Turn PreVote on")
+    expect(projector.locator("#stage .marks")).to_have_text("PreVote on")
+    page.locator(".clickable .member.leader").click()
+    save_screenshot(page, "detour read")
+    click("Read locally")
+    expect(projector.locator("#stage .client")).to_contain_text("get x")
+
+    click("What if")
     page.get_by_label("a row of terms").fill("1 2\n1 x 2\n1")
     click("Start from these logs")
     expect(page.locator("#trouble")).to_contain_text("'x'")

@@ -50,6 +50,11 @@ def test_the_later_vote_can_be_delivered_first(choice):
     assert [packet.link for packet in view.packets if packet.kind == "vote"] == [(1, 2)]
 
 
+def test_the_menu_shows_the_logs():
+    app, _ = use(ELECTION, ("slash", "logs"))
+    assert state_of(app).view.picture == "logs"
+
+
 def test_enter_does_not_perform_a_merely_similar_action():
     app, _ = use(("slash", "crash the moon"))
     assert app.controller.session.view().step == 0

@@ -138,7 +138,7 @@ def test_a_typical_session_works_in_a_real_terminal(terminal: Tmux):
     terminal.press("C", "1|23", "Enter")
     terminal.wait_for("cut 1|23")
     terminal.press("F1")
-    terminal.wait_for("Step and rewind")
+    terminal.wait_for("deliver one message")
     terminal.press("Escape")
     terminal.wait_for("F1 all keys")
     terminal.resize(50, 14)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from functools import lru_cache
 
 from learnetcd.controller.menu.item import MenuItem
 
@@ -81,9 +82,11 @@ def _scores(query: Sequence[str], item: MenuItem) -> list[int]:
     return [score(word) for word in query]
 
 
-def _words(text: str) -> list[str]:
+@lru_cache(maxsize=2048)
+def _words(text: str) -> tuple[str, ...]:
     """Split text into lowercase words without a plural s."""
     text = text.lower()
     for spelling, standard in SPELLINGS.items():
         text = text.replace(spelling, standard)
-    return [word.removesuffix("s") if len(word) > 3 else word for word in re.findall(r"\w+", text)]
+    words = re.findall(r"\w+", text)
+    return tuple(word.removesuffix("s") if len(word) > 3 else word for word in words)

@@ -71,6 +71,9 @@ class StageInput:
         self._handle_stage_key(self._normalize_key_case(pressed))
 
     def _press_menu_key(self, key: Key) -> None:
+        if key.action == "show_logs":
+            self.ui.player.show_picture("logs")
+            return
         name, *_ = key.keys.split(",")
         self._handle_stage_key(name)
 

@@ -37,14 +37,18 @@ MAX_ROWS = 24
 
 VIEW_KEY = Key("I", "I", "switch_view", "open", "switch between the stage and Inspect")
 INSPECT_ITEMS = [MenuItem(Group.VIEWS, "I", VIEW_KEY.help, "inspect detail view", key=VIEW_KEY)]
+LOGS_KEY = Key("", "tab", "show_logs", "open", "show the logs side by side")
 STAGE_ITEMS = [
     *INSPECT_ITEMS,
     MenuItem(
         Group.VIEWS,
         "tab",
-        "show another picture of this step",
-        "see view log entries store raft matchIndex nextIndex",
-        key=KEYS_BY_NAME["tab"],
+        LOGS_KEY.help,
+        "see view compare log entries matchIndex nextIndex",
+        key=LOGS_KEY,
+    ),
+    MenuItem(
+        Group.VIEWS, "tab", "show the next picture", "view raft ring", key=KEYS_BY_NAME["tab"]
     ),
 ]
 """The items that only the TUI has."""
@@ -132,8 +136,8 @@ class MenuOverlay:
             return [MenuItem(Group.MEMBER, typed, "run this command"), *found]
         if found:
             return found
-        # Enter must not perform an action that is merely similar. It gets the parser's advice if the
-        # text may be a mistyped command, and otherwise does nothing.
+        # Enter must not perform an action that is merely similar. It gets the parser's advice if
+        # the text may be a mistyped command, and otherwise does nothing.
         command = typed if self.filter_name or is_scene_command(typed) else ""
         no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
         return [no_match, *similar_items(typed, self.items)]

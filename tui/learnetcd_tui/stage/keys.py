@@ -46,7 +46,9 @@ def footer_keys(state: StageState) -> list[KeyHint]:
         show = ("tab", "tab", switch.label[0].lower() + switch.label[1:])
         write = ETCDCTL if state.has_prompt and state.view.beat.board else put
         fault = cut if is_cut else crash
-        keys = [show, play, WHY, write, fault, ONE_MESSAGE]
+        keys = [show, WHY, write, fault, play]
+        if not state.view.beat.board:
+            keys.insert(1, ONE_MESSAGE)
     elif is_cut:
         keys = [ONE_MESSAGE, put, cut, WHY, crash, play]
     else:

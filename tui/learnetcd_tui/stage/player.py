@@ -344,7 +344,12 @@ class Player:
         switch = self.stage.view().switch
         if switch is None:
             self.controller.notice = "This run has only the picture of Raft so far."
-        elif self.move(lambda: self.stage.show(switch.picture)):
+        else:
+            self.show_picture(switch.picture)
+
+    def show_picture(self, name: str) -> None:
+        """Show the same step in this picture."""
+        if self.move(lambda: self.stage.show(name)):
             self._has_switched_picture = True
             self._last_view = None
 
