@@ -257,7 +257,7 @@ class Frame:
     arrived: tuple[Message, ...] = ()
     """Delivered messages that the caption is about. Each is drawn next to its receiver."""
     marks: tuple[str, ...] = ()
-    """Lasting conditions that a view shows above any picture, such as `rule off: own-term`."""
+    """Lasting conditions that a view shows with any picture, such as `rule off: own-term`."""
     log_grid: LogGrid | None = None
     """In the picture of the logs, what is drawn in place of the ring."""
 

@@ -101,9 +101,9 @@ def _membership_items(world: World, leader: int) -> Iterator[MenuItem]:
     configuration = raft.configuration
     for name in map(member_name, configuration.learners):
         yield item(f"promote {name}", f"promote the learner {name} to a voter", "learner")
-    taken = {*world.member_ids, *configuration.members}
-    if unused := [member for member in MEMBER_IDS if member not in taken]:
-        name = member_name(unused[0])
+    outside = [member for member in MEMBER_IDS if member not in configuration.members]
+    if outside:
+        name = member_name(min(outside, key=lambda member: member in world.removed_ids))
         add = partial(item, needs_simulation=True)
         yield add(
             f"add {name}",

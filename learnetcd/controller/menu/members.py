@@ -28,7 +28,7 @@ SLOW_DISK_MS = 400
 def member_items(world: World, member: int) -> Iterator[MenuItem]:
     """Everything that can be done to a member in its current state."""
     machine = world.machine(member)
-    if machine.is_lost:
+    if machine.is_lost or (member in world.removed_ids and not world.alive(member)):
         return
     if world.alive(member):
         yield from _running_items(world, member)

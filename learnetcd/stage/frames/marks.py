@@ -33,14 +33,25 @@ def _disabled_rules(world: World) -> list[str]:
             names_by_rule.setdefault(rule, []).append(member_name(member))
     marks = []
     for rule, names in sorted(names_by_rule.items()):
-        where = "" if len(names) == len(world.member_ids) else f" at {', '.join(names)}"
-        marks.append(f"{RULE_OFF}{rule}{where}")
+        marks.append(RULE_OFF + rule + _where(names, len(world.member_ids)))
     return marks
 
 
 def _switched_pre_vote(world: World) -> list[str]:
-    """A mark if every running member differs from the setting with which the cluster began."""
-    settings = {world.member(member).config.pre_vote for member in world.alive_ids}
-    if not settings or world.setup.config(world.alive_ids[0]).pre_vote in settings:
+    """A mark for the running members whose setting is no longer that of the setup."""
+    if not world.alive_ids:
         return []
-    return ["PreVote on" if True in settings else "PreVote off"]
+    was_on = world.setup.config(world.alive_ids[0]).pre_vote
+    names = [
+        member_name(member)
+        for member in world.alive_ids
+        if world.member(member).config.pre_vote != was_on
+    ]
+    if not names:
+        return []
+    text = "PreVote off" if was_on else "PreVote on"
+    return [text + _where(names, len(world.alive_ids))]
+
+
+def _where(names: list[str], member_count: int) -> str:
+    return "" if len(names) == member_count else f" at {', '.join(names)}"

@@ -63,7 +63,7 @@ def footer_keys(state: StageState) -> list[KeyHint]:
 
 def _crash_or_restart(state: StageState) -> KeyHint:
     members = state.view.beat.after.members
-    down = [member.id for member in members if not member.up and member.has_started]
+    down = [member.id for member in members if member.status == "crashed"]
     if not down:
         return ("K", "K", f"crash {_short_name(state, state.target_member)}")
     member = state.target_member if state.target_member in down else down[0]

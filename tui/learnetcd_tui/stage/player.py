@@ -517,7 +517,8 @@ class Player:
 def _suitable_members(action: str, members: tuple[Member, ...]) -> list[int]:
     """Return the members that an action prefers. Most actions prefer none."""
     if action == "restart":
-        return [member.id for member in members if not member.up]
+        crashed = [member.id for member in members if member.status == "crashed"]
+        return crashed or [member.id for member in members if not member.up]
     if action == "time_out":
         return [member.id for member in members if member.timer is not None]
     return []

@@ -17,7 +17,7 @@ KEYS = ("P", "H")
 def next_tour_hint(frame: Frame) -> str:
     """What the user should do next."""
     leaders = [member for member in frame.members if member.role == "leader"]
-    down = [member for member in frame.members if not member.up and member.has_started]
+    down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
     has_written = any(tile.state == "committed" and tile.text != "no-op" for tile in tiles)
     is_waiting = any(client.state == "waiting" for client in frame.clients)
