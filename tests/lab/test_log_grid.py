@@ -5,6 +5,9 @@ from playwright.sync_api import Page, expect
 
 from learnetcd.session.opening import from_logs
 from learnetcd.session.session import Session
+from learnetcd.widgets import scripts
+from learnetcd.widgets.styles import style_sheet
+from learnetcd_book.in_page import handle_request
 from tests.lab.stage_page import StagePage
 from tests.stage.test_log_picture import FIGURE_7
 
@@ -31,3 +34,13 @@ def test_figure_7_fits_a_phone_and_a_projector(page: Page, width: int):
     page.wait_for_function(IS_LEGIBLE)
     view.press("Close")
     expect(grid.get_by_text("can win")).to_have_count(0)
+
+
+def test_an_impossible_table_is_drawn_with_its_offending_entries(page: Page):
+    reply = handle_request({"cluster": 0, "logs": "a: 1 3 2 / b: 1", "code": "", "step": 0})
+    page.add_style_tag(content=style_sheet())
+    page.add_script_tag(content=f"const parts = {scripts.script('stage/page.js')}.default;")
+    page.evaluate("grid => document.body.append(parts.stillGrid(grid, 700))", reply["grid"])
+    expect(page.locator(".member")).to_have_text(["(a)", "(b)"])
+    expect(page.locator(".outlined")).to_have_text(["3", "2"])
+    expect(page.locator(".outlined").first).to_be_in_viewport(ratio=1)

@@ -167,7 +167,7 @@ function cell(one, row, layout, button) {
     shape("g", attributes, [rectangle(width, height, 5), ...contents(one, width, height)]),
     one.is_underlined &&
       group({ x: 0, y: height / 2 + 4 }, "underline", [rectangle(layout.column + 1, 4, 0)]),
-    Boolean(marks) && text(0, height / 2 + 8, marks, `marks ${MARK_LOOKS[marks] ?? ""}`),
+    Boolean(marks) && text(0, height / 2 + 8, marks, `symbols ${MARK_LOOKS[marks] ?? ""}`),
   ]);
 }
 

@@ -48,7 +48,9 @@ def title_or_member_error(row: Row) -> UserError:
 
 def _check_name(row: Row, others: list[Row]) -> None:
     series = common_series(other.name for other in others if other.name)
-    if VARIABLE.fullmatch(row.name.lower()) or (series and row.name.lower() in ("term", "terms")):
+    if VARIABLE.fullmatch(row.name.lower()) or (
+        series and row.name.lower() in ("term", "terms", "total")
+    ):
         raise UserError(f"Found {row.quoted}, but a table has only logs. Leave out that line.")
     if row.is_list:
         return

@@ -74,7 +74,7 @@ def without_indexes(rows: list[list[str]]) -> list[list[str]]:
     if whole := [reading for reading in readings if not any(map(_skips_an_index, reading))]:
         readings = whole[:1]  # if both are whole, they are the same
     if len(readings) != 1:
-        longest = " ".join(max(rows, key=len))
+        longest = max((" ".join(words) for words in rows), key=len)
         raise UserError(f"Cannot tell the indexes from the terms in {longest}. {EXPECTED}")
     return [_terms_of(pairs) or words for pairs, words in zip(readings[0], rows, strict=True)]
 

@@ -37,7 +37,7 @@ def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
     """The rows that are logs, and the row of indexes if there is one."""
     if any(row.name and row.has_entries for row in rows):
         rows = [row for row in rows if row.name or row.words or row.is_down]  # no spacer rows
-    notes = []
+    notes = _take_lines_above_heading(rows)
     for edge in (0, -1):
         while len(rows) > 1 and _is_note(rows[edge], _others(rows[edge], rows)):
             notes.append(rows.pop(edge))
@@ -57,7 +57,7 @@ def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
 def first_index(heading: Row) -> int:
     """The index of a table's first column."""
     indexes = _indexes(heading)
-    if not _is_consecutive(indexes):
+    if not _is_consecutive(indexes) or _lacks_first_index(heading):
         raise UserError(
             f"The first row looks like a heading, but {' '.join(heading.words)!r} are not "
             "consecutive indexes. If it is a log, give it a name, such as 'S1:'."
@@ -65,6 +65,12 @@ def first_index(heading: Row) -> int:
     if indexes[0] == 0:
         raise UserError("Found index 0, but Raft counts from 1. Leave out the row of indexes.")
     return indexes[0]
+
+
+def _lacks_first_index(heading: Row) -> bool:
+    """Whether a heading starts with a blank or a word, unless each index has that word."""
+    first = heading.words[0]
+    return not re.search("[0-9]", first) and heading.words.count(first) != len(_indexes(heading))
 
 
 def _others(row: Row, rows: list[Row]) -> list[Row]:
@@ -99,6 +105,20 @@ def _is_named_like_a_member(row: Row, others: list[Row]) -> bool:
 
 
 # -- titles and captions --------------------------------------------------------------------------
+
+
+def _take_lines_above_heading(rows: list[Row]) -> list[Row]:
+    """Remove the lines above a row that is clearly the heading, unless they could be logs."""
+    for number, row in enumerate(rows[:-1]):
+        below = rows[number + 1 :]
+        is_corner = CORNER.fullmatch(row.name) and _is_corner(row, below) and len(row.words) > 1
+        if (is_corner or INDEX_HEADING.fullmatch(row.name)) and _is_consecutive(_indexes(row)):
+            titles = rows[:number]
+            del rows[:number]
+            return titles
+        if row.has_entries or row.is_list or _is_named_like_a_member(row, below):
+            break
+    return []
 
 
 def _is_note(row: Row, others: list[Row]) -> bool:
