@@ -28,7 +28,9 @@ COVERING = (
     *("read-new-leader", "refresh", "restart-from-snapshot", "two-membership-changes"),
     *("v3-counter", "v3-history", "v3-lease", "v3-watch-snapshot", "watch", "watch-stream"),
     "vote-memory",
+    "log-backtracking",
     "chapter 7: possible-logs",
+    "chapter 7: two-truths",
     *("chapter 2: slow-disks", "chapter 19: out-of-space", "chapter 20: lost-update"),
     *("chapter 10: lost-server", "chapter 20: update-conflict", "exercise 3.1", "lecture election"),
 )

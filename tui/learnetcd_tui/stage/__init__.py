@@ -4,7 +4,7 @@ A *beat* is one step of the story, with one caption. The beats come from `learne
 this package only draws and animates them.
 
 Modules, in reading order: `state`, `grid`, `geometry`, `members`, `partition`, `network`, `logs`,
-`board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);
+`log_grid`, `board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);
 `tour`, `player`, `keys` (behavior);
 `data_files` (the stage for a real member's files);
 `film` (a run without a session);
