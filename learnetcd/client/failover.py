@@ -19,7 +19,7 @@ twice. The Python client retries a write only if no member could have received i
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from contextlib import AbstractAsyncContextManager
+from contextlib import AbstractAsyncContextManager, suppress
 from functools import partial
 from typing import Protocol, TypeVar
 
@@ -149,6 +149,14 @@ def _may_be_temporary(error: ClientError) -> bool:
     """Whether waiting might help. It can't fix a TLS handshake, or a server that is not etcd."""
     cause = error.__cause__ or error  # `try_member` wraps the transport's errors
     return not isinstance(cause, HandshakeError | NotEtcdError)
+
+
+async def retry_through_outage(attempt: Callable[[], Awaitable[ResultT]]) -> ResultT:
+    """Repeat an idempotent action until the cluster responds."""
+    while True:
+        with suppress(OutcomeUnknownError, ClusterUnreachableError):
+            return await attempt()
+        await trio.sleep(RETRY_DELAY_S)
 
 
 def require_trio() -> None:

@@ -25,10 +25,11 @@ from learnetcd.core.store.errors import (
     KEY_NOT_FOUND,
     UNAUTHORIZED,
 )
+from learnetcd.errors import OutcomeUnknownError as OutcomeUnknownError
 from learnetcd.fast_dataclass import fast_dataclass
 
 ClientError = errors.RequestError
-OutcomeUnknownError = errors.OutcomeUnknownError
+"""The base class of the client's errors, which is the same as `learnetcd.RequestError`."""
 
 
 class ClusterUnreachableError(ClientError):

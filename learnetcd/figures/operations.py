@@ -288,10 +288,11 @@ class Chart:
                 text += f"; then it {describe_key_state(self.values[id(operation)])}"
             yield f"  {self.numbers[id(operation)]:>3}  {text}"
         for operation in self.visible:
+            text = f"{describe_operation(operation)}, {times_of(operation)}"
             if operation is self.verdict.stuck:
-                yield f"    ✕  {describe_operation(operation)}, {times_of(operation)}: fits nowhere"
+                yield f"    ✕  {text}: fits nowhere"
             elif id(operation) not in self.numbers:
-                yield f"    -  {describe_operation(operation)}, {times_of(operation)}: not placed"
+                yield f"    -  {text}: not placed"
         yield from self.verdict_lines()
 
 

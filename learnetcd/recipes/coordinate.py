@@ -29,7 +29,8 @@ from learnetcd.client import (
     Mirror,
     Node,
 )
-from learnetcd.recipes.presence import in_background, retry_through_outage
+from learnetcd.client.failover import retry_through_outage
+from learnetcd.recipes.presence import in_background
 
 
 async def wait_until(

@@ -22,7 +22,8 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from learnetcd.client import AnyClient, Mirror
-from learnetcd.recipes.presence import Presence, retry_through_outage
+from learnetcd.client.failover import retry_through_outage
+from learnetcd.recipes.presence import Presence
 
 TTL_S = 6
 

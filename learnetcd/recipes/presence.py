@@ -28,7 +28,6 @@ from __future__ import annotations
 import secrets
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
-from typing import TypeVar
 
 import trio
 
@@ -47,9 +46,8 @@ from learnetcd.client.renewal import CLOCK as CLOCK  # programs import it from h
 from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 
-Result = TypeVar("Result")
-
 REFRESHES_PER_TTL = RENEWALS_PER_TTL
+"""The number of refreshes per TTL."""
 
 
 def unique_name(name: str) -> str:
@@ -168,14 +166,6 @@ class Presence:
                 yield
         finally:
             await self.release()
-
-
-async def retry_through_outage(attempt: Callable[[], Awaitable[Result]]) -> Result:
-    """Repeat an idempotent action until the cluster responds."""
-    while True:
-        with suppress(OutcomeUnknownError, ClusterUnreachableError):
-            return await attempt()
-        await trio.sleep(RETRY_DELAY_S)
 
 
 @asynccontextmanager

@@ -14,6 +14,7 @@ from dataclasses import replace
 from itertools import product
 from typing import TypeAlias
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import Decision
@@ -28,7 +29,7 @@ from learnetcd.simulator.histories.history import (
 from learnetcd.simulator.histories.linearizability import Linearizable
 from learnetcd.simulator.histories.v3_history import V3History, v3_operations
 from learnetcd.simulator.histories.v3_linearizability import V3Verdict, check_guarantees, check_v3
-from learnetcd.simulator.histories.v3_operation import V3Operation
+from learnetcd.simulator.histories.v3_operation import V3Operation, parts_of
 from learnetcd.simulator.setup import V3, Setup
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
@@ -44,11 +45,13 @@ class ClientHistories:
     def __init__(self, setup: Setup, decisions: Iterable[Decision]) -> None:
         """Replay the run."""
         world, recorder = replay_with_recorder(setup, decisions)
-        requests = (record.request for record in world.clients.values())
+        requests = [record.request for record in world.clients.values()]
         self._v2_keys = {request.key for request in requests if isinstance(request, KeyRequest)}
         self._v2 = _check_v2(world, recorder)
         # A local read of a directory leaves its keys with a history that lacks this read.
         self._complete_v2_keys = set(key_histories(world, recorder, plain_reads=True))
+        messages = (request.message for request in requests if isinstance(request, V3Request))
+        self._v3_keys = {part.key for message in messages for part in parts_of(message)}
         self._v3 = V3History(v3_operations(world, recorder.v3.writes))
         self._imported_keys = sorted(recorder.v3.imported_keys)
         # The two APIs have separate stores, so label the keys wherever they could pass for v2 keys.
@@ -75,12 +78,13 @@ class ClientHistories:
         if path in self._v2:
             histories.append(self._v2[path])
         v3_key = text_to_bytes(key.removeprefix(self._v3_label))
-        if operations := self._v3.of_key(v3_key):
+        operations = self._v3.of_key(v3_key)
+        if operations or v3_key in self._v3_keys:  # its requests may all have failed
             histories.append(self._check_v3(self._v3_name(v3_key), operations))
         if histories:
             return min(histories, key=_is_linearizable)
         self._require_v2_model(self._v2_keys & {path})
-        message = f"There is no history for the key {key!r}. It has had no request with a result."
+        message = f"There is no history for the key {key!r}. It has had no request."
         if self.keys:
             message += f" Choose from: {', '.join(self.keys[:MAX_SUGGESTIONS])}."
         raise UserError(message)

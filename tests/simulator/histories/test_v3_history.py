@@ -135,3 +135,10 @@ def test_compacting_the_log_hides_no_write():
     cluster.run(ms=500)
     cluster.put("x", "1")
     assert cluster.is_linearizable("x")
+
+
+def test_a_key_whose_only_request_failed_is_linearizable():
+    cluster = Cluster(3)
+    cluster.wait_for_leader()
+    assert cluster.put("x", "1", lease=7, wait=False).wait().status == "rejected"
+    assert cluster.is_linearizable("x")
