@@ -47,8 +47,8 @@ KEYS = (
         short="next change"),
     Key("N", "N", "next_event", "go", "run to the next election, leader or commit"),
     Key("space", "space", "run", "go", "run or pause; idle time passes faster", short="run"),
-    Key("slash,ctrl+p", "/", "menu", "choose", "search what is possible now (also Ctrl-P)",
-        short="actions"),
+    Key("slash", "/", "menu", "choose", "search what is possible now", short="actions"),
+    Key("ctrl+p", "Ctrl-P", "menu", "choose", "search what is possible now, like /"),
     Key("question_mark", "?", "why", "ask", "explain the selected item", short="why"),
     Key("P", "P", "put", "ask", "put a key, as a client", short="put",
         prompt="put at the selected member: x=1"),
@@ -154,9 +154,8 @@ GROUPS = {
 LABEL_ALIASES = {
     **dict.fromkeys(("→", "->", "pagedown", "pgdn"), "."),
     **dict.fromkeys(("←", "<-", "pageup", "pgup"), ","),
-    "ctrl-p": "/",
 }
-"""Other ways to write a key."""
+"""The ways in which people write the keys that step forward and back."""
 
 
 def panes_of(argument: str, api: str) -> list[str]:

@@ -12,6 +12,7 @@ from learnetcd.controller.menu.search import find_items
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.defaults import default_setup
+from learnetcd.simulator.world_queries import value_at
 
 PROFILES = ["paper", "etcd-3.3", "etcd-3.5"]
 
@@ -95,6 +96,15 @@ def test_a_requested_snapshot_brings_a_follower_up_to_date(size, profile):
     assert session.history.timeline.world.config(1) == config
     assert (session.view().cuts, session.view().violated) == ((), ())
     assert Session.load(session.share_code()).digest() == session.digest()
+
+
+def test_a_key_can_be_attached_to_a_lease_and_revoked_with_it():
+    controller = with_leader()
+    values = []
+    for query in ("lease", "attach a key to the lease", "keep alive", "revoke the lease"):
+        run(controller, find_items(query, menu_items(controller))[0].command, "run 100 ms")
+        values.append(value_at(controller.session.history.timeline.world, 1, "x"))
+    assert values == [None, "1", "1", None]
 
 
 def test_changing_one_link_leaves_the_others_alone():

@@ -46,7 +46,7 @@ S c u t backspace down pagedown end escape O v o t e escape F down escape B down
 f1 pagedown escape ctrl+p k i l l escape u l e a d e r enter w escape o escape
 d up down b down h down k i i p p V W E S 1 enter A escape A s down s g t e r m enter
 R x enter M escape < > $ p u t space x space 1 enter escape I
-0 escape J escape Q Y
+/ escape 0 escape J escape Q Y
 S c u t - l e a d enter r
 """
 """A lecture that uses every key. The last key plays a whole scene and is reported separately."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
+from itertools import islice
 
 from learnetcd.controller.acts.membership import TWO_AT_ONCE
 from learnetcd.controller.menu.item import Group, MenuItem, member_phrase
@@ -44,14 +45,33 @@ def request_items(world: World, member: int, api: str, key: str) -> Iterator[Men
     )
     yield item(f"{api} delete {name} {key}", f"delete the key {key} at {who}")
     yield item(f"{api} watch {name} {key}", f"watch the key {key} at {who}", "subscribe")
-    if api != V3:
-        return
+    if api == V3:
+        yield from _v3_request_items(world, member, key)
+
+
+def _v3_request_items(world: World, member: int, key: str) -> Iterator[MenuItem]:
+    name = member_name(member)
+    who = member_phrase(world, member)
+    item = partial(MenuItem, Group.REQUESTS, member=member, is_listed=False)
     yield item(
         f"v3 txn {name} if version({key})=0 then put {key}=1 else get {key}",
         f"run a transaction at {who}",
         "transaction txn compare swap cas atomic send",
     )
-    yield item(f"v3 lease {name} grant 10", f"grant a 10 s lease at {who}", "lease ttl create")
+    yield item(
+        f"v3 lease {name} grant 10",
+        f"grant a 10 s lease at {who}",
+        "lease ttl create expire attach key",
+    )
+    for lease_id, _ in islice(world.member(member).v3.store.leases.by_id, 1):
+        text = f"attach {key} to a lease at {who}"
+        yield item(f"v3 put {name} {key}=1 lease:{lease_id}", text, "lease key write")
+        yield item(
+            f"v3 lease {name} keep-alive {lease_id}",
+            f"renew a lease at {who}",
+            "keep alive keepalive",
+        )
+        yield item(f"v3 lease {name} revoke {lease_id}", f"revoke a lease at {who}")
     revision = world_queries.revision(world, member)
     if revision > world.member(member).v3.store.keys.compact_revision:
         text = f"compact the store's history at {who}"

@@ -61,6 +61,7 @@ LEGEND = (
 
 
 SHARED_LINES = {
+    "menu": ("/ Ctrl-P", "search what is possible now"),
     "effect": ("e m", "step by one effect, or by one member's input"),
     "faster": ("+ -", "run faster or slower"),
     "first": ("home end", "go to the first or last step"),
@@ -105,7 +106,7 @@ LABEL_WIDTH = 11
 
 def essential_keys(*, on_stage: bool) -> list[Line]:
     """The first screen of the help."""
-    menu = ("/ Ctrl-P", "search everything that you can do now")
+    menu = SHARED_LINES["menu"]
     own_keys = STAGE_KEYS if on_stage else INSPECT_KEYS
     lines = []
     for section in ([menu], own_keys, COMMON_KEYS):
