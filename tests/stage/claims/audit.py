@@ -2,13 +2,18 @@
 
 Claims are read from fields, such as a tile's marks, a beat's topic, the elements that a caption
 names and an explanation's finding. Inspect's outcomes and a board's notes have only a keyword.
+These checks assume Raft's guarantees, so they end when a run gives those up. The checks of words
+(`reasons`), of advice and of animations (`frames`) cover the whole run.
 """
 
 from collections import Counter
 
 from learnetcd.session.explain.subjects import Subject
 from learnetcd.stage.sentence import Sentence
-from tests.stage.claims.record import Record, observed, written
+from tests.stage.claims.advice import can_follow
+from tests.stage.claims.frames import check_animations
+from tests.stage.claims.reasons import Words, check_reasons
+from tests.stage.claims.record import Record, is_answered, observed, written
 
 
 class FalseClaimError(AssertionError):
@@ -22,6 +27,7 @@ class Audit:
         self.record = Record(self.session.history.timeline.setup)
         self.counts = Counter()
         self._past = {0: self.record.fork()}
+        self._beats = []
         self._tried = set()
         self._endings = None
 
@@ -49,21 +55,40 @@ class Audit:
                 self.record.follow(timeline, beat.last)
                 self._past[beat.last] = self.record.fork()
                 self._endings = None
-                self.check_frame(beat.after)
-                self.check_caption(beat)
-                self.check_news(beat, before)
+                self.check_beat(beat, before)
+        if not self.record.is_sound:
+            return
         view = self.session.view()
         self.check_entries(view.members)
         self.check_requests(view.clients)
         self.check_roles()
 
-    def check_boards(self):
-        """Go through the finished run again in each of the other pictures."""
+    def check_beat(self, beat, before):
+        self._beats.append(beat)
+        self.expect("caption fits", not beat.caption.endswith("…"), beat.caption)
+        _, _, advice = beat.caption.rstrip(".").partition(" Try ")
+        if advice:
+            self.expect("advice", can_follow(self.record, advice), beat.caption)
+        if self.record.is_sound:
+            self.check_frame(beat.after)
+            self.check_caption(beat)
+            self.check_news(beat, before)
+
+    def check_finished_run(self):
+        """Go through the run again in each of the other pictures, and then check all words."""
+        history = self.session.history
+        check_animations(history.timeline, self.stage.beats(), self.expect)
         checks = {"store": self.check_store, "disk": self.check_disk, "history": self.check_history}
-        for picture, check in checks.items():
+        for picture in (*checks, "member"):
             for passage in self.stage._outline.lazy_beats(picture):
-                self.record = self._past[passage.last]
-                check(passage.board)
+                text = passage.text
+                first = passage.situation.before.step + 1
+                self._beats.append(Words(first, passage.last, text.caption, text.why, text.topic))
+                self.record = self._past.get(passage.last, self.record)
+                is_known = self.record.world.step == passage.last
+                if picture in checks and is_known and self.record.is_sound:
+                    checks[picture](passage.board)
+        check_reasons(history, self._beats, self.expect)
 
     # -- the Raft picture -------------------------------------------------------------------------
 
@@ -113,7 +138,6 @@ class Audit:
     def check_caption(self, beat):
         record = self.record
         kind = f"caption {beat.topic}"
-        self.expect("caption fits", not beat.caption.endswith("…"), beat.caption)
         for member, index in named(beat, "entry"):
             entry = record.log(member)[index]
             if beat.topic in ("commit", "indirect-commit", "commit-learned", "unknown-commit"):
@@ -203,7 +227,7 @@ class Audit:
         kind = f"waits for {why.finding}"
         if why.finding == "timeout":
             results = [future.world.clients[request.request_id] for future in self.endings()]
-            self.expect(kind, not any(map(observed, results)), why)
+            self.expect(kind, not any(map(is_answered, results)), why)
         elif why.finding in ("quorum", "first commit", "apply", "commit"):
             future = self.record.fork()
             leader = future.world.member(request.member).raft.leader
@@ -219,7 +243,7 @@ class Audit:
             if is_undisturbed and not (
                 result.outcome == "unknown" or is_replaced or raft.log.snapshot_index
             ):
-                self.expect(kind, observed(result), why)
+                self.expect(kind, is_answered(result), why)
 
     def check_roles(self):
         world = self.record.world
@@ -238,6 +262,7 @@ class Audit:
         values = dict(write.split("=") for write in self.record.writes(self.record.applied))
         keys = {row.id: row.label for row in board.rows}
         shown = {keys[tile.row]: tile.text for tile in board.tiles if tile.style == "filled"}
+        shown.pop("k", None)
         self.expect("store values", shown == values, board.description, values)
         self.expect("store lost nothing", "restore" not in keys, board.description)
         for row in board.rows:

@@ -42,13 +42,15 @@ ACTIONS = 11
 
 
 class Reader:
+    SIZES = (3, 3, 5)
+
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.session = Session(new_cluster(self._setup(seed)))
         self.stage = Stage(self.session)
 
     def _setup(self, seed):
-        size = self.random.choice((3, 3, 5))
+        size = self.random.choice(self.SIZES)
         setup = default_setup(size, seed=seed, profile=self.random.choice(("paper", *PROFILES)))
         if self.random.random() < 0.3:  # as in scenes and old recordings: without a no-op
             setup = Setup(members=setup.members, seed=seed, api=self.random.choice(("v2", "v3")))
@@ -58,12 +60,16 @@ class Reader:
             setup = setup.with_knobs(snapshot_entries=3, keep_entries=1)
         return setup
 
-    def play(self):
-        """Yield after each action and each press of Next."""
+    def _actions(self):
         opening = self.random.choice(OPENINGS).split()
         rest = self.random.choices(list(WEIGHTS), list(WEIGHTS.values()), k=ACTIONS - len(opening))
+        return [*opening, *rest]
+
+    def play(self):
+        """Yield after each action and each press of Next."""
+        actions = self._actions()
         yield from self._press_next(self.random.randint(3, 6))
-        for action in (*opening, *rest):
+        for action in actions:
             if action == "wait":
                 yield from self._press_next(7)
                 continue

@@ -1,5 +1,6 @@
 """The test's own record of a run. It uses neither the invariant checker nor any view."""
 
+import re
 from contextlib import suppress
 
 from learnetcd.session import stores
@@ -7,6 +8,7 @@ from learnetcd.simulator import decisions
 from learnetcd.simulator.decisions import ImpossibleDecisionError
 from learnetcd.simulator.formatting import payload_text, request_text
 from learnetcd.simulator.world import World
+from tests.stage.claims.moment import are_in_contact
 
 
 class Record:
@@ -18,6 +20,8 @@ class Record:
         """By index."""
         self.applied = 0
         """The highest index that any member has ever applied."""
+        self.is_sound = True
+        """Whether no rule has been disabled, and no disk has lied or been corrupted."""
 
     def follow(self, timeline, step):
         for decision in timeline.decisions_between(self.world.step, step):
@@ -25,6 +29,9 @@ class Record:
 
     def decide(self, decision):
         self.world.decide(decision)
+        match decision:
+            case decisions.SetRule() | decisions.FailDisk(fault="lying" | "flipped"):
+                self.is_sound = False
         for member in map(self.world.member, self.world.alive_ids):
             self.applied = max(self.applied, member.applied_index)
             for index in range(len(self.committed) + 1, member.raft.log.commit_index + 1):
@@ -33,6 +40,8 @@ class Record:
     # -- the present ------------------------------------------------------------------------------
 
     def log(self, member):
+        if member not in self.world.member_ids:
+            return {}
         if not self.world.alive(member):
             return self.disk(member)
         log = self.world.member(member).raft.log
@@ -56,9 +65,9 @@ class Record:
         return written(request) in map(self.text, self.committed.values())
 
     def writes(self, last_index):
-        """The committed writes up to an index, as `x=1`."""
+        """The committed writes of x and y up to an index, as `x=1`."""
         texts = [self.text(self.committed[index]) for index in range(1, last_index + 1)]
-        return [text for text in texts if "=" in text]
+        return [text for text in texts if re.fullmatch(r"[xy]=\d+", text)]
 
     def leaders(self):
         world = self.world
@@ -66,10 +75,12 @@ class Record:
 
     def has_quorum(self):
         world = self.world
-        active = [member for member in world.alive_ids if not world.paused(member)]
-        for member in active:
-            side = [one for one in active if not {(one, member), (member, one)} & world.cuts]
-            if 2 * len(side) > len(world.member_ids):
+        for member in world.alive_ids:
+            configuration = world.member(member).raft.configuration
+            side = {one for one in world.alive_ids if are_in_contact(world, member, one)}
+            halves = filter(None, (configuration.voters, configuration.outgoing))
+            has_majorities = all(2 * len(side & set(half)) > len(half) for half in halves)
+            if has_majorities and (configuration.is_voter(member) or member in self.leaders()):
                 return True
         return False
 
@@ -94,6 +105,7 @@ class Record:
         copy.world = self.world.fork()
         copy.committed = dict(self.committed)
         copy.applied = self.applied
+        copy.is_sound = self.is_sound
         return copy
 
     def run(self, ms, until=lambda: False):
@@ -108,6 +120,8 @@ class Record:
             if packet.held:
                 self.decide(decisions.Release(*packet.key))
         for member in self.world.member_ids:
+            if self.world.machine(member).disk_fault != "sound":
+                self.decide(decisions.FailDisk(member, "sound"))
             if not self.world.alive(member):
                 self.decide(decisions.Restart(member))
             elif self.world.paused(member):
@@ -144,15 +158,27 @@ class Record:
         yield repaired
 
 
+def _parse(record):
+    """The verb and the operand of a plain put or get. The key `k` is for all other requests."""
+    verb, text, *_ = request_text(record.request).removeprefix("v3 ").split()
+    if verb in ("put", "get") and text.partition("=")[0] in ("x", "y", "probe"):
+        return verb, text
+    return "", ""
+
+
+def is_answered(record):
+    return record.outcome in ("done", "refused")
+
+
 def written(record):
     """`x=1` for a put, and otherwise None."""
-    verb, text, *_ = request_text(record.request).removeprefix("v3 ").split()
+    verb, text = _parse(record)
     return text if verb == "put" else None
 
 
 def observed(record):
     """The key and the value that a response has confirmed, or None. A missing key has no value."""
-    verb, text, *_ = request_text(record.request).removeprefix("v3 ").split()
+    verb, text = _parse(record)
     answer = record.answer
     if verb == "put" and record.outcome == "done":
         return tuple(text.split("="))

@@ -2,7 +2,7 @@
 
     python -m tests.stage.claims.search 1000 5000      1,000 runs, starting with the seed 5000
 
-A run with a false claim is saved for the TUI.
+Every seventh run stays within plain Raft. A run with a false claim is saved for the TUI.
 """
 
 import sys
@@ -10,17 +10,18 @@ from collections import Counter
 from pathlib import Path
 
 from tests.stage.claims.audit import Audit, FalseClaimError
+from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.reader import Reader
 
 
-def audit_run(seed, folder):
+def audit_run(seed, folder, reader_class=Reader):
     """Return how many claims of each kind were checked, or raise `FalseClaimError`."""
-    reader = Reader(seed)
+    reader = reader_class(seed)
     audit = Audit(reader.stage)
     try:
         for _ in reader.play():
             audit.check()
-        audit.check_boards()
+        audit.check_finished_run()
     except Exception as error:
         folder.mkdir(parents=True, exist_ok=True)
         path = folder / f"claims-{seed}.run"
@@ -35,7 +36,7 @@ def main(runs, first_seed):
     failures = 0
     for seed in range(first_seed, first_seed + runs):
         try:
-            counts += audit_run(seed, Path("build/claims"))
+            counts += audit_run(seed, Path("build/claims"), Explorer if seed % 7 else Reader)
         except FalseClaimError as error:
             failures += 1
             print(*error.__notes__, *error.args, sep="; ", flush=True)

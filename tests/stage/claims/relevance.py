@@ -1,0 +1,124 @@
+"""What each reason is about. A reason that no row recognizes fails the check."""
+
+import re
+from typing import NamedTuple
+
+
+class Concern(NamedTuple):
+    reason: str
+    """Words that identify a reason."""
+    caption: str
+    """A computed caption with that reason has some of these words."""
+    causes: str = ""
+    """Its beat has a trace event or a decision of one of these classes, if any are listed."""
+
+
+SENDS = r"sends?\b|asks?\b|receives"
+READS = rf"{SENDS}|get|read|no key|responds|returns|serves|waits|list|There is no|transaction"
+SUCCEEDS = "OK|writes?|acknowledges|responds|succeeds|delete"
+FAILS = "reject|cannot renew|no such lease|gets?|need|responds to"
+ANSWERED = "RequestAnswered LocalReadAnswered"
+
+CONCERNS = [
+    # Elections
+    Concern("there are no heartbeats", "Time passes"),
+    Concern("sends heartbeats much more often", "Heartbeats", "HeartbeatHeard"),
+    Concern("receives no heartbeat", "times? out", "ElectionStarted"),
+    Concern("timer expire early", "forced", "Campaign"),
+    Concern("neither wins nor hears", "times? out|tries again", "ElectionStarted"),
+    Concern("With PreVote", "pre-vote|would vote|starts? term"),
+    Concern("To transfer leadership", "transfer|TimeoutNow|starts? term"),
+    Concern("votes at most once|stopped S.'s vote", "votes? for", "VoteGranted"),
+    Concern("one vote per term", "already voted", "VoteRefused"),
+    Concern("election is over", "a leader", "VoteRefused"),
+    Concern("rejects a log that is behind", "is behind|gives? up", "VoteRefused ElectionLost"),
+    Concern("never waits for the rest", "already decided", "VoteGranted"),
+    Concern("ignore vote requests", "ignore", "CandidateIgnored"),
+    Concern("needs votes from a majority", "majority", "VoteCounted"),
+    Concern("too few voters are left", "gives? up", "ElectionLost"),
+    Concern("later term only from a message", "wins term", "BecameLeader"),
+    Concern("learns who leads", "as leader", "LeaderLearned"),
+    Concern("A higher term means", "learns of term", "LeaderSteppedDown"),
+    Concern("steps down unless", "not heard from a majority", "LeaderSteppedDown"),
+    # The log
+    Concern("decides the order", "appends"),
+    Concern("only after syncing", "acknowledge", "EntriesAccepted"),
+    Concern("An entry in memory", "receive", "EntriesAccepted"),
+    Concern("committed only when", "cannot commit|not committed"),
+    Concern("committed once the leader knows|stopped S.'s commit", "majority has"),
+    Concern("is not on S.'s disk", "not on disk", "EntryCommitted"),
+    Concern("only indirectly", "earlier term", "CommitHeldBack"),
+    Concern("only for entries of its own term", "also commits", "EntryCommitted"),
+    Concern("another leader has committed", "does not know"),
+    Concern("carry the commit index", "is committed"),
+    Concern("committed a conflicting entry", "never commit|conflicts"),
+    Concern("even if it lacks a committed", "is lost|lacks it"),
+    Concern("Where two logs conflict", "discards|overwrites|replaces"),
+    Concern("stopped S.'s truncation", "truncates", "EntriesRemoved"),
+    Concern("names the entry that precedes", "match|retries", "AppendRefused NextIndexMovedBack"),
+    Concern("A snapshot contains", "snapshot"),
+    Concern("applies an entry only once", "applies|store now has"),
+    # Faults
+    Concern("disk lies", "disk|WAL|commits"),
+    Concern("loses its memory|system's cache", "crashes|shuts down", "Crash"),
+    Concern("Elections and commits need", "No majority|no side|Without a majority"),
+    Concern("between two sectors|cannot write its WAL", "fails|torn", "Crash MemberStopped"),
+    Concern("its next write|now reports fsyncs|WAL is corrupt", "disk|power|WAL", "FailDisk"),
+    Concern("durable only after fsync", "sync|to its WAL"),
+    Concern("role is not stored|has only its disk", "starts", "MemberStarted"),
+    Concern("An empty disk", "empty disk", "StartMember"),
+    Concern("A paused process", "paused|resumes", "Pause Resume"),
+    Concern("across a broken link", "partition|link|no longer reach", "Cut"),
+    Concern("link works again|still down when it is due", "heals", "Heal"),
+    Concern("lost message|message is lost", "lost|cannot reach", "Drop"),
+    Concern("delay, reorder or duplicate", "delayed|duplicates", "Hold Release Duplicate"),
+    Concern("keeps starting elections", "tries again", "ElectionStarted"),
+    Concern("a leader stays until", "nothing more"),
+    Concern("Without the rule", "safety rule", "SetRule"),
+    # Membership
+    Concern("A membership change is", "membership|add|remove|change|[+-]S|OK"),
+    Concern("its own removal", "no longer a voter", "LeaderSteppedDown"),
+    Concern("must not overlap", "no-op instead", "ChangeRefused"),
+    Concern("During joint consensus", "the old and the new"),
+    Concern("A learner receives", "acknowledge", "EntriesAccepted MatchAdvanced"),
+    # Leases
+    Concern("never granted", rf"{FAILS}", ANSWERED),
+    Concern("has a TTL of", "lease|OK", ANSWERED),
+    Concern("how much time a lease has left", "lease|TTL|responds|keep"),
+    Concern("countdowns again", "restarts every lease", "BecameLeader"),
+    Concern("The put attaches", SUCCEEDS, ANSWERED),
+    Concern("No renewal", "expired|ends|revokes?", "LeaseTimeUp LeaseEnded"),
+    Concern("has revoked lease", "revoke|ends|OK", "LeaseEnded"),
+    Concern("unless a client renews it", "Time passes"),
+    Concern("when a TTL ends", "expire", "KeysExpired"),
+    # Requests
+    Concern("followers forward writes", SENDS),
+    Concern("cannot accept the write", "drop", "ProposalDropped"),
+    Concern("responds to a write only after", SUCCEEDS, ANSWERED),
+    Concern("tombstone|No key matches", "delete|OK", ANSWERED),
+    Concern("A plain put overwrites", "update is lost", ANSWERED),
+    Concern("runs one branch", f"transaction|resourceVersion|409|{SUCCEEDS}", ANSWERED),
+    Concern("Compaction removes the versions", "compact|history|OK"),
+    Concern("request fails because|has no key|a condition|only create|latest events", FAILS),
+    Concern("connection was refused", "is down", "Submit"),
+    Concern("missing response|safe to (send|ask) again", "times out|no response|Timeout"),
+    Concern("stopped waiting", "after all"),
+    Concern("may have been replaced|stopped S.'s read", "read .*proceed", "ReadIndexGiven"),
+    Concern("linearizable read|local .* read|quorum read|lease reads|old versions", READS),
+    Concern("A watch adds|notifies its watchers", "watch|notified|events"),
+    Concern("watch existed only|Disconnecting", "disconnect|stops? watching"),
+    Concern("database file", "file"),
+    Concern("apiserver", "apiserver|asks? to|409"),
+    # A disabled rule is mentioned only where it applies.
+    Concern('"(one-vote|up-to-date|vote-memory)" is off', "vote"),
+    Concern('"sync-before-(reply|counting)" is off', "receive|acknowledge|commit|sync|WAL"),
+    Concern('"(read-quorum|own-entry-before-read)" is off', READS),
+    Concern('"own-term" is off', "commit"),
+    Concern('"leaders-clock" is off', "expire"),
+    Concern('"torn-tail" is off', "torn|fails"),
+]
+
+
+def concern_of(reason):
+    """The first row that recognizes a reason, or None."""
+    return next((row for row in CONCERNS if re.search(row.reason, reason)), None)
