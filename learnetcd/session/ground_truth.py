@@ -155,9 +155,11 @@ class GroundTruth:
 
     @property
     def lying_disks(self) -> list[int]:
-        """The members whose disks report syncs without saving anything."""
-        world = self.world
-        return [member for member in world.member_ids if world.machine(member).disk_fault == LYING]
+        """The members whose disks report syncs without saving anything, or did until a crash."""
+        machines = map(self.world.machine, self.world.member_ids)
+        return [
+            machine.id for machine in machines if machine.disk_fault == LYING or machine.has_lied
+        ]
 
     @cached_property
     def logs(self) -> dict[int, RaftLog]:
@@ -239,9 +241,24 @@ class GroundTruth:
 
     @property
     def has_quorum(self) -> bool:
-        """Whether any member can exchange messages with a majority."""
+        """Whether a member that could lead can exchange messages with a majority."""
+        return any(map(self._could_lead, self.world.alive_ids))
+
+    def _could_lead(self, member: int) -> bool:
         world = self.world
-        return any(world_queries.reaches_a_quorum(world, member) for member in world.alive_ids)
+        configuration = world.member(member).raft.configuration
+        if (
+            not configuration.is_voter(member)
+            and world_queries.role_name(world, member) != "leader"
+        ):
+            return False
+        outgoing = configuration.outgoing
+        reached = [
+            voter for voter in outgoing if world_queries.are_in_contact(world, member, voter)
+        ]
+        if outgoing and len(reached) < majority(len(outgoing)):
+            return False
+        return world_queries.reaches_a_quorum(world, member)
 
 
 def _log_on_disk(world: World, member: int) -> RaftLog:

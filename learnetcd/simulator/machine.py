@@ -119,6 +119,7 @@ class Machine:
         "disk_ms",
         "flags",
         "has_data",
+        "has_lied",
         "held",
         "id",
         "incarnation",
@@ -160,6 +161,8 @@ class Machine:
         self.disk_fault = SOUND
         self._true_disk: Disk | None = None
         """The disk's true contents, while it is falsely acknowledging syncs."""
+        self.has_lied = False
+        """Whether it has ever crashed while its disk was lying."""
         self.disk_ms = setup.disk_ms
         """The minimum and maximum duration of a sync."""
         self.apply_ms = setup.apply_ms
@@ -347,6 +350,7 @@ class Machine:
         if self._true_disk is not None:
             # The disk was lying, so nothing written since the fault began has reached it.
             self.disk = self._true_disk.fork()
+            self.has_lied = True
             kept = torn = 0
             self.fail_disk(SOUND)
         self.member = None

@@ -207,16 +207,16 @@ def has_conflict(world: World) -> bool:
 
 def reachable_voters(world: World, member: int) -> tuple[int, ...]:
     """The running, unpaused voters with a two-way link to the member, including itself."""
-    if world.paused(member):
-        return ()
+    voters = raft_of(world, member).configuration.voters
+    return tuple(voter for voter in voters if are_in_contact(world, member, voter))
+
+
+def are_in_contact(world: World, member: int, other: int) -> bool:
+    """Whether a running member can exchange messages with another."""
+    if world.paused(member) or not world.alive(other) or world.paused(other):
+        return False
     blocked = world.cuts | world.network.mismatches
-    reachable = []
-    for voter in raft_of(world, member).configuration.voters:
-        is_active = world.alive(voter) and not world.paused(voter)
-        is_connected = (member, voter) not in blocked and (voter, member) not in blocked
-        if is_active and is_connected:
-            reachable.append(voter)
-    return tuple(reachable)
+    return (member, other) not in blocked and (other, member) not in blocked
 
 
 def reaches_a_quorum(world: World, member: int) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from learnetcd.core.tracing.membership import ConfigurationChanged
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks import disk_faults
@@ -63,6 +64,20 @@ def failed_write_caption(who: CaptionSubject, span: Span) -> Caption:
         template += " No majority is left."
         reason = faults.NO_QUORUM.given(reason.facts, faults.describe_best_reach(span.after))
     return say(template, reason, who=who, label=f"{who.name} stops")
+
+
+def lost_quorum_caption(span: Span) -> Caption | None:
+    """The caption of a beat whose side effect is that no majority is left; otherwise None."""
+    for step in span.steps:
+        has_exited = isinstance(step.decision, decisions.Crash) and step.decision.is_removed
+        if (has_exited or step.has(ConfigurationChanged)) and _loses_quorum(span):
+            sentence = "With the new membership, no majority is left, so no new write can commit."
+            return Caption(sentence, _no_quorum(span.after))
+        if step.has(disk_faults.MemberStopped) and _loses_quorum(span):
+            return failed_write_caption(
+                CaptionSubject(world_queries.member_of(step.decision)), span
+            )
+    return None
 
 
 def _command(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:

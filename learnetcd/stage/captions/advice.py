@@ -6,10 +6,8 @@ from typing import NamedTuple
 
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.simulator import decisions, world_queries
-from learnetcd.simulator.disks.disk_faults import FLIPPED, FULL, SOUND
+from learnetcd.simulator.disks.disk_faults import FULL, SOUND
 from learnetcd.simulator.world import World
-
-DISK_STATES = {FULL: "full", FLIPPED: "corrupt"}
 
 
 class Advice(NamedTuple):
@@ -48,7 +46,7 @@ def _current_members(world: World) -> tuple[int, ...]:
 
 
 def _repair(world: World, member: int) -> Advice | None:
-    """What would get a member running; None if it runs, or if there is no simple way."""
+    """What to do about a member; None if it runs, or if there is no simple repair."""
     name = member_name(member)
     if member not in world.member_ids:
         if _starts(world, member, decisions.StartMember(member)):
@@ -59,10 +57,13 @@ def _repair(world: World, member: int) -> Advice | None:
     restart = decisions.Restart(member)
     if _starts(world, member, restart):
         return Advice(f"restarting {name}")
-    state = DISK_STATES.get(world.machine(member).disk_fault)
-    if state and _starts(world, member, decisions.FailDisk(member, SOUND), restart):
-        note = f'{name}\'s disk is {state}: it can restart after "disk {name} sound".'
+    fault = world.machine(member).disk_fault
+    if fault == FULL and _starts(world, member, decisions.FailDisk(member, SOUND), restart):
+        note = f'{name}\'s disk is full: it can restart after "disk {name} sound".'
         return Advice(f"repairing {name}'s disk", note)
+    if world_queries.can_commit(world):
+        note = f"{name} cannot start from its disk, so a new member has to replace it."
+        return Advice(f"removing {name}", note)
     return None
 
 

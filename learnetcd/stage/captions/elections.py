@@ -98,7 +98,8 @@ def _is_early(member: int, world: World) -> bool:
 def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span) -> Caption:
     world = span.before
     role = world_queries.role_name(world, event.candidate)
-    reason = reasons.VOTE
+    voter = world_queries.member_of(span.causes[0].decision)
+    reason = reasons.vote_granted(voter, event.verdict.facts, world)
     if event.pre_vote:
         template = "{who} would vote for {candidate}."
         reason = reasons.PRE_VOTE

@@ -9,9 +9,8 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import Caption, messages_noun, say
+from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stage.frames import message_from_packet
-from learnetcd.stage.labels import clip, entry_text
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, elections, faults, leases
 from learnetcd.stage.sentence import Noun, compose
@@ -117,10 +116,8 @@ def _describe_message(packet: Packet, world: World) -> str:
     match _new_entries(packet, world):
         case []:
             return "AppendEntries"
-        case [entry] if not entry.payload:
-            return "copy of the no-op"
         case [entry]:
-            return f"copy of {clip(entry_text(entry))}"
+            return f"copy of {describe_entry(entry)}"
         case entries:
             return f"copy of {len(entries)} entries"
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from learnetcd.core.raft.entry import Entry
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames import message_id
@@ -15,6 +17,17 @@ from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.stage.subjects import entry_ids
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
+
+OPERATION_NOUNS = {
+    r"txn": "the transaction",
+    r"grant lease \S+": "the lease grant",
+    r"revoke lease \S+": "the revocation",
+    r"keep lease \S+ alive": "the renewal",
+    r"get the TTL of lease \S+": "the TTL query",
+    r"compact revision \d+": "the compaction",
+    r"(add|remove) S\d[,;] .*": "the membership change",
+}
+"""Nouns for the requests and entries whose own text does not fit into a sentence."""
 
 
 class Caption(NamedTuple):
@@ -52,10 +65,10 @@ def messages_noun(words: str, packets: Iterable[Packet]) -> Noun:
 def entries_noun(world: World, members: Sequence[int], first: int, last: int) -> Noun:
     """A range of entries in the logs of some members: `x=1`, `x=1 and x=2`, or `3 entries`."""
     tiles = entry_ids(members, first, last)
-    oldest = _describe_entry(world, members[0], first)
+    oldest = _describe_index(world, members[0], first)
     if first == last:
         return Noun(oldest, "entry", tiles)
-    newest = _describe_entry(world, members[0], last)
+    newest = _describe_index(world, members[0], last)
     both = f"{oldest} and {newest}"
     if last == first + 1 and oldest != newest and len(both.split()) <= 4:
         return Noun(both, "entry", tiles)
@@ -67,14 +80,18 @@ def pronoun(first: int, last: int) -> str:
     return "it" if first == last else "them"
 
 
-def _describe_entry(world: World, member: int, index: int) -> str:
+def _describe_index(world: World, member: int, index: int) -> str:
     """`x=1`, `the no-op`, or `entry 3`."""
     if not world.alive(member):
         return f"entry {index}"
     log = world.member(member).raft.log
     if not log.first_index <= index <= log.last_index:
         return f"entry {index}"
-    entry = log.entry(index)
+    return describe_entry(log.entry(index))
+
+
+def describe_entry(entry: Entry) -> str:
+    """An entry in a sentence: `x=1`, `the no-op`, `the transaction`."""
     if not isinstance(entry.payload, bytes):
         return "the membership change"
     if not entry.payload:
@@ -83,4 +100,12 @@ def _describe_entry(world: World, member: int, index: int) -> str:
     if match := OBJECT_WRITE.fullmatch(text):
         verb = match[1]
         return text.replace(verb, OBJECT_VERBS[verb].noun, 1)
+    return describe_operation(text)
+
+
+def describe_operation(text: str) -> str:
+    """Fit the short text of a request or an entry into a sentence."""
+    for pattern, noun in OPERATION_NOUNS.items():
+        if re.fullmatch(pattern, text):
+            return noun
     return clip(text)

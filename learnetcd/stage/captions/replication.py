@@ -22,6 +22,7 @@ from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import disks, leases, membership, safety
 from learnetcd.stage.reasons import replication as reasons
 from learnetcd.stage.spans import Span
+from learnetcd.text import count
 
 
 def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
@@ -170,8 +171,14 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
     entries = entries_noun(span.after, holders, first, event.last)
     them = pronoun(first, event.last)
     if unsound := reasons.unsound_commit(span.after, event.verdict.facts):
-        template = "{who} commits {entries}, but counts a copy that is not on disk."
-        return say(template, unsound, who=who, entries=entries, label="committed")
+        saved = sum(disks.is_saved(span.after, holder, event.last) for holder in holders)
+        template = "{who} commits {entries}, trusting a copy that is not on disk."
+        if 0 < saved < event.verdict.facts.needed:
+            template = "{who} commits {entries}, but only {copies} really saved {them}."
+        copies = count(saved, "disk")
+        return say(
+            template, unsound, who=who, entries=entries, copies=copies, them=them, label="committed"
+        )
     bypass = safety.bypassed_rule("commit", span.causes, span.after)
     log = GroundTruth(span.after).logs[who.members[0]]
     term = log.term_at(event.last)

@@ -14,6 +14,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseGrantResponse,
     LeaseKeepAliveResponse,
     LeaseRevokeResponse,
+    LeaseTimeToLiveResponse,
 )
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.session.explain.v3_causes import is_missing_lease
@@ -23,7 +24,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.server import routing
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import Caption, say
+from learnetcd.stage.captions.phrases import OPERATION_NOUNS, Caption, describe_operation, say
 from learnetcd.stage.frames import client_from_record
 from learnetcd.stage.labels import clip, short_request
 from learnetcd.stage.nouns import CaptionSubject
@@ -63,8 +64,8 @@ def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
         request=request,
         member=CaptionSubject(record.member),
         leader=CaptionSubject(_forwarded_to(step)),
-        response=clip(_describe_response(record), max_words=7, length=50),
-        label=request.text,
+        response=clip(describe_response(record), max_words=7, length=50),
+        label=clip(short_request(client_from_record(record).request)),
     )
 
 
@@ -76,7 +77,7 @@ def response_caption(
     if stale := _stale_read(record, client, span.after, reason):
         return stale
     member = CaptionSubject(record.member)
-    response = _describe_response(record)
+    response = describe_response(record)
     match event:
         case clients.RequestTimedOut():
             template = _timeout_template(record, span.after)
@@ -106,19 +107,24 @@ def _response_template(record: ClientRecord, response: str) -> str:
         if answer.refused:
             return "{member} rejects {request}: {response}."
         if isinstance(answer.response, TxnResponse) and _is_plain_transaction(record):
-            return "{member} executes {client:'s} transaction: {response}."
+            return "{member} executes {client:'s} transaction, and {response}."
     if response == "OK":
         return "{member} applies {request} and responds to {client}: OK."
     return "{member} responds to {request}: {response}."
 
 
-def _describe_response(record: ClientRecord) -> str:
+def describe_request(record: ClientRecord) -> str:
+    """A request in words that fit into a sentence: `put x=1`, `the renewal`."""
+    return describe_operation(short_request(client_from_record(record).request))
+
+
+def describe_response(record: ClientRecord) -> str:
     """A response in words that can end a sentence."""
     match record.answer:
         case V3MemberResponse(refused=error) if error:
             return str(error).rpartition(": ")[2]  # without prefixes such as "etcdserver: mvcc: "
         case V3MemberResponse(response=TxnResponse() as txn) if _is_plain_transaction(record):
-            return "it succeeds" if txn.succeeded else "a comparison fails"
+            return "every comparison holds" if txn.succeeded else "a comparison fails"
         case V3MemberResponse(response=DeleteRangeResponse(deleted=deleted)):
             return f"{count(deleted, 'key')} deleted"
         case V3MemberResponse(response=body) if is_missing_lease(body):
@@ -127,6 +133,8 @@ def _describe_response(record: ClientRecord) -> str:
             response=LeaseGrantResponse(TTL=ttl) | LeaseKeepAliveResponse(TTL=ttl)
         ):
             return f"the lease lasts {count(ttl, 'second')}"
+        case V3MemberResponse(response=LeaseTimeToLiveResponse(TTL=ttl)):
+            return f"{count(ttl, 'second')} left"
         case V3MemberResponse(response=LeaseRevokeResponse()):
             return "OK"
         case _:
@@ -157,19 +165,22 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
     if record.is_connection_refused:
         return SENDS + ", which is down."
     if record.outcome != "pending":
-        return SENDS + " and {client:get}: {response}."
+        return "{member} responds to {request} at once: {response}."
     if not world.member(record.member).raft.leader:
         return SENDS + ", which knows of no leader yet."
     return SENDS + " and {client:wait}."
 
 
 def _timeout_template(record: ClientRecord, world: World) -> str:
+    subject = "The request {request}"
+    if describe_request(record) in OPERATION_NOUNS.values():
+        subject = "The request for {request}"
     if is_read(record.request):
-        return "The request {request} times out without a result."
+        return subject + " times out without a result."
     entry = RequestOutcomes(world).find_entry(record)
     if entry and entry.status is EntryStatus.COMMITTED:
-        return "The request {request} times out, although it is committed."
-    return "The request {request} times out, so {client} cannot know its outcome."
+        return subject + " times out, although it is committed."
+    return subject + " times out, so {client} cannot know its outcome."
 
 
 def _stale_read(
@@ -201,4 +212,4 @@ def _forwarded_to(step: Step) -> int:
 
 
 def _request_noun(record: ClientRecord, client: Actor) -> Noun:
-    return Noun(clip(short_request(client_from_record(record).request)), "plain", client.elements)
+    return Noun(describe_request(record), "plain", client.elements)

@@ -24,7 +24,7 @@ def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption
             template = "{who} {who:revoke} lease {lease}, which has no keys."
             if attached:
                 template = "{who} {who:revoke} lease {lease} and {who:delete} {keys}."
-            reason = leases.ended(lease, span.causes[0])
+            reason = leases.ended(lease, span.causes[0], span.after)
             names = clip(v3.describe_keys(attached))
             return say(template, reason, who=who, lease=lease_label(lease), keys=names)
         case membership.ConfigurationChanged():

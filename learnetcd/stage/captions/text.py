@@ -8,7 +8,11 @@ from typing import NamedTuple
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.actions import action_caption, failed_write_caption
+from learnetcd.stage.captions.actions import (
+    action_caption,
+    failed_write_caption,
+    lost_quorum_caption,
+)
 from learnetcd.stage.captions.elections import election_caption
 from learnetcd.stage.captions.messages import idle_caption, loss_caption
 from learnetcd.stage.captions.phrases import Caption
@@ -107,6 +111,8 @@ def _caption(
     world = span.after
     if cause.kind == "violation":
         return Caption(f"{frame_from_world(world).violation}.", violation(span), label="unsafe")
+    if stalled := lost_quorum_caption(span):
+        return stalled
     if cause.kind == "lost":
         return loss_caption(span)
     request_id = getattr(cause.event or step.decision, "request_id", 0)  # 0 without a client

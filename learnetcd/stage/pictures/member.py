@@ -29,7 +29,9 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle, Tone
-from learnetcd.stage.captions.phrases import Caption
+from learnetcd.stage.captions.phrases import Caption, describe_entry
+from learnetcd.stage.captions.requests import describe_request, describe_response
+from learnetcd.stage.labels import clip
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
@@ -105,7 +107,7 @@ class RequestPath:
         return sorted(others, key=lambda member: member != self.leader)[:MAX_PEERS]
 
     def _trace_request(self, record: ClientRecord) -> None:
-        request = contents.request_label(record)
+        request = describe_request(record)
         if record.is_connection_refused:
             self.caption = f"{self.name} is down, so the connection for {request} is refused."
             return
@@ -147,12 +149,15 @@ class RequestPath:
         client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
         template = "{member} responds to {client}: {response}."
         if response.style == "refusal":
-            template = "{member} rejects {client:'s} request."
-        return compose(template, member=self.name, client=client, response=response.text)
+            template = "{member} rejects {client:'s} request: {response}."
+        result = response.text
+        if isinstance(record.request, V3Request) or response.style == "refusal":
+            result = clip(describe_response(record), max_words=8, length=50)
+        return compose(template, member=self.name, client=client, response=result)
 
     def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:
         appended = self._add_append(received)
-        write = Noun(entry_label(entry), "entry", (appended,))
+        write = Noun(describe_entry(entry), "entry", (appended,))
         template = "{leader} appends {write} to its log and replicates it."
         self.caption = compose(template, leader=member_name(self.leader), write=write)
         self.reason = replication.APPEND
@@ -195,14 +200,15 @@ class RequestPath:
         is_leader = self.leader == self.id
         leader_row = RAFT if is_leader else member_name(self.leader)
         stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
-        write = Noun(entry_label(entry), "committed", (stage,))
+        write = Noun(describe_entry(entry), "committed", (stage,))
         self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
         self.reason = replication.COMMIT
         if GroundTruth(self.world).risk:
             self.caption = compose(
                 "A majority has acknowledged {write}, so it commits.", write=write
             )
-        if liars := GroundTruth(self.world).lying_disks:
+        liars = [member for member in self.world.member_ids if disks.is_lying(self.world, member)]
+        if liars:
             self.reason = disks.lying_disk(liars[0])
         if is_leader:
             return stage
@@ -215,17 +221,19 @@ class RequestPath:
         status = GroundTruth(world).status(entry, self.id)
         if status is EntryStatus.COMMITTED:
             self.notes[RAFT] = Text(f"committed; {self.name} is unaware", "active")
-            template = "{write} is committed, but {member} does not know that."
+            template = "{member} does not know yet that {write} is committed."
             self.caption = compose(template, write=write, member=self.name)
             self.reason = replication.COMMIT_LEARNED
         elif status is EntryStatus.LOST:
             self.notes[RAFT] = Text("committed, but lost", "bad")
-            self.caption = compose("{write} was committed, but the leader lacks it.", write=write)
+            self.caption = compose(
+                "Although {write} was committed, the leader lacks it.", write=write
+            )
             self.reason = safety.lost_commit(world)
         elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not saved):
             self.is_overwritten = True
             raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
-            self.tiles[1] = replace(raft_stage, text=write.text, tone="bad", style="dashed")
+            self.tiles[1] = replace(raft_stage, text=entry_label(entry), tone="bad", style="dashed")
             self.notes[RAFT] = Text("overwritten, and never applied", "bad")
             template = "Another entry replaces {write} before it is applied."
             self.caption = compose(template, write=write)
@@ -234,10 +242,10 @@ class RequestPath:
             copies = f"on {saved} of {len(world.member_ids)} disks"
             self.notes[RAFT] = Text(f"not committed: {copies}", "active")
             if status is EntryStatus.RULED_OUT:
-                self.caption = compose("{write} conflicts with a committed entry.", write=write)
+                self.caption = compose("A committed entry conflicts with {write}.", write=write)
                 self.reason = replication.RULED_OUT
             elif saved:
-                template = "{write} is {copies}, and not committed yet."
+                template = "So far, {write} is {copies}, and not committed."
                 self.caption = compose(template, write=write, copies=copies)
                 self.reason = replication.uncommitted(world, self.leader, entry.index)
 
@@ -465,7 +473,8 @@ def describe(situation: BeatContext) -> Caption | None:
         return Caption(sentence, NO_REASON)
     if path.record is None or situation.world.alive_ids != situation.before.alive_ids:
         return None
-    if 0 < path.record.answered_in <= situation.before.step:
+    is_over = 0 < path.record.answered_in <= situation.before.step
+    if is_over or path.record.request_id in situation.world.clients.queued:
         return None
     earlier = RequestPath(replace(situation, world=situation.before))
     if path.record == earlier.record and path.caption == earlier.caption:

@@ -36,8 +36,8 @@ RECOVERY = Reason(
 )
 EMPTY_DISK = Reason(
     "restart",
-    "An empty disk suits a member that has just been added. Any other member has lost votes and "
-    "entries on which the rest still rely, so it must be removed and added again.",
+    "An empty disk is right for a new member, which receives the log once it has been added. An "
+    "existing member that starts with one has lost votes and entries on which the others rely.",
     "Thesis §3.8",
 )
 FILE_SIZE = Reason(
@@ -61,8 +61,8 @@ def lying_disk(member: int, topic: str = "lying-disk") -> Reason:
     """Why data that a member has synced is not safe."""
     name = member_name(member)
     rule = (
-        f"{name}'s disk lies: it reports each sync without saving anything, so a crash loses what "
-        f"{name} has written since. Raft has to trust the disk, and none of its rules helps."
+        f"{name}'s disk has lied: it reported syncs without saving anything, and such data is lost "
+        "in a crash. Raft has to trust the disk, so none of its rules helps."
     )
     return Reason(topic, rule, "Raft Figure 2")
 

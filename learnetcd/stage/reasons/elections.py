@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from learnetcd.core.raft.rules import VoteFacts
+from learnetcd.core.raft.rules import GRANT_VOTE, VoteFacts
 from learnetcd.core.tracing import member_name
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.faults import describe_silence
 from learnetcd.stage.reasons.reason import Reason
@@ -61,7 +62,7 @@ VOTE = Reason(
     "A member votes at most once per term, and only for a candidate whose log is at least as up to "
     "date as its own.",
     "Raft §5.2, §5.4.1",
-    states=("one-vote", "up-to-date", "vote-memory"),
+    states=("vote-memory",),
     guarantee="It writes the vote to disk first, so a crash cannot make it vote twice.",
 )
 ONE_VOTE = Reason(
@@ -128,7 +129,18 @@ CHECK_QUORUM = Reason(
 def describe_missing_leader(world: World, member: int) -> str:
     """Say why a member hears nothing from the leader that it follows; "" if nothing is wrong."""
     leader = world.member(member).raft.leader
+    if world.alive(leader) and member not in world.member(leader).raft.configuration.members:
+        return f"{member_name(leader)} no longer counts {member_name(member)} as a member."
     return describe_silence(world, leader, member)
+
+
+def vote_granted(voter: int, facts: VoteFacts, world: World) -> Reason:
+    """Why a voter grants a vote that it would also grant with all rules on."""
+    if {"one-vote", "up-to-date"}.isdisjoint(GroundTruth(world).disabled_rules):
+        return VOTE
+    clauses = GRANT_VOTE.verdict(facts).because()
+    text = f"{member_name(voter)} would grant this vote even with every rule on: {clauses}."
+    return Reason("vote", text, VOTE.citation)
 
 
 def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:

@@ -109,16 +109,16 @@ def describe_reach(world: World, member: int) -> str:
     """Say how far a member is from a majority; "" if it has one, or is not running."""
     if world.setup.others_outside or not world.alive(member) or world.paused(member):
         return ""
-    voters = world.member(member).raft.configuration.voters
-    reachable = world_queries.reachable_voters(world, member)
-    needed = majority(len(voters))
-    missing = [voter for voter in voters if voter not in reachable]
-    if len(reachable) >= needed or not missing:
-        return ""
-    return (
-        f"{member_name(member)} is out of contact with {join_member_names(missing)}, "
-        f"and a majority is {needed} of {len(voters)}."
-    )
+    configuration = world.member(member).raft.configuration
+    for voters in (configuration.voters, configuration.outgoing):
+        needed = majority(len(voters))
+        missing = [one for one in voters if not world_queries.are_in_contact(world, member, one)]
+        if missing and len(voters) - len(missing) < needed:
+            return (
+                f"{member_name(member)} is out of contact with {join_member_names(missing)}, "
+                f"and a majority is {needed} of {len(voters)}."
+            )
+    return ""
 
 
 def describe_best_reach(world: World) -> str:

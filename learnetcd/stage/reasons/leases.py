@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.api_v3.v3_request import V3Command
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.session.build_views.request_outcomes import entry_request_id
 from learnetcd.session.build_views.v3_keyspace import lease_view
 from learnetcd.session.explain.v3_causes import LESSOR
 from learnetcd.session.ground_truth import GroundTruth
@@ -13,6 +14,8 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.reasons.reason import NO_REASON, Reason
 from learnetcd.stage.steps import Step
+
+_KEY_DELETION = "When a lease expires or is revoked, the store deletes its keys."
 
 IN_MEMORY = Reason(
     "lease",
@@ -51,14 +54,13 @@ def renewed(lease: int, ttl: int) -> Reason:
 def attached(key: str, lease: int) -> Reason:
     """What it means that a put names a lease."""
     facts = f"The put attaches {key} to lease {lease_label(lease)}."
-    rule = "When a lease expires or is revoked, the store deletes its keys."
-    return Reason("write", rule, LESSOR).given(facts)
+    return Reason("write", _KEY_DELETION, LESSOR).given(facts)
 
 
 def missing(lease: int) -> Reason:
     """Why a request cannot use a lease."""
     facts = f"Lease {lease_label(lease)} has expired, was revoked, or was never granted."
-    return Reason("rejected", "The client has to get a new lease.", LESSOR).given(facts)
+    return Reason("rejected", "A lease that has ended cannot be used again.", LESSOR).given(facts)
 
 
 def expired(lease: int) -> Reason:
@@ -74,14 +76,15 @@ def revoked(lease: int) -> Reason:
     return Reason("lease", rule, LESSOR).given(f"A client has revoked lease {lease_label(lease)}.")
 
 
-def ended(lease: int, step: Step) -> Reason:
+def ended(lease: int, step: Step, world: World) -> Reason:
     """Why a lease has ended in a step. The leader's own revocations have no request ID."""
     for _, event in step.events:
-        if isinstance(event, EntryApplied) and isinstance(event.command, V3Command):
-            command = event.command
-            if command.request.message == LeaseRevokeRequest(lease):
-                return revoked(lease) if command.request_id else expired(lease)
-    return NO_REASON
+        if not isinstance(event, EntryApplied) or not isinstance(event.command, V3Request):
+            continue
+        entry = GroundTruth(world).committed_entry(event.index)
+        if entry and event.command.message == LeaseRevokeRequest(lease):
+            return revoked(lease) if entry_request_id(entry) else expired(lease)
+    return Reason("expire", _KEY_DELETION, LESSOR)
 
 
 def countdown(world: World) -> Reason:

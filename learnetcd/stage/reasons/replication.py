@@ -8,7 +8,7 @@ from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
-from learnetcd.stage.reasons.disks import is_lying, is_saved, lying_disk
+from learnetcd.stage.reasons.disks import is_saved, lying_disk
 from learnetcd.stage.reasons.reason import Reason
 
 APPEND = Reason(
@@ -120,7 +120,7 @@ def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:
         if member not in world.member_ids or is_saved(world, member, facts.index):
             continue
         missing = f"Entry {facts.index} is not on {member_name(member)}'s disk."
-        if is_lying(world, member):
+        if member in GroundTruth(world).lying_disks:
             return lying_disk(member, topic="unsound-commit").given(missing)
         return Reason("unsound-commit", states=COMMIT.states).given(missing)
     return None

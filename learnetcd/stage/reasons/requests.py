@@ -21,7 +21,8 @@ from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest, WatchResponse
-from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
@@ -72,8 +73,7 @@ WATCH = Reason(
 )
 UNKNOWN_WRITE = Reason(
     "unknown",
-    "A missing response is not a failure: for all the client knows, the write is in a log, and "
-    "has been committed or will be.",
+    "A missing response is not a failure: for all the client knows, the write may take effect.",
     "Raft §8",
 )
 LATE_WRITE = Reason(
@@ -81,9 +81,7 @@ LATE_WRITE = Reason(
     "The entry stayed in a log after its client stopped waiting, and is now committed.",
     "Raft §8",
 )
-UNKNOWN_READ = Reason(
-    "unknown", "This request needs a leader that has a majority. It is safe to send again."
-)
+UNKNOWN_READ = Reason("unknown", "The request changes no key, so it is safe to send again.")
 
 _PATHS = {
     "write": WRITE,
@@ -186,14 +184,23 @@ def _describe_obstacle(world: World, member: int) -> str:
     )
 
 
+def _describe_missing_commit(world: World) -> str:
+    """Say that the leader cannot serve reads yet (Raft §8), or return ""."""
+    leader = GroundTruth(world).leader
+    if not leader:
+        return ""
+    raft = world.member(leader).raft
+    if raft.log.term_at(raft.log.commit_index) == raft.term:
+        return ""
+    return f"{member_name(leader)} serves no reads until it commits an entry of term {raft.term}."
+
+
 def _no_response(record: ClientRecord, world: World) -> Reason:
-    reason = UNKNOWN_WRITE
-    if is_read(record.request):
-        has_timed_out = record.answer is not None and record.answer.error is not None
-        reason = UNKNOWN_READ
-        if not has_timed_out:
-            reason = Reason("unknown", "The connection has closed. It is safe to ask again.")
-    return reason.given(_describe_obstacle(world, record.member))
+    obstacle = _describe_obstacle(world, record.member)
+    if not is_read(record.request):
+        actual = RequestOutcomes(world).describe(record)
+        return UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")
+    return UNKNOWN_READ.given(obstacle or _describe_missing_commit(world))
 
 
 def _rejection(record: ClientRecord, world: World) -> Reason:

@@ -13,6 +13,7 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
+from learnetcd.text import join_with_and
 
 GUARDED = {
     elections.VoteGranted: ("grant_vote", "vote"),
@@ -83,9 +84,12 @@ def _culprit(world: World, invariant: str) -> str:
             return describe_disabled_rule(world, name)
     if truth.lying_disks:
         return (
-            f"{member_name(truth.lying_disks[0])}'s disk lies about its syncs. Raft assumes that "
-            "synced data survives a crash, so none of its rules can prevent this."
+            f"{member_name(truth.lying_disks[0])}'s disk has lied about its syncs. Raft assumes "
+            "that synced data survives a crash, so none of its rules can prevent this."
         )
     if len(truth.disabled_log_rules) == 1:
         return describe_disabled_rule(world, truth.disabled_log_rules[0])
+    if truth.disabled_log_rules:
+        names = join_with_and(f'"{name}"' for name in truth.disabled_log_rules)
+        return f"The rules {names} are off."
     return ""

@@ -422,7 +422,7 @@ export class Stage {
     const offersStartOver = Boolean(this.script.prompt?.is_exercise) && !this.#hostStartsOver;
     this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
     this.#undo.hidden = offersStartOver || !this.script.can_undo;
-    this.#why.hidden = !this.beat?.why || Boolean(this.script.is_guided);
+    this.#why.hidden = !(this.beat?.why || this.script.interactive) || Boolean(this.script.is_guided);
     const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
     const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
@@ -455,7 +455,7 @@ export class Stage {
 
   #explain() {
     const { beat } = this;
-    if (!beat?.why) return;
+    if (!beat) return;
     this.#hasEnded = false;
     this.pause();
     if (beat.verdicts) {
@@ -465,7 +465,7 @@ export class Stage {
       ]);
       return this.showVerdicts(true);
     }
-    const lines = beat.why.split("\n");
+    const lines = (beat.why || "This step has no further explanation.").split("\n");
     const offersCode = this.script?.interactive && this.#code.element.hidden;
     this.#popup.open("Explanation", [
       ...explanation({

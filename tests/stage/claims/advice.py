@@ -23,6 +23,10 @@ def _follow(future, advice):
         case ["writing", "a", "key"]:
             probes = [future.write(leader) for leader in future.leaders()]
             return any(probe in world.clients for probe in probes)
+        case ["removing", name]:
+            member = int(name.removeprefix("S"))
+            rafts = [world.member(leader).raft for leader in future.leaders()]
+            return future.has_quorum() and any(member in one.configuration.members for one in rafts)
         case [verb, name, *_]:
             member = int(name.removeprefix("S"))
             steps = {

@@ -6,6 +6,7 @@ These checks assume Raft's guarantees, so they end when a run gives those up. Th
 (`reasons`), of advice and of animations (`frames`) cover the whole run.
 """
 
+import re
 from collections import Counter
 
 from learnetcd.session.explain.subjects import Subject
@@ -14,6 +15,9 @@ from tests.stage.claims.advice import can_follow
 from tests.stage.claims.frames import check_animations
 from tests.stage.claims.reasons import Words, check_reasons
 from tests.stage.claims.record import Record, is_answered, observed, written
+
+UNEVENTFUL = "Time passes|change nothing|nothing to heal"
+"""Only captions with these words need no reason."""
 
 
 class FalseClaimError(AssertionError):
@@ -66,6 +70,7 @@ class Audit:
     def check_beat(self, beat, before):
         self._beats.append(beat)
         self.expect("caption fits", not beat.caption.endswith("…"), beat.caption)
+        self.expect("has a reason", beat.why or re.search(UNEVENTFUL, beat.caption), beat.caption)
         _, _, advice = beat.caption.rstrip(".").partition(" Try ")
         if advice:
             self.expect("advice", can_follow(self.record, advice), beat.caption)

@@ -10,6 +10,8 @@ class Moment:
         self.events = []
         self.earlier_events = []
         self.decision = None
+        self.liars = set()
+        """The members whose disks have ever been told to lie."""
         self.world = world.fork(tracer=lambda member, event: self.events.append((member, event)))
 
     def advance(self, decision):
@@ -17,6 +19,8 @@ class Moment:
         self.events = []
         self.decision = decision
         self.world.decide(decision)
+        if self.has("FailDisk", fault="lying"):
+            self.liars.add(decision.member)
 
     def has(self, name, at=None, **fields):
         """Whether this step is a decision, or has an event, of the class with this name."""

@@ -46,7 +46,7 @@ def is_down(now, member):
     return not now.world.alive(member)
 
 
-@premise("<member> (?:responds to|rejects|receives|acknowledges|executes)")
+@premise("<member> (?:responds to|rejects|receives|acknowledges(?! nothing)|executes)")
 def is_running(now, member):
     return now.world.alive(member)
 
@@ -130,6 +130,12 @@ def is_elected_by(now, leader, voters):
     return now.has("BecameLeader", leader, voters=tuple(voters))
 
 
+@premise("<member> serves no reads until it commits an entry of term <number>")
+def has_not_committed(now, leader, term):
+    raft = now.raft(leader)
+    return raft and raft.term == term != raft.log.term_at(raft.log.commit_index)
+
+
 @premise("With CheckQuorum")
 def checks_quorum(now):
     return any(raft.config.check_quorum for raft in now.rafts())
@@ -173,9 +179,14 @@ def is_not_saved(now, index, member):
     return not now.has_saved(member, index)
 
 
-@premise("<member>'s disk (?:lies|has saved nothing|now reports)")
+@premise("only <number> disks? really saved .*\nEntry <number>")
+def is_on_this_many_disks(now, copies, index):
+    return copies <= sum(now.has_saved(member, index) for member in now.world.member_ids)
+
+
+@premise("<member>'s disk (?:has lied|has saved nothing|now reports)")
 def disk_lies(now, member):
-    return now.disk_fault(member) == "lying"
+    return member in now.liars
 
 
 @premise("<member>'s disk is full")
@@ -255,7 +266,7 @@ def took_else(now):
     return any(not result.succeeded for _, result in now.responses("TxnResponse"))
 
 
-@premise("Every comparison holds|transaction(?:: it)? succeeds")
+@premise("[Ee]very comparison holds|transaction succeeds")
 def took_then(now):
     return any(result.succeeded for _, result in now.responses("TxnResponse"))
 

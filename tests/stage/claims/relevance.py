@@ -15,7 +15,7 @@ class Concern(NamedTuple):
 
 SENDS = r"sends?\b|asks?\b|receives"
 READS = rf"{SENDS}|get|read|no key|responds|returns|serves|waits|list|There is no|transaction"
-SUCCEEDS = "OK|writes?|acknowledges|responds|succeeds|delete"
+SUCCEEDS = "OK|writes?|acknowledges|respon|succeeds|delete"
 FAILS = "reject|cannot renew|no such lease|gets?|need|responds to"
 ANSWERED = "RequestAnswered LocalReadAnswered"
 
@@ -28,7 +28,9 @@ CONCERNS = [
     Concern("neither wins nor hears", "times? out|tries again", "ElectionStarted"),
     Concern("With PreVote", "pre-vote|would vote|starts? term"),
     Concern("To transfer leadership", "transfer|TimeoutNow|starts? term"),
-    Concern("votes at most once|stopped S.'s vote", "votes? for", "VoteGranted"),
+    Concern(
+        "votes at most once|would grant this vote|stopped S.'s vote", "votes? for", "VoteGranted"
+    ),
     Concern("one vote per term", "already voted", "VoteRefused"),
     Concern("election is over", "a leader", "VoteRefused"),
     Concern("rejects a log that is behind", "is behind|gives? up", "VoteRefused ElectionLost"),
@@ -46,7 +48,7 @@ CONCERNS = [
     Concern("An entry in memory", "receive", "EntriesAccepted"),
     Concern("committed only when", "cannot commit|not committed"),
     Concern("committed once the leader knows|stopped S.'s commit", "majority has"),
-    Concern("is not on S.'s disk", "not on disk", "EntryCommitted"),
+    Concern("is not on S.'s disk", "not on disk|really saved", "EntryCommitted"),
     Concern("only indirectly", "earlier term", "CommitHeldBack"),
     Concern("only for entries of its own term", "also commits", "EntryCommitted"),
     Concern("another leader has committed", "does not know"),
@@ -59,7 +61,7 @@ CONCERNS = [
     Concern("A snapshot contains", "snapshot"),
     Concern("applies an entry only once", "applies|store now has"),
     # Faults
-    Concern("disk lies", "disk|WAL|commits"),
+    Concern("disk has lied", "disk|WAL|commits"),
     Concern("loses its memory|system's cache", "crashes|shuts down", "Crash"),
     Concern("Elections and commits need", "No majority|no side|Without a majority"),
     Concern("between two sectors|cannot write its WAL", "fails|torn", "Crash MemberStopped"),
@@ -77,18 +79,20 @@ CONCERNS = [
     Concern("Without the rule", "safety rule", "SetRule"),
     # Membership
     Concern("A membership change is", "membership|add|remove|change|[+-]S|OK"),
+    Concern("A removed member", "removed", "Crash"),
     Concern("its own removal", "no longer a voter", "LeaderSteppedDown"),
     Concern("must not overlap", "no-op instead", "ChangeRefused"),
     Concern("During joint consensus", "the old and the new"),
     Concern("A learner receives", "acknowledge", "EntriesAccepted MatchAdvanced"),
     # Leases
-    Concern("never granted", rf"{FAILS}", ANSWERED),
+    Concern("never granted", f"{FAILS}|no lease", ANSWERED),
     Concern("has a TTL of", "lease|OK", ANSWERED),
-    Concern("how much time a lease has left", "lease|TTL|responds|keep"),
+    Concern("how much time a lease has left", "lease|TTL|responds|renewal"),
     Concern("countdowns again", "restarts every lease", "BecameLeader"),
     Concern("The put attaches", SUCCEEDS, ANSWERED),
+    Concern("the store deletes its keys", "ends|revoke", "LeaseEnded"),
     Concern("No renewal", "expired|ends|revokes?", "LeaseTimeUp LeaseEnded"),
-    Concern("has revoked lease", "revoke|ends|OK", "LeaseEnded"),
+    Concern("has revoked lease", "revo|ends|OK", "LeaseEnded"),
     Concern("unless a client renews it", "Time passes"),
     Concern("when a TTL ends", "expire", "KeysExpired"),
     # Requests
@@ -101,7 +105,7 @@ CONCERNS = [
     Concern("Compaction removes the versions", "compact|history|OK"),
     Concern("request fails because|has no key|a condition|only create|latest events", FAILS),
     Concern("connection was refused", "is down", "Submit"),
-    Concern("missing response|safe to (send|ask) again", "times out|no response|Timeout"),
+    Concern("missing response|safe to send again", "times out|no response|Timeout"),
     Concern("stopped waiting", "after all"),
     Concern("may have been replaced|stopped S.'s read", "read .*proceed", "ReadIndexGiven"),
     Concern("linearizable read|local .* read|quorum read|lease reads|old versions", READS),

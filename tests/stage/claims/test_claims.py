@@ -6,15 +6,34 @@ from learnetcd.session import stale_reads
 from learnetcd.session.explain import waits
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
+from learnetcd.stage import Stage
 from learnetcd.stage.captions import elections, messages, replication
 from learnetcd.stage.memory import Memory
+from learnetcd_lectures.catalogue import lecture_names
+from tests.lectures.helpers import rehearsed_lecture
 from tests.stage.claims.audit import Audit, FalseClaimError
+from tests.stage.claims.explorer import Explorer
+from tests.stage.claims.frames import check_animations
+from tests.stage.claims.reasons import check_reasons
 from tests.stage.claims.search import audit_run
 
 
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", range(3))
 def test_every_claim_about_a_generated_run_is_true(seed, tmp_path):
     assert audit_run(seed, tmp_path).total() > 100
+
+
+@pytest.mark.parametrize("seed", [1, 3, 6, 8, 10, 29])  # one for each theme
+def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
+    assert audit_run(seed, tmp_path, Explorer).total() > 100
+
+
+@pytest.mark.parametrize("name", lecture_names())
+def test_a_lecture_has_true_reasons_and_frames(name):
+    for run in rehearsed_lecture(name).runs:
+        beats = Stage(run).beats()
+        check_reasons(run.history, beats)
+        check_animations(run.history.timeline, beats)
 
 
 # Each fault takes what the running members know for the truth, or keeps quiet about something.

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from learnetcd.core.member.request import Method, ReadKind
+from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.history import Present
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
+from learnetcd.stage.captions.requests import describe_request
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stage.pictures.contents import fit
@@ -93,11 +95,12 @@ def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: 
     """Say what has just happened to a call."""
     bar = (f"call {call.id}",)
     member = f"S{call.record.member}"
-    request = Noun(call_text(call), "entry", bar)
+    words = call_text(call) if call.request else describe_request(call.record)
+    request = Noun(words, "entry", bar)
     if call.is_pending:
         template = "{client} {client:send} {request} to {member}, and {client:wait}."
         return compose(template, client=client, request=request, member=member)
-    if call.has_unknown_outcome and call.is_read:
+    if call.has_unknown_outcome and is_read(call.record.request):
         template = "{client} {client:get} no response from {member}, and {client:learn} nothing."
         return compose(template, client=client, member=member)
     if call.has_unknown_outcome:
@@ -113,6 +116,8 @@ def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: 
         return compose(template, member=member, request=request)
     if call.is_rejected:
         template = "{member} rejects {request}, so nothing changes."
+        if call.record.outcome == "done":  # a failed comparison, or nothing to delete
+            template = "{member} responds that {request} changes nothing."
         return compose(template, member=member, request=request)
     if call.request is None:
         template = "{client} {client:get} a response to {request} from {member}."

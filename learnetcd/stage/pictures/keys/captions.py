@@ -10,7 +10,10 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseGrantResponse,
     LeaseKeepAliveResponse,
     LeaseRevokeRequest,
+    LeaseTimeToLiveResponse,
 )
+from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.labels import lease_label
@@ -99,7 +102,7 @@ def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
         return say(template, reason, who=who, lost=lost)
     record = exchange.record
     if record.is_connection_refused:
-        template = "S{member} is down, so {who:'s} connection is refused."
+        template = "{who:'s} connection is refused, because S{member} is down."
         sentence: str = compose(template, who=who, member=record.member)
     else:
         sentence = _describe_request(run, who, exchange)
@@ -113,6 +116,8 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
         action = "run a transaction" if exchange.kind == "transaction" else exchange.text
         template = "{who} {who:ask} S{member} to {action}."
         return compose(template, who=who, member=record.member, action=action)
+    if record.outcome == "unknown" and is_read(record.request):
+        return compose("{who} {who:get} no response from S{member}.", who=who, member=record.member)
     if record.outcome == "unknown":
         template = "{who} {who:get} no response, and cannot know whether the request took effect."
         return compose(template, who=who)
@@ -148,9 +153,14 @@ def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
     existing = [version for version in read.seen if version.value is not None]
     total = getattr(read.response, "count", len(existing))  # only v3 reports a count
     compared = read.seen[:MAX_COMPARED_KEYS]
+    # A linearizable read may miss a write that overlaps it, and is still correct.
+    is_local = requests.request_kind(read.record.request) == "local-read"
+    may_be_stale = is_local or missed_change(run.situation.world, read.record)
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
-    elif any(beliefs.superseding_revision(run.store, version) for version in compared):
+    elif may_be_stale and any(
+        beliefs.superseding_revision(run.store, version) for version in compared
+    ):
         ending = f" on S{read.record.member}, but that is out of date."
     else:
         ending = "."
@@ -189,6 +199,9 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
             return compose(
                 template, who=who, lease=lease_label(lease), duration=count(ttl, "second")
             )
+        case LeaseTimeToLiveResponse(ID=lease, grantedTTL=0), _:
+            template = "{who} {who:learn} that there is no lease {lease}."
+            return compose(template, who=who, lease=lease_label(lease))
         case _, LeaseRevokeRequest(ID=lease):
             template = "{who} {who:revoke} lease {lease}, which deletes its keys."
             return compose(template, who=who, lease=lease_label(lease))
@@ -213,7 +226,7 @@ def _describe_ended_lease(run: Run) -> Caption | None:
             if not isinstance(event, LeaseEnded):
                 continue
             ends = f"Lease {lease_label(event.lease)} ends"
-            reason = leases.ended(event.lease, step)
+            reason = leases.ended(event.lease, step, run.situation.world)
             if event.keys and event.revision > run.revision_before:
                 keys = count(len(event.keys), "key")
                 if len(event.keys) == 1:

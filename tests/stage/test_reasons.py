@@ -1,0 +1,120 @@
+"""Each "why?" answers its caption, in every picture."""
+
+from dataclasses import replace
+
+import pytest
+
+from learnetcd import Cluster
+from learnetcd.session.session import Subject
+from learnetcd.stage import Stage
+from tests.lectures.helpers import rehearsed_lecture
+from tests.stage.claims.advice import can_follow
+from tests.stage.claims.reasons import check_reasons
+from tests.stage.claims.record import Record
+from tests.stage.test_captions import WRITTEN, play
+
+LEASED = "v3 lease S1 grant 2 id:7; v3 put S1 k=1 lease:7"
+LYING = "disk S1 lying; partition 12|3; put S1 x=1; run 100 ms"
+LEARNER = "change S1 +S4 learner; start S4; run 500 ms; partition 14|23; put S1 x=1"
+S3_BEHIND = "partition 12|3; put S1 x=2; run 100 ms; crash S1; heal"
+
+
+def find(stage, words):
+    return [beat for beat in stage.beats() if words in beat.caption][-1]
+
+
+@pytest.mark.parametrize("picture", ["raft", "store", "member"])
+@pytest.mark.parametrize(
+    ("script", "caption", "reason"),
+    [
+        ("v3 put S1 k=1 lease:9", "lease not found", "Lease 9 has expired"),
+        ("v3 txn S1 if version(x)=0 then put x=1", "comparison fails", "the version of x is 1"),
+        ("v3 compact S1 2; settle; v3 get S1 x revision:1", "compact", "before revision 2"),
+        ("crash S1; put S1 x=1", "is down", "connection was refused"),
+    ],
+)
+def test_a_response_has_the_reason_for_its_result(picture, script, caption, reason):
+    stage = play(f"{WRITTEN}; {script}; run 50 ms")
+    stage.show(picture)
+    assert reason in find(stage, caption).why
+    check_reasons(stage.session.history, stage.beats())
+
+
+@pytest.mark.parametrize(
+    ("script", "caption", "reason"),
+    [
+        (f"{LEASED}; run 3 s", "lease 7 and delete", "No renewal of lease 7"),
+        (f"{LEASED}; v3 lease S1 revoke 7", "lease 7 and delete", "A client has revoked lease 7"),
+        (LEARNER, "a learner does not count", "a majority is 2 of S1, S2 and S3"),
+        ("crash S3; change S1 +S4", "no majority is left", "a majority is 3 of 4"),
+        (LYING, "only 1 disk", "S1's disk has lied"),
+        (f"{LYING}; crash S1; restart S1", "lost", "none of its rules"),
+        (f"{S3_BEHIND}; rule up-to-date off; time out S3", "votes for S3", "would have stopped"),
+        ("rule read-quorum off; put S1 x=1", "commits", "can never be lost"),
+    ],
+)
+def test_a_reason_names_what_is_particular_to_the_run(script, caption, reason):
+    assert reason in find(play(f"{WRITTEN}; {script}; run 100 ms"), caption).why
+
+
+@pytest.mark.parametrize(
+    ("script", "words", "change", "kind"),
+    [
+        (LYING, "only 1", {"caption": "A majority has x=1 on disk, so S1 commits it."}, "of_disks"),
+        (LYING, "only 1", {"why": "S2's disk has lied."}, "disk_lies"),
+        (LYING, "only 1", {"why": "S1's disk has lied, so it can never be lost."}, "is_guaranteed"),
+        ("crash S1; put S1 x=1", "is down", {"caption": "S1 responds to you."}, "is_running"),
+        ("crash S2", "crashes", {"why": "A paused process keeps its memory."}, "concerns"),
+        ("crash S2", "crashes", {"why": 'The rule "own-term" is off.'}, "concerns"),
+    ],
+)
+def test_the_check_finds_false_and_unrelated_words(script, words, change, kind):
+    stage = play(f"{WRITTEN}; {script}")
+    beat = replace(find(stage, words), **{"why": "", **change})
+    with pytest.raises(AssertionError, match=kind):
+        check_reasons(stage.session.history, [beat])
+
+
+@pytest.mark.parametrize(
+    ("fault", "repair"), [("full", "repairing S3's disk"), ("flipped", "removing S3")]
+)
+def test_the_advice_for_a_faulty_disk_works(fault, repair):
+    stage = play(f"{WRITTEN}; disk S3 {fault}; crash S3")
+    captions = [stage.next().beat.caption for _ in range(5)]
+    advice = {caption.rstrip(".").partition(" Try ")[2] for caption in captions} - {""}
+    timeline = stage.session.history.timeline
+    record = Record(timeline.setup)
+    record.follow(timeline, timeline.step)
+    assert repair in advice
+    assert all(can_follow(record, words) for words in advice)
+    assert not can_follow(record, "restarting S3")
+
+
+def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():
+    (run,) = rehearsed_lecture("election").runs
+    beat = find(Stage(run), "Both reject S2")
+    assert "S2's log is empty" in beat.why
+    assert {"entry-1-1", "entry-3-1"} <= set(beat.subjects)
+    assert "lease 7 expires" in find(Stage.open("v3-lock-lost"), "freezes").why
+
+
+def test_a_written_caption_that_names_no_event_has_no_reason():
+    assert find(Stage.open("reordered-acks"), "arrives last").why == ""
+
+
+def test_a_pre_candidate_is_ignored_by_a_member_that_hears_the_leader():
+    cluster = Cluster(3, profile="etcd-3.5")
+    cluster.put("x", "1")
+    cut_off, other = cluster.followers
+    cluster.cut(cluster.leader, cut_off)
+    cluster.run(5_000)
+    why = str(cluster.why(cut_off))
+    assert "pre-vote" in why
+    assert "voted for itself" not in why
+    assert f"{other.name} ignores the request" in why
+
+
+def test_a_silent_watch_is_explained_by_the_partition():
+    session = play(f"{WRITTEN}; watch S3 x; partition 12|3; put S1 x=2; run 100 ms").session
+    sentences = [sentence for _, sentence, _ in session.why(Subject.client(2)).lines]
+    assert "a network partition cuts S3 off from S1 and S2" in sentences
