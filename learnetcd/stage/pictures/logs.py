@@ -88,8 +88,6 @@ def _note(member: Member, frame: Frame) -> str:
         return " ".join(member.notes)
     if (member.id,) in frame.groups:
         return "cut off"
-    if replaced := [tile for tile in member.log if tile.was]:
-        return f"entry {replaced[0].index} was {clip(replaced[0].was)}"
     for message in frame.messages:
         if text := _describe_message(message, member, frame):
             return text
@@ -126,7 +124,9 @@ def _summary(frame: Frame) -> str:
     if frame.meters:
         owner = max((meter.owner for meter in frame.meters), key=lambda owner: terms[owner])
         meters = [meter for meter in frame.meters if meter.owner == owner]
-        parts += [f"{meter.heading} ({meter.text})" for meter in meters]
+        parts += [
+            f"{meter.heading} ({meter.text})" for meter in meters if meter.kind == meters[0].kind
+        ]
     if frame.clients:
         client = frame.clients[-1]
         parts.append(f"{client.name}: {clip(client.request)}, {client.status}")
