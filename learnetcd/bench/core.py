@@ -52,7 +52,7 @@ EXTRA_MODULES = ("learnetcd_tui.measure",)
 
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
-    print("Measuring; this takes about a minute.\n")
+    print("Measuring; this takes about two minutes.\n")
     figures = [*measure_rates(), *measure_long_run_cost(), *compare_with_pysyncobj()]
     figures += [*hooks.measure_rates(), *hooks.measure_many_runs(), *hooks.measure_growth()]
     figures += [*measure_seek(), *measure_memory(), *measure_determinism(args.seeds)]
