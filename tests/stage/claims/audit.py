@@ -12,7 +12,7 @@ from collections import Counter
 from learnetcd.session.explain.subjects import Subject
 from learnetcd.stage.sentence import Sentence
 from tests.stage.claims.advice import can_follow
-from tests.stage.claims.frames import check_animations
+from tests.stage.claims.frames import check_animations, merged_beats
 from tests.stage.claims.reasons import Words, check_reasons
 from tests.stage.claims.record import Record, is_answered, observed, written
 
@@ -83,6 +83,8 @@ class Audit:
         """Go through the run again in each of the other pictures, and then check all words."""
         history = self.session.history
         check_animations(history.timeline, self.stage.beats(), self.expect)
+        merged = merged_beats(self.stage, history.timeline.setup.seed)
+        check_animations(history.timeline, merged, self.expect)
         checks = {"store": self.check_store, "disk": self.check_disk, "history": self.check_history}
         for picture in (*checks, "member"):
             for passage in self.stage._outline.lazy_beats(picture):
