@@ -22,6 +22,7 @@ MAY_MEASURE_TIME = {
     # These outlast a timer of the real etcd, or follow a recording of it.
     *("conformance/clusters.py", "conformance/servers.py", "conformance/v3_cases.py"),
     *("ctl/v3_player.py", "oracle/test_in_flight.py", "oracle/test_our_data.py"),
+    "truth/real.py",
     # These outlast a timer of ours, to show that it has no effect.
     *("server/bootstrap/test_discovery.py", "server/transport/test_link.py"),
     *("server/v3/test_grpc_calls.py", "session/real/test_live.py"),

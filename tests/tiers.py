@@ -9,7 +9,7 @@ CI runs the quick tier and then the slow one, so every test runs.
 
 UNITS = {
     *("core", "etcd", "history", "paper", "scenarios", "session", "simulator"),
-    *("controller", "figures", "playground", "prompt", "python_api", "stage"),
+    *("controller", "figures", "playground", "prompt", "python_api", "stage", "truth"),
     *("test_architecture.py", "test_units.py"),
 }
 """The folders and files that hold unit tests. A test marked `outside` is not one."""

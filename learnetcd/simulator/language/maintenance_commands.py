@@ -135,7 +135,7 @@ FORMS: tuple[CommandForm, ...] = (
     CommandForm("disk S2 slow 400", "each of its fsyncs takes 400 ms from now on",
          rf"disk {MEMBER} slow {NUMBER}", _parse_slow_disk),
     CommandForm("track database size",
-         "let the database files grow, toward the setting `quota_bytes`",
+         "let the database files grow, as they do with the corrections",
          "track database size", lambda match: _measure_databases),
     CommandForm("fill S1 report", "overwrite a key until the database is almost full",
          rf"fill {MEMBER} (?P<key>\S+)", _parse_fill, advances_time=True),

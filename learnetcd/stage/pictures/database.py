@@ -2,8 +2,8 @@
 
     file    [ x=1 ] [ x=2 ] [ x=3 ] :free:|        the divider is the quota
 
-Each column is the room for one record. The simulator knows a file's size only after the scene
-command `track database size`.
+Each column is the room for one record. Without the corrections, a file has a size only after the
+scene command `track database size`.
 """
 
 from __future__ import annotations

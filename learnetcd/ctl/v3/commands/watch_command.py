@@ -10,6 +10,9 @@ It therefore misses no events unless that revision has been compacted.
 With `--interactive`, each line of stdin, such as `watch --prefix /jobs/`, begins another watch.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/watch_command.go; clientv3/watch.go.
+
+Differs: a watch also runs on a member that has no leader, where etcdctl ends it.
+
 Left out: the interactive `progress` command, which requests the store's current revision.
 """
 

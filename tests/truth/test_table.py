@@ -1,0 +1,50 @@
+"""Every front end does what real etcd does, or `differences` says why not.
+
+Each plays the whole table on the default cluster. With the profile `etcd-3.5` they take turns,
+unless `LEARNETCD_WHOLE_TRUTH=1`.
+"""
+
+import os
+from itertools import cycle, product
+
+import pytest
+
+from learnetcd import LiveCluster
+from tests.truth import table
+from tests.truth.differences import DIFFERENCES, expected_column
+from tests.truth.front_ends import FRONT_ENDS, send_from_python
+
+
+def columns():
+    every = list(product(table.SITUATIONS, FRONT_ENDS))
+    some = every
+    if not os.environ.get("LEARNETCD_WHOLE_TRUTH"):
+        some = zip(table.SITUATIONS, cycle(FRONT_ENDS))
+    return [(*pair, "paper") for pair in every] + [(*pair, "etcd-3.5") for pair in some]
+
+
+@pytest.mark.parametrize(("situation", "front_end", "profile"), columns())
+def test_a_front_end_does_what_etcd_does(situation, front_end, profile):
+    etcd = FRONT_ENDS[front_end](profile, table.quota_of(situation))
+    assert table.play(etcd, situation) == expected_column(situation, profile, front_end)
+
+
+def test_no_listed_difference_agrees_with_etcd():
+    recorded = table.recorded_table()
+    for difference in DIFFERENCES:
+        for situation, (row, cell) in product(difference.situations, difference.cells.items()):
+            assert recorded[situation].get(row) != cell, difference.reason
+
+
+@pytest.mark.outside
+def test_real_members_do_what_etcd_does_at_a_follower_during_a_failover():
+    recorded = table.recorded_table()["failover"]
+    with LiveCluster(3, autorun=False) as cluster:
+        for key, value in table.FIRST_WRITES:
+            cluster.put(key, value)
+        requests = table.client_requests(cluster.grant_lease(600), cluster.grant_lease(600))
+        member = cluster.followers[0]
+        cluster.leader.crash()
+        for row, request in requests.items():
+            if request.python:
+                assert table.outcome(send_from_python, cluster, member, request) == recorded[row]
