@@ -340,9 +340,16 @@ class Player:
         self.move(lambda: self.stage.seek(0))
 
     def switch_picture(self) -> None:
-        """Show the same step in the run's next picture."""
+        """Show the same step in the other picture: Raft's, or the run's own."""
         switch = self.stage.view().switch
-        if switch and self.move(lambda: self.stage.show(name)):
+        if switch is None:
+            self.controller.notice = "This run has only the picture of Raft so far."
+        else:
+            self.show_picture(switch.picture)
+
+    def show_picture(self, name: str) -> None:
+        """Show the same step in this picture."""
+        if self.move(lambda: self.stage.show(name)):
             self._has_switched_picture = True
             self._last_view = None
 
