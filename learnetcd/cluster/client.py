@@ -138,6 +138,7 @@ class ClientMethods:
         start = arguments.whole_number("revision", revision)
         message = WatchCreateRequest(*_key_range(key, prefix), start_revision=start)
         request = self._send(message, may_run=False)
+        request._wait_until_registered()
         if error := request.error:
             raise error
         return request

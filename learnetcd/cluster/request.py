@@ -99,6 +99,13 @@ class Request(Generic[Result]):
             self._runner.run_until(self._has_ended, limit_ms, failure)
         return self
 
+    def _wait_until_registered(self) -> None:
+        """Let a member that was just added join, and then accept or reject this watch."""
+        if self._record().answer or self._runner.is_in_hook or self.member.paused:
+            return
+        failure = f"`{self.command}` was not registered"
+        self._runner.run_until(lambda: self._record().answer, LIMIT_MS, failure)
+
     def _has_ended(self) -> bool:
         return not self._runner.world.clients.is_open(self._sent.request_id)
 

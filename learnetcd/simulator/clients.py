@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import ClassVar
 
 from learnetcd.core.member.request import (
     MemberResponse,
@@ -28,6 +29,7 @@ from learnetcd.core.member.request import (
 )
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.store.event import Event
+from learnetcd.core.tracing.event import Name, TraceEvent, member_name
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.fast_dataclass import fast_dataclass
 
@@ -86,6 +88,20 @@ class ClientRecord:
     def has_news(self, received: int) -> bool:
         """Whether a watch has more events than its client has received, or has ended."""
         return len(self.notices) > received or not self.watches
+
+
+@fast_dataclass(slots=True)
+class RequestQueued(TraceEvent):
+    """A request has reached a server whose member cannot handle it, or not yet."""
+
+    source: ClassVar[str] = "learnetcd.simulator.server.routing:receive"
+    citation: ClassVar[str] = "etcd 3.4 etcdserver/v3_server.go"
+    request_id: int
+    reason: str
+
+    def sentence(self, me: str, name: Name = member_name) -> str:
+        """Say why the request waits."""
+        return f"Request {self.request_id} reaches {me}, which {self.reason}."
 
 
 class Clients(Mapping[int, ClientRecord]):

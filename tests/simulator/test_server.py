@@ -71,7 +71,7 @@ def test_a_new_member_serves_according_to_the_role_that_it_has_yet_to_learn():
     assert cluster.add_member().put("x", "1") == 2
     learner = cluster.add_member(learner=True)
     with pytest.raises(RequestRejectedError, match="learner"):
-        learner.put("x", "2")
+        learner.watch("x")
     cluster.promote(learner)
     assert learner.put("x", "3") == 3
 
@@ -104,8 +104,7 @@ def test_the_machine_of_a_removed_member_can_be_added_again():
 
 
 def test_a_read_in_a_scene_without_a_no_op_gets_one():
-    session = Session.open("cut-leader", api="v3")
-    cluster = Cluster._of(session)
+    cluster = Cluster.from_scene("cut-leader")
     cluster.heal()
     cluster.put("y", "1")
     cluster.leader.crash()

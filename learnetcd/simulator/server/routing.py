@@ -18,7 +18,7 @@ Left out: the latency and the random loss of forwarding. It only needs a link th
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING
 
 from learnetcd.core.member import proposals
 from learnetcd.core.member.api_v3.v3_clients import build_response
@@ -28,32 +28,17 @@ from learnetcd.core.member.request import MemberResponse, Outcome, Request, V3Me
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
 from learnetcd.core.tracing.clients import RequestAnswered, RequestReceived, RequestTimedOut
-from learnetcd.core.tracing.event import Name, TraceEvent, member_name
+from learnetcd.core.tracing.event import member_name
 from learnetcd.core.wire.rpcpb.errors import NOT_FOR_LEARNERS, NOT_LEADER, RpcError
 from learnetcd.etcd.peer.leases import LeaseRequest
 from learnetcd.etcd.v3 import state
-from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.clients import ClientRecord, RequestQueued
 from learnetcd.simulator.decisions import Decision, Dispatch, Expire, ImpossibleDecisionError
 from learnetcd.simulator.machine import SERVER, DueKey
 from learnetcd.simulator.server import removals
 
 if TYPE_CHECKING:
     from learnetcd.simulator.world import World
-
-
-@fast_dataclass(slots=True)
-class RequestQueued(TraceEvent):
-    """A request has reached a server whose member cannot handle it, or not yet."""
-
-    source: ClassVar[str] = "learnetcd.simulator.server.routing:receive"
-    citation: ClassVar[str] = "etcd 3.4 etcdserver/v3_server.go"
-    request_id: int
-    reason: str
-
-    def sentence(self, me: str, name: Name = member_name) -> str:
-        """Say why the request waits."""
-        return f"Request {self.request_id} reaches {me}, which {self.reason}."
 
 
 # -- receiving ------------------------------------------------------------------------------------

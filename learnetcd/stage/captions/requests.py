@@ -20,9 +20,9 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_r
 from learnetcd.session.explain.v3_causes import is_missing_lease
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.session.stale_reads import missed_change
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.clients import ClientRecord, RequestQueued
 from learnetcd.simulator.disks.disk_faults import MemberStopped
-from learnetcd.simulator.server import routing
+from learnetcd.simulator.server import removals, routing
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import OPERATION_NOUNS, Caption, describe_operation, say
 from learnetcd.stage.frames import client_from_record
@@ -156,13 +156,15 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
         if leader == GroundTruth(world).leader or world.setup.others_outside:
             return SENDS + ", which forwards it to the leader."
         return SENDS + ", which forwards it to ex-leader {leader}."
-    if step.has(routing.RequestQueued) and record.request_id in world.clients.queued:
+    if step.has(RequestQueued) and record.request_id in world.clients.queued:
         return SENDS + f", which {routing.wait_reason(world, record)}."
     if record.outcome == "watching":
         return SENDS + " and {client:wait} for changes."
     if step.has(clients.LocalReadAnswered):
         return "{member} serves {request} from its local store: {response}."
     if record.is_connection_refused:
+        if removals.is_removed(world, record.member):
+            return SENDS + ", which has been removed."
         return SENDS + ", which is down."
     if record.outcome != "pending":
         return "{member} responds to {request} at once: {response}."

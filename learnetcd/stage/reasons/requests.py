@@ -25,6 +25,7 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_r
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons import faults, leases, membership, store
 from learnetcd.stage.reasons.reason import NO_REASON, Reason
@@ -211,6 +212,8 @@ def _rejection(record: ClientRecord, world: World) -> Reason:
         if is_read(record.request) and answer.error.code == KEY_NOT_FOUND:
             return _path(record, world)
         return store.v2_rejection(answer.error)
+    if removals.is_removed(world, record.member):
+        return membership.EXIT
     rule = (
         f"{member_name(record.member)} was not running, so the connection was refused. The request "
         "had no effect, and the client can safely send it to another member."
