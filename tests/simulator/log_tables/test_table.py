@@ -57,6 +57,8 @@ from learnetcd.simulator.log_tables.table import parse_stored_table, parse_table
         "(c)\nA 1 1 2\nB 1 1\nC 1 3",
         "S1: 1 1 2 / S2: 1 1 / 1 3",
         "Week two,,,\n,,,\nServer,1,2,3\nS1,1,1,2\nS2,1,1,\nS3,1,3,",
+        "Leader|1|1|2\nFollower 1|1|1\nFollower 2|1|3",
+        "index: 1|2|3\n1|1|2\n1|1\n1|3",
         "S1 - 1 1 2\nS2 - 1 1\nS3 - 1 3",
         "S1 -> 1 1 2\nS2 -> 1 1\nS3 -> 1 3",
         "- 1 1 2\n- 1 1\n- 1 3",
@@ -102,6 +104,10 @@ def test_a_row_can_be_down(text):
 
 def test_a_stored_table_keeps_a_row_that_would_now_be_a_title():
     assert parse_stored_table("Figure: 8 / S1: 1 / S2: 1").rows == ((8,), (1,), (1,))
+
+
+def test_all_logs_can_be_empty():
+    assert parse_table("S1:\nS2:").rows == ((), ())
 
 
 def test_row_names_are_kept_unless_they_name_the_members():

@@ -82,7 +82,8 @@ def _check_unnamed(row: Row, rows: list[Row]) -> None:
 
 def _check_cells(row: Row, heading: Row | None) -> None:
     """Reject `S1 | 3 | 1 1 2`, in which one column is probably no part of the log."""
-    if len(row.cells) < 3 or len(row.words) <= len(row.cells) - bool(row.name):
+    has_list = any(re.search(r"[0-9]\W*[ ,]\W*t?[0-9]", cell) for cell in row.cells[1:])
+    if len(row.cells) < 3 or not has_list:
         return
     if heading or any(cell.isdecimal() for cell in row.cells[1:]):
         raise UserError(f"Found more than one term in a cell of {row.quoted}. {EXPECTED}")

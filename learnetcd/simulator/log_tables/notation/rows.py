@@ -45,6 +45,7 @@ class Row:
     """The line as it was written."""
     cells: list[str] = field(default_factory=list)
     """Its cells, if it has more than one."""
+    words_in_first_cell: int = 0
     spans: list[range] = field(default_factory=list)
     """The columns of text that each word occupies, if only spaces separate them."""
     is_name_closed: bool = False
@@ -129,8 +130,9 @@ def _read_cells(cells: list[str]) -> Row:
         others.pop()
     row = _read_words(first)
     row.spans = []
-    if row.name and not row.is_name_closed and len(cells) > 1 and len(row.words) <= 1:
-        row = Row(clean_name(first), [], is_name_closed=True)
+    if row.name and not row.words and len(cells) > 1:
+        row.is_name_closed = True
+    row.words_in_first_cell = len(row.words)
     if others:
         row.cells = [first, *others]
     for cell in others:

@@ -37,6 +37,7 @@ def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
     """The rows that are logs, and the row of indexes if there is one."""
     if any(row.name and row.has_entries for row in rows):
         rows = [row for row in rows if row.name or row.words or row.is_down]  # no spacer rows
+    _find_column_of_names(rows)
     notes = _take_lines_above_heading(rows)
     for edge in (0, -1):
         while len(rows) > 1 and _is_note(rows[edge], _others(rows[edge], rows)):
@@ -256,6 +257,17 @@ def _is_consecutive(numbers: list[int]) -> bool:
 # -- the members ----------------------------------------------------------------------------------
 
 
+def _find_column_of_names(rows: list[Row]) -> None:
+    """Below `Leader | 1`, the cell `Follower 2` is a name. In `(a) 2 | 3`, the 2 is a term."""
+    has_column = any(row.cells and not row.words_in_first_cell for row in rows)
+    longer = [row for row in rows if row.name and row.words_in_first_cell]
+    if has_column and not any(series_of(row.name) for row in longer):
+        for row in longer:
+            if row.words_in_first_cell == 1 and _may_have_number(row):
+                row.extend_name()
+                row.is_name_closed = True
+
+
 def _find_numbers_in_names(rows: list[Row], heading: Row | None) -> None:
     """Move each number that counts the rows, as in `Follower 2 1 1`, into its row's name."""
     for name in dict.fromkeys(row.name for row in rows):
@@ -297,7 +309,7 @@ def _has_column_of_numbers(rows: list[Row], heading: Row | None) -> bool:
     if not _is_numbered(rows):
         return False
     if heading and heading.cells:
-        return not heading.cells[0].isdecimal()
+        return not heading.words_in_first_cell
     if heading:
         return bool(CORNER.fullmatch(heading.name)) or heading.text.startswith(",")
     return any(len(row.cells) == 2 and len(row.words) > 2 for row in rows)  # 2 | 1 1
