@@ -106,7 +106,8 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
             f"A table must be from 1 to {MAX_CHARACTERS:,} characters long, found {len(source):,}."
         )
     rows, heading = find_members([read_row(line) for line in read_lines(source)])
-    if rows and rows[0].name and not any(row.words or member_number(row.name) for row in rows):
+    has_log = any(row.words or row.is_name_closed or member_number(row.name) for row in rows)
+    if rows and rows[0].name and not has_log:
         raise UserError(f"Found no terms in {rows[0].name!r}. {EXPECTED}")
     return _build_table(rows, heading)
 

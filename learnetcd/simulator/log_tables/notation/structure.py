@@ -304,7 +304,7 @@ def _shares_a_noun(group: list[Row], rows: list[Row]) -> bool:
 
 
 def _has_column_of_numbers(rows: list[Row], heading: Row | None) -> bool:
-    if heading and heading.name and heading.is_underlined and heading.cells:
+    if heading and heading.is_underlined and heading.cells and not heading.words_in_first_cell:
         return all(not row.cells or row.cells[0] for row in rows)
     if not _is_numbered(rows):
         return False
