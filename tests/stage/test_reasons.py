@@ -65,7 +65,7 @@ def test_a_reason_names_what_is_particular_to_the_run(script, caption, reason):
         (LYING, "only 1", {"why": "S1's disk has lied, so it can never be lost."}, "is_guaranteed"),
         ("crash S1; put S1 x=1", "is down", {"caption": "S1 responds to you."}, "is_running"),
         ("crash S2", "crashes", {"why": "A paused process keeps its memory."}, "concerns"),
-        ("crash S2", "crashes", {"why": 'The rule "own-term" is off.'}, "concerns"),
+        ("crash S2", "crashes", {"why": 'The rule "vote-memory" is off.'}, "concerns"),
     ],
 )
 def test_the_check_finds_false_and_unrelated_words(script, words, change, kind):

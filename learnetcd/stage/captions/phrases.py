@@ -20,6 +20,7 @@ BOTH_MAJORITIES = "it needs both the old and the new majority."
 
 OPERATION_NOUNS = {
     r"txn": "the transaction",
+    r"-[^=]+": "the deletion",
     r"grant lease \S+": "the lease grant",
     r"revoke lease \S+": "the revocation",
     r"keep lease \S+ alive": "the renewal",

@@ -51,10 +51,10 @@ HELD_BACK = Reason(
 )
 INDIRECT_COMMIT = Reason(
     "indirect-commit",
-    "A leader counts copies only for entries of its own term. Once a majority has one of those, "
-    "all entries before it are committed too.",
+    "Committing an entry also commits all entries before it.",
     "Raft §5.4.2, Figure 8",
-    states=("own-term",),
+    guarantee="Those from earlier terms can commit in no other way, because a leader counts copies "
+    "only for entries of its own term.",
 )
 UNKNOWN_COMMIT = Reason(
     "unknown-commit",

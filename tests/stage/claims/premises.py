@@ -6,6 +6,7 @@ values in those words, and must pass at some step of the beat.
 
 import re
 
+from learnetcd.core.member.leases import now_ns
 from tests.stage.claims.moment import are_in_contact
 
 PLACEHOLDERS = {
@@ -292,6 +293,10 @@ def is_attached(now, key, lease):
 
 @premise("Lease <lease> has expired, was revoked, or was never granted")
 def is_missing(now, lease):
+    for member in map(now.world.member, now.world.alive_ids):
+        clock = member.v3.lease_clock
+        if clock and lease in clock.expired(now_ns(member)):
+            return True  # its revocation is not committed yet
     return any(store.leases.by_id.get(lease) is None for store in _stores(now))
 
 

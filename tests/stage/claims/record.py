@@ -3,6 +3,7 @@
 import re
 from contextlib import suppress
 
+from learnetcd.core.tracing.replication import EntryCommitted
 from learnetcd.session import stores
 from learnetcd.simulator import decisions
 from learnetcd.simulator.decisions import ImpossibleDecisionError
@@ -15,7 +16,7 @@ class Record:
     """A second world that follows the same decisions, and everything it has ever committed."""
 
     def __init__(self, setup):
-        self.world = World(setup)
+        self.world = World(setup, tracer=self._note_commit)
         self.committed = {}
         """By index."""
         self.applied = 0
@@ -34,8 +35,13 @@ class Record:
                 self.is_sound = False
         for member in map(self.world.member, self.world.alive_ids):
             self.applied = max(self.applied, member.applied_index)
-            for index in range(len(self.committed) + 1, member.raft.log.commit_index + 1):
-                self.committed[index] = member.raft.log.entry(index)
+
+    def _note_commit(self, member, event):
+        """A leader can commit and stop within one step, if its disk fails."""
+        if isinstance(event, EntryCommitted):
+            log = self.world.member(member).raft.log
+            for index in range(len(self.committed) + 1, event.last + 1):
+                self.committed[index] = log.entry(index)
 
     # -- the present ------------------------------------------------------------------------------
 
@@ -102,7 +108,7 @@ class Record:
 
     def fork(self):
         copy = Record.__new__(Record)
-        copy.world = self.world.fork()
+        copy.world = self.world.fork(tracer=copy._note_commit)
         copy.committed = dict(self.committed)
         copy.applied = self.applied
         copy.is_sound = self.is_sound
@@ -126,6 +132,10 @@ class Record:
                 self.decide(decisions.Restart(member))
             elif self.world.paused(member):
                 self.decide(decisions.Resume(member))
+        rafts = [self.world.member(member).raft for member in self.world.alive_ids]
+        listed = {member for raft in rafts for member in raft.configuration.members}
+        for member in sorted(listed - set(self.world.member_ids)):
+            self.decide(decisions.StartMember(member))
 
     def write(self, member):
         """Send a write, and return its ID."""

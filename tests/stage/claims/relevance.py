@@ -50,7 +50,7 @@ CONCERNS = [
     Concern("committed once the leader knows|stopped S.'s commit", "majority has"),
     Concern("is not on S.'s disk", "not on disk|really saved", "EntryCommitted"),
     Concern("only indirectly", "earlier term", "CommitHeldBack"),
-    Concern("only for entries of its own term", "also commits", "EntryCommitted"),
+    Concern("also commits all entries", "also commits", "EntryCommitted"),
     Concern("another leader has committed", "does not know"),
     Concern("carry the commit index", "is committed"),
     Concern("committed a conflicting entry", "never commit|conflicts"),
@@ -117,7 +117,6 @@ CONCERNS = [
     Concern('"(one-vote|up-to-date|vote-memory)" is off', "vote"),
     Concern('"sync-before-(reply|counting)" is off', "receive|acknowledge|commit|sync|WAL"),
     Concern('"(read-quorum|own-entry-before-read)" is off', READS),
-    Concern('"own-term" is off', "commit"),
     Concern('"leaders-clock" is off', "expire"),
     Concern('"torn-tail" is off', "torn|fails"),
 ]
