@@ -114,7 +114,7 @@ class Clients(Mapping[int, ClientRecord]):
         self._pending: dict[int, int] = {}  # request id -> position in `_records`
         self._watching: dict[int, int] = {}  # likewise, for open watches
         self.queued: dict[int, ClientRecord] = {}
-        """The pending requests that a server holds or has forwarded (see `server`)."""
+        """The pending requests that a server holds or has forwarded (see `routing`)."""
 
     def __getitem__(self, request_id: int) -> ClientRecord:
         low, high = self._records.start, self._records.end
