@@ -42,7 +42,10 @@ def _membership_changed(who: CaptionSubject, span: Span) -> Caption:
     running = [member for member in who.members if span.after.alive(member)]
     if not running:
         return say("{who} {who:adopt} the new membership.", CHANGE, who=who)
-    configuration = span.after.member(running[0]).raft.configuration
+    configurations = {member: span.after.member(member).raft.configuration for member in running}
+    configuration = configurations[running[0]]
+    # A member that is catching up may have applied an earlier change in the same beat.
+    who = CaptionSubject(*(member for member in running if configurations[member] == configuration))
     members = count(len(configuration.voters), "voter")
     if configuration.joint:
         members = "the old and new voters together"

@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.rules import DEFAULT_RULES
-from learnetcd.core.tracing import Verdict, elections, member_name, membership, replication
+from learnetcd.core.tracing import (
+    TraceEvent,
+    Verdict,
+    elections,
+    member_name,
+    membership,
+    replication,
+)
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
@@ -15,17 +23,28 @@ from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
 from learnetcd.text import join_with_and
 
+
+class Guarded(NamedTuple):
+    """A decision that a rule guards."""
+
+    event: type[TraceEvent]
+    """The trace event that carries the verdict."""
+    field: str
+    """The rule's field in `Rules`."""
+    noun: str
+
+
 GUARDED = {
-    elections.VoteGranted: ("grant_vote", "vote"),
-    replication.EntryCommitted: ("commit", "commit"),
-    replication.EntriesRemoved: ("truncate", "truncation"),
-    membership.ReadIndexGiven: ("serve_read", "read"),
+    "vote": Guarded(elections.VoteGranted, "grant_vote", "vote"),
+    "commit": Guarded(replication.EntryCommitted, "commit", "commit"),
+    "overwrite": Guarded(replication.EntriesRemoved, "truncate", "truncation"),
+    "read-index": Guarded(membership.ReadIndexGiven, "serve_read", "read"),
 }
-"""The trace events that carry a verdict, each with its field of `Rules` and a noun."""
+"""By topic."""
 
 
 def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | None:
-    """The reason for something in these steps that a disabled rule would have stopped."""
+    """The reason for a decision in these steps that a disabled rule would have stopped."""
     if not GroundTruth(world).disabled_rules:
         return None
     for step in steps:
@@ -35,18 +54,18 @@ def bypassed_rule(topic: str, steps: Iterable[Step], world: World) -> Reason | N
     return None
 
 
-def _bypass(topic: str, member: int, event: object, world: World) -> Reason | None:
+def _bypass(topic: str, member: int, event: TraceEvent, world: World) -> Reason | None:
+    guarded = GUARDED[topic]
     verdict = getattr(event, "verdict", None)
-    if type(event) not in GUARDED or not isinstance(verdict, Verdict):
+    if not isinstance(event, guarded.event) or not isinstance(verdict, Verdict):
         return None
-    field, noun = GUARDED[type(event)]
-    full_rule = getattr(DEFAULT_RULES, field)
+    full_rule = getattr(DEFAULT_RULES, guarded.field)
     disabled = {BROKEN_RULES[name].clause: name for name in world.config(member).rules.broken}
     for clause in full_rule.verdict(verdict.facts).unmet:
         if clause.name in disabled:
             text = (
                 f'The rule "{disabled[clause.name]}" is off. It would have stopped '
-                f"{member_name(member)}'s {noun}, because {clause.unmet(verdict.facts)}."
+                f"{member_name(member)}'s {guarded.noun}, because {clause.unmet(verdict.facts)}."
             )
             return Reason(topic, text, full_rule.citation)
     return None
@@ -64,8 +83,9 @@ def rule_switched(name: str, *, is_on: bool) -> Reason:
 def violation(span: Span) -> Reason:
     """What the invariant checker has found, and what made that possible."""
     found = world_queries.violations(span.after)[-1]
-    if bypass := bypassed_rule("violation", span.causes, span.after):
-        return bypass.given(f"{found}.")
+    for topic in GUARDED:
+        if bypass := bypassed_rule(topic, span.causes, span.after):
+            return bypass._replace(topic="violation").given(f"{found}.")
     return Reason("violation", _culprit(span.after, found.name), "Raft Figure 3").given(f"{found}.")
 
 

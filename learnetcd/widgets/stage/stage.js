@@ -455,7 +455,7 @@ export class Stage {
 
   #explain() {
     const { beat } = this;
-    if (!beat) return;
+    if (!beat || (!beat.why && this.#why.hidden)) return;
     this.#hasEnded = false;
     this.pause();
     if (beat.verdicts) {

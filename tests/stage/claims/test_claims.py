@@ -23,7 +23,7 @@ def test_every_claim_about_a_generated_run_is_true(seed, tmp_path):
     assert audit_run(seed, tmp_path).total() > 100
 
 
-@pytest.mark.parametrize("seed", [1, 3, 6, 8, 10, 29])  # one for each theme
+@pytest.mark.parametrize("seed", [6, 8, 10, 29, 1084, 1124])  # one for each theme
 def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
     assert audit_run(seed, tmp_path, Explorer).total() > 100
 
