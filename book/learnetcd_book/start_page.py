@@ -181,6 +181,7 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
         lost=(),
         arrived=(),
         meters=(),
+        marks=(),
         shows_terms=False,
         first_index=1,
         last_index=_MAX_WRITES,
