@@ -67,8 +67,10 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         reason = reasons.RETRY.given(describe_reach(span.before, member))
     if not isinstance(step.decision, decisions.FireTimer | decisions.Campaign):
         template = "{who} {who:start} term {term} and {who:request} votes."
-        is_transfer = step.packet and isinstance(step.packet.message, TimeoutNow)
-        reason = reasons.TRANSFER if is_transfer else reasons.PRE_VOTE
+        reason = reasons.PRE_VOTE
+        if step.packet and isinstance(step.packet.message, TimeoutNow):
+            template = "To take over the leadership, {who} {who:start} term {term} at once."
+            reason = reasons.TRANSFER
     elif who.is_plural:
         template = "{who} time out together, and each votes for itself."
     elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):

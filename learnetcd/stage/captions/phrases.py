@@ -21,7 +21,7 @@ BOTH_MAJORITIES = "it needs both the old and the new majority."
 OPERATION_NOUNS = {
     r"txn": "the transaction",
     r"-[^=]+": "the deletion",
-    r"grant lease \S+": "the lease grant",
+    r"grant (a lease|lease \S+)": "the lease grant",
     r"revoke lease \S+": "the revocation",
     r"keep lease \S+ alive": "the renewal",
     r"get the TTL of lease \S+": "the TTL query",
@@ -88,7 +88,11 @@ def _describe_index(world: World, member: int, index: int) -> str:
     log = world.member(member).raft.log
     if not log.first_index <= index <= log.last_index:
         return f"entry {index}"
-    return describe_entry(log.entry(index))
+    noun = describe_entry(log.entry(index))
+    is_generic = noun in OPERATION_NOUNS.values()
+    if is_generic and index > log.first_index and describe_entry(log.entry(index - 1)) == noun:
+        return f"entry {index}"  # "the transaction" would be taken for the one before it
+    return noun
 
 
 def describe_entry(entry: Entry) -> str:

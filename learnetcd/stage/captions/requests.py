@@ -6,6 +6,7 @@ from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.tracing import (
     TraceEvent,
     clients,
+    member_name,
     membership,
     replication,
 )
@@ -56,7 +57,7 @@ def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
             case replication.ProposalDropped() if record.outcome == "pending":
                 template = SENDS + ", which has to drop it."
                 reason = Reason("request", f"It cannot accept the write, because {event.reason}.")
-    request = _request_noun(record, client)
+    request = _request_noun(record, client, span.before)
     return say(
         template,
         reason,
@@ -96,7 +97,7 @@ def response_caption(
         reason,
         member=member,
         client=client,
-        request=_request_noun(record, client),
+        request=_request_noun(record, client, span.before),
         response=clip(response, max_words=8, length=50),
     )
 
@@ -213,5 +214,10 @@ def _forwarded_to(step: Step) -> int:
     return 0
 
 
-def _request_noun(record: ClientRecord, client: Actor) -> Noun:
-    return Noun(describe_request(record), "plain", client.elements)
+def _request_noun(record: ClientRecord, client: Actor, world: World) -> Noun:
+    words = describe_request(record)
+    if world.alive(record.member):
+        for learner in world.member(record.member).raft.configuration.learners:
+            if words == f"add {member_name(learner)}":  # Raft promotes by adding it as a voter
+                words = f"promote {member_name(learner)}"
+    return Noun(words, "plain", client.elements)
