@@ -143,7 +143,7 @@ class AtPrompt:
     def wait_for_leader(self):
         return self.cluster.wait_for_leader().name
 
-    def wait_for_timeout(self, member):
+    def wait_for_leader_loss(self, member):
         self.cluster.run(seconds=3)
         self.faulty = member
 

@@ -171,7 +171,7 @@ class RealEtcd:
         leaders = {f"{int(self._status(name).get('leader', 0)):x}" for name in members}
         return next((name for name in members if leaders == {self._ids[name]}), None)
 
-    def wait_for_timeout(self, member):
+    def wait_for_leader_loss(self, member):
         wait_until(lambda: "leader" not in self._status(member))
         self._faulty.add(member)
 

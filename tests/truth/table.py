@@ -227,7 +227,7 @@ def at_isolated_leader(etcd, leader, follower):
 
 def _isolate(etcd, member):
     etcd.isolate(member)
-    etcd.wait_for_timeout(member)
+    etcd.wait_for_leader_loss(member)
     etcd.send(etcd.wait_for_leader(), put("k/read", "third"))
     return member
 
@@ -245,7 +245,7 @@ def with_follower_down(etcd, leader, follower):
 def without_quorum(etcd, leader, follower):
     etcd.crash(etcd.bystander)
     etcd.crash(leader)
-    etcd.wait_for_timeout(follower)
+    etcd.wait_for_leader_loss(follower)
     return follower
 
 
