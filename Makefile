@@ -23,7 +23,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
  On Debian: apt-get install $(2)"; exit 1; }
 
 .PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
-.PHONY: kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
+.PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
 .NOTPARALLEL:
 
 help:
@@ -32,17 +32,18 @@ help:
 	@echo "make fast         compile the core, which then runs two to four times as fast (needs a C compiler)"
 	@echo
 	@echo "make units        run the tests that use no process or socket"
-	@echo "make test         check style, types and spelling, and run all but the slow tests"
+	@echo "make test         check style, types and spelling, and run the quick tests"
 	@echo "make test-all     the same, with the slow tests (needs tmux)"
 	@echo "make tests        run selected tests: ARGS='tests/FILE.py -k WORD'"
 	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, zsh, fish, haproxy and npm)"
+	@echo "make site         build the site in build/site (needs npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
 	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
 	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
 	@echo "make fast-test    check that the compiled core behaves like the plain source"
 	@echo "make wheel        build the wheel, and try it in a fresh environment"
-	@echo "make long         run the long searches for bugs, for more than two hours"
+	@echo "make long         run the long searches for bugs, for more than three hours"
 	@echo
 	@echo "make format       format the code"
 	@echo "make picture      regenerate the notebooks and the README's pictures"
@@ -63,7 +64,10 @@ fast: $(VENV)/installed
 
 # --- checks; tests/tiers.py defines the tiers ---
 
-test: lint types spelling quick-tests
+# mypy uses one core, so it runs beside the tests.
+test: lint
+	@$(MAKE) --no-print-directory spelling types & checks=$$!;\
+	 $(MAKE) --no-print-directory quick-tests; status=$$?; wait $$checks && exit $$status
 
 test-all: test slow-tests
 
@@ -86,7 +90,7 @@ units: $(VENV)/installed-dev
 	$(PYTEST) --tier units -n 2 $(ARGS)
 
 quick-tests: $(VENV)/installed-dev
-	$(PYTEST) --tier quick $(ARGS)
+	$(PYTEST) --tier quick -n 2 $(ARGS)
 
 slow-tests: $(VENV)/installed-dev
 	$(call require,tmux,tmux)
@@ -95,9 +99,16 @@ slow-tests: $(VENV)/installed-dev
 tests: $(VENV)/installed-dev
 	$(PYTEST) $(ARGS)
 
-# The largest files start first, so that the two workers finish together.
-lab-test: $(VENV)/installed-dev
+BASE_URL ?= https://example.org/etcd
+SOURCE_URL ?= https://example.org/source
+
+site: $(VENV)/installed-dev
 	$(call require,npm,npm)
+	rm -rf build/site
+	$(BIN)/learnetcd site build/site --base-url $(BASE_URL) --source-url $(SOURCE_URL)
+
+# The largest files start first, so that the two workers finish together.
+lab-test: site
 	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
@@ -120,10 +131,10 @@ kubernetes-test: $(VENV)/installed-dev
 # The compiled modules, and a sample of their callers, whose arguments compiled code checks.
 # Tests marked `plain` replace a part of the core, so they cannot run on the compiled one.
 fast-test: $(VENV)/installed-dev fast
-	LEARNETCD_COMPILED=1 $(PYTEST) $(addprefix tests/,core etcd simulator determinism conformance\
-	 scenarios/test_scenes.py server/v3/test_handlers.py verification/test_model_checker.py\
-	 verification/test_swarm.py session/build_views session/explain figures/test_exports.py\
-	 prompt/test_prompt.py prompt/cluster/test_repairs.py stage/test_stage.py) $(ARGS)
+	LEARNETCD_COMPILED=1 $(PYTEST) --hypothesis-profile=brief $(addprefix tests/,core etcd simulator\
+	 determinism conformance scenarios/test_scenes.py server/v3/test_handlers.py\
+	 verification/test_model_checker.py verification/test_swarm.py session/build_views\
+	 figures/test_exports.py prompt/test_prompt.py prompt/cluster/test_repairs.py stage/test_stage.py) $(ARGS)
 
 # Tracing, which stops endless loops and marks the lines that ran, differs between Python versions.
 determinism: $(VENV)/installed
@@ -165,11 +176,13 @@ long: $(VENV)/installed-dev
 	$(PYTEST) -n 5 --freeze $$(date +%Y%m%d) tests/oracle
 	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
 	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/server/test_bad_input_layers.py
-	LEARNETCD_EXPERIMENT_SEEDS=5 $(PYTEST) tests/lessons/test_experiments.py
+	$(BIN)/python -m tests.simulator.histories.test_v3_linearizability 20000
+	LEARNETCD_WHOLE_TRUTH=1 $(PYTEST) tests/truth
+	LEARNETCD_TABLES=50000 $(PYTEST) tests/simulator/log_tables/test_spellings.py
 	LEARNETCD_SHELL_LINES=400 $(PYTEST) tests/oracle/test_shell.py
 	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/raft_lab/test_advice.py -k correct_design
-	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(PYTEST) $$(grep -rlE --include='test_*.py'\
-	 'tests.shipped import|import play_everything' tests)
+	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(MAKE) tests lab-test
+	$(MAKE) fast-test ARGS='--hypothesis-profile=ci tests/session/explain'
 
 # --- maintenance ---
 

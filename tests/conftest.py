@@ -7,6 +7,7 @@ import gc
 import os
 import signal
 import sys
+import time
 from collections.abc import Callable, Generator
 from pathlib import Path
 
@@ -32,6 +33,8 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 settings.register_profile("here", deadline=None, max_examples=40)
 # The same examples in each run, so that a failure belongs to the change that is tested.
 settings.register_profile("ci", deadline=None, derandomize=True, print_blob=True)
+# For tests that have already run, and are repeated on another Python or on the compiled core.
+settings.register_profile("brief", settings.get_profile("ci"), max_examples=10)
 settings.load_profile("ci" if IN_CI else "here")
 
 
@@ -92,9 +95,23 @@ def is_unit(item: pytest.Item) -> bool:
     return relative_path.parts[0] in tiers.UNITS and item.get_closest_marker("outside") is None
 
 
+def name_of(item: pytest.Item) -> str:
+    return f"{item.path.relative_to(TESTS).as_posix()}::{item.name}"
+
+
 def is_slow(item: pytest.Item) -> bool:
-    name = f"{item.path.relative_to(TESTS).as_posix()}::{item.name}"
-    return name.startswith(tiers.SLOW) and not name.startswith(tiers.SAMPLES)
+    name = name_of(item)
+    return not name.startswith(tiers.QUICK) or name.startswith(tiers.NOT_QUICK)
+
+
+def find_long_tests(items: list[pytest.Item]) -> set[pytest.Item]:
+    """Return the tests and the cases that only `make long` runs."""
+    names = {item: name_of(item) for item in items}
+    found = {item for item in items if names[item].startswith(tiers.LONG)}
+    for prefix, interval in tiers.SAMPLED.items():
+        cases = [item for item in items if names[item].startswith(prefix)]
+        found |= set(cases) - set(cases[::interval])
+    return found
 
 
 def needs_plain_source(item: pytest.Item) -> bool:
@@ -113,7 +130,7 @@ def enforce_tiers(event: str, arguments: tuple[object, ...]) -> None:
     if running_quick and event == "subprocess.Popen":
         program = Path(str(arguments[0])).name
         if program in tiers.SYSTEM_PROGRAMS:
-            raise AssertionError(f"{running_quick} runs {program}: add it to SLOW in tiers.py")
+            raise AssertionError(f"{running_quick} runs {program}: add it to NOT_QUICK in tiers.py")
 
 
 sys.addaudithook(enforce_tiers)
@@ -131,17 +148,47 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
         running_unit = running_quick = ""
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
+    """Record a test's own CPU time, which depends little on what else the machine is doing."""
+    start_s = time.process_time()
+    try:
+        return (yield)
+    finally:
+        cpu_s = time.process_time() - start_s
+        item.user_properties.append(("cpu_s", round(cpu_s, 2)))
+        if cpu_s > (tiers.SLOW_LIMIT_S if is_slow(item) else tiers.QUICK_LIMIT_S):
+            item.user_properties.append(("has_outgrown_tier", True))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    for report in terminalreporter.getreports("passed"):
+        properties = dict(report.user_properties)
+        if "has_outgrown_tier" in properties and not tiers.IS_LONG:
+            terminalreporter.line(
+                f"{report.nodeid} has outgrown its tier ({properties['cpu_s']} s of CPU time). "
+                "Make it cheaper, or move it in tests/tiers.py."
+            )
+
+
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=list(IS_IN_TIER), help="run only the tests of this tier")
     parser.addoption("--units", dest="tier", action="store_const", const="units", help="that tier")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """For the unit tests, do not even import the others."""
-    is_other = collection_path.parent == TESTS and collection_path.name not in tiers.UNITS
-    return (config.option.tier == "units" and is_other) or None
+    """Do not even import the files of other tiers. None leaves the decision to pytest."""
+    if TESTS not in collection_path.parents:
+        return None
+    path = collection_path.relative_to(TESTS)
+    if config.option.tier == "units" and path.parts[0] not in tiers.UNITS:
+        return True
+    if config.option.tier == "quick" and path.match("test_*.py"):
+        return None if path.as_posix().startswith(tiers.QUICK) else True
+    return None
 
 
+@pytest.hookimpl(trylast=True)  # sample the cases that `-k` has selected
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Leave out the other tiers, and the tests that cannot run on the compiled core."""
 
@@ -149,6 +196,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
         items[:] = filter(is_wanted, items)
 
+    if not tiers.IS_LONG:
+        long_tests = find_long_tests(items)
+        keep(lambda item: item not in long_tests)
     if compiled.is_enabled():
         keep(lambda item: not needs_plain_source(item))
     if config.option.tier:

@@ -5,7 +5,6 @@ so those tests play `drawn_names()`: a few runs that contain every picture and e
 `make long` sets LEARNETCD_EVERY_RUN=1, and then they play all.
 """
 
-import os
 from collections.abc import Callable, Iterator
 from dataclasses import fields, is_dataclass
 from functools import partial
@@ -19,8 +18,7 @@ from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.terminal.pages import played
 from tests.lectures.helpers import rehearsed_lecture
-
-EVERY_RUN = bool(os.environ.get("LEARNETCD_EVERY_RUN"))
+from tests.tiers import IS_LONG
 
 COVERING = (
     *("connection-refused", "grow-from-one", "joint-commit", "lease-pause", "old-snapshot"),
@@ -74,7 +72,7 @@ RUNS = dict(find_runs())
 
 
 def drawn_names() -> list[str]:
-    return [*(RUNS if EVERY_RUN else COVERING)]
+    return [*(RUNS if IS_LONG else COVERING)]
 
 
 def drawn_scenes() -> list[str]:

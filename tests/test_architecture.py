@@ -228,6 +228,7 @@ def package_of_import(imported: str) -> str | None:
     return "" if name == "__version__" else package_of(name)
 
 
+@cache
 def package_of(name: str) -> str:
     """The longest box that the name begins with; the first word of a name that has none."""
     if name in GROUPING_PACKAGES:

@@ -1,4 +1,4 @@
-"""`conftest.py` turns skips into failures in CI: a check that checks must itself be checked."""
+"""`conftest.py` fails a skipped test in CI, samples cases, and reports expensive tests."""
 
 from pathlib import Path
 
@@ -57,3 +57,42 @@ def test_a_skip_is_allowed_outside_ci(pytester: pytest.Pytester, monkeypatch: py
     monkeypatch.delenv("CI", raising=False)
     pytester.makepyfile(SKIPPING_TESTS)
     pytester.runpytest_subprocess().assert_outcomes(passed=1, skipped=2, xfailed=1)
+
+
+def test_a_test_that_has_outgrown_its_tier_is_reported_and_passes(pytester: pytest.Pytester):
+    pytester.makepyfile("""
+        from tests import tiers
+
+        def test_cheap():
+            pass
+
+        def test_expensive():
+            tiers.IS_LONG = False
+            tiers.SLOW_LIMIT_S = -1
+    """)
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(passed=2)
+    result.stdout.fnmatch_lines(["*::test_expensive has outgrown its tier*"])
+    result.stdout.no_fnmatch_line("*::test_cheap has outgrown*")
+
+
+@pytest.mark.parametrize(("every_run", "passed"), [("", 3), ("1", 8)])
+def test_only_make_long_runs_every_case(pytester: pytest.Pytester, monkeypatch, every_run, passed):
+    monkeypatch.setenv("LEARNETCD_EVERY_RUN", every_run)
+    pytester.makepyfile(
+        test_cases="""
+        import pytest
+        from tests import tiers
+
+        tiers.SAMPLED = {"test_cases.py::test_seed": 3}
+        tiers.LONG = ("test_cases.py::test_search",)
+
+        @pytest.mark.parametrize("seed", range(7))
+        def test_seed(seed):
+            pass
+
+        def test_search():
+            pass
+    """
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=passed)

@@ -29,11 +29,13 @@ def test_a_test_marked_outside_may_use_processes_and_sockets():
 
 @pytest.mark.outside
 def test_a_quick_test_runs_no_program_from_a_system_package():
-    with pytest.raises(AssertionError, match="runs tmux: add it to SLOW"):
+    with pytest.raises(AssertionError, match="runs tmux: add it to NOT_QUICK"):
         subprocess.run(["tmux", "-V"], check=True)
 
 
-@pytest.mark.parametrize("entry", [*tiers.SLOW, *tiers.SAMPLES, *sorted(tiers.UNITS)])
+@pytest.mark.parametrize(
+    "entry", [*tiers.QUICK, *tiers.NOT_QUICK, *tiers.LONG, *tiers.SAMPLED, *sorted(tiers.UNITS)]
+)
 def test_each_tier_entry_matches_a_test(entry: str):
     """An entry that a rename left behind would silently move its tests to another tier."""
     path, _, test = entry.partition("::")

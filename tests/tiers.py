@@ -1,11 +1,18 @@
 """The tiers of the test suite. `conftest.py` selects and enforces them.
 
-    units    use no process or socket                     make units
-    quick    everything that is not slow, units included  make test
-    slow     take long, or need a system package          make test-all
+    units    use no process or socket                         make units
+    quick    those that are listed in QUICK                   make test
+    slow     all others                                       make test-all
+    long     further seeds and combinations of the above      make long
 
-CI runs the quick tier and then the slow one, so every test runs.
+CI runs the quick tier and the slow one. Each entry below is a prefix of `path::name`, relative to
+this folder.
 """
+
+import os
+
+IS_LONG = bool(os.environ.get("LEARNETCD_EVERY_RUN"))
+"""Whether to run every case, as `make long` does."""
 
 UNITS = {
     *("core", "etcd", "history", "paper", "scenarios", "session", "simulator"),
@@ -20,80 +27,88 @@ STUDENT_CODE = "student_code"
 SYSTEM_PROGRAMS = {"chromium", "curl", "etcd", "etcdctl", "node", "npm", "pgrep", "ps", "tmux"}
 """Programs that a fresh machine may lack, so a quick test must not run them."""
 
-SLOW = (
-    # These have make targets of their own.
-    "real_kubernetes/",
-    "lab/",
-    "oracle/",
-    # These need a system package.
-    "ctl/test_v3.py::test_output_matches_the_recording[snapshot]",
-    "ctl/test_v3_locks.py::test_invalid_election_requests_return_etcd_errors",
-    "lessons/test_sandbox.py",
-    "recipes/test_demo_command.py",
-    "tui/test_live.py",
-    "tui/test_stage.py::test_learnetcd_tui_opens_on_the_stage",
-    "tui/test_terminal.py",
-    # These run many simulations.
-    "client/test_v3_client.py",
-    "client/test_watch.py",
-    "etcd/disk/test_crashes.py",
-    "recipes/test_plays.py",
-    "scenarios/test_broken.py",
-    "stage/test_debriefs.py::test_only_the_lines_of_the_repair_get_credit_and_its_result_lasts",
-    "stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn",
-    "student_code/test_adapters.py",
-    "student_code/test_divergence.py",
-    "simulator/disks/test_file_disk.py",
-    "raft_lab/",
-    "verification/",
-    "bench/",
-    # These work through the whole course.
-    "lectures/test_class_record.py",
-    "book/test_api_reference.py",
-    "book/test_book.py",
-    "book/test_listing_runs.py",
-    "book/test_site.py",
-    "lessons/test_chapters.py",
-    "lessons/test_chapters_with_servers.py",
-    "lessons/test_command.py",
-    "lessons/test_experiments.py",
-    "lessons/test_grading_process.py",
-    "lessons/test_notebooks.py::test_a_stored_notebook_has_the_cells_of_its_chapter",
-    "lessons/test_notebooks.py::test_every_cell_runs_from_top_to_bottom",
-    "lessons/test_notebooks.py::test_lab_writes_notebooks_into_the_lesson_folder",
-    "lessons/test_pages.py",
-    "book/test_printed_book.py",
-    "lessons/test_saved_work.py",
-    "lessons/test_the_tiny_edition.py",
-    "tui/test_play_everything.py",
-    "widgets/test_features_together.py",
-    "test_shipped_runs.py",
-    # These wait for real processes.
-    "cluster/",
-    "ctl/test_etcdctl.py",
-    "ctl/test_guides.py",
-    "ctl/test_v3_bad_members.py",
-    "ctl/test_on_our_server.py",
-    "ctl/test_v3_snapshot_files.py",
-    "examples/",
-    "server/local/test_local_cluster.py",
-    "server/test_bad_input.py",
-    "server/test_bad_input_layers.py",
-    "server/test_cluster.py",
-    "server/v3/test_unusual_requests.py",
-    "session/real/",
-    "tiny/test_cluster.py",
-)
-"""Prefixes of `path::name`, relative to this folder."""
-
-SAMPLES = (
+QUICK = (
+    "core/",
+    "etcd/",
+    "paper/",
+    # Other cheap tests.
+    "book/test_manual.py",
+    "cli/test_help.py",
+    "cli/test_old_command_line.py",
+    "code_view/",
+    "conformance/",
+    "ctl/test_command_line.py",
+    "ctl/test_flags.py",
+    "data_files/",
+    "history/",
+    "lectures/test_room",
+    "lessons/test_chapter_commands.py",
+    "lessons/test_lesson.py",
+    "prompt/shell/test_pasted_lines.py",
+    "python_api/test_cluster.py",
+    "scenarios/test_language.py",
+    "scenarios/test_scenes.py",
+    "server/http/",
+    "server/options/",
+    "session/build_views/",
+    "simulator/",
+    "stage/test_captions.py",
+    "tui/test_actions.py",
+    "tui/test_docs.py",
+    "tui/test_snapshots.py",
+    "test_architecture.py",
+    "test_text.py",
+    "test_units.py",
+    "test_waiting",
+    # The README's uses, each as a real program.
     "cluster/test_v3_survival.py",
-    "lessons/test_chapters.py::test_a_chapter_passes_lint[01_",
-    "lessons/test_chapters.py::test_a_chapter_passes_lint[08_",
-    "lessons/test_notebooks.py::test_every_cell_runs_from_top_to_bottom[01_",
-    "session/real/test_live.py::test_a_live_session_cannot_rewind",
-    "verification/test_crashes.py::test_no_crash_point_of_a_workload_loses_data[4]",
-    "verification/test_mutants.py",
-    "verification/test_swarm.py",
+    "python_api/test_manual.py",
+    "tui/test_main_uses.py",
 )
-"""Exceptions that keep a sample of the slow subjects in the quick tier."""
+"""Folders and files. Together with the linters, they must take about three minutes on two cores."""
+
+NOT_QUICK = (
+    "core/member/test_v3_backlog.py::test_watchers_get_the_same_events_with_any_limit",
+    "core/store/test_snapshot_json.py::test_long_values_are_read_one_by_one",
+    "etcd/disk/bolt/test_power_cuts.py",
+    "etcd/disk/test_crashes.py",
+    "server/http/test_streams.py",
+    "simulator/disks/test_file_disk.py",
+    "simulator/histories/test_v3_linearizability.py",
+    "simulator/log_tables/test_answers.py",
+    "simulator/test_timeline.py",
+    "simulator/test_wait_for_disk.py",
+)
+"""The expensive tests in those folders."""
+
+LONG = (
+    "book/test_book.py::test_the_whole_book",
+    "lab/test_class_proxy.py::test_a_class_votes_through_a_proxy[root",
+    "lab/test_stage.py::test_the_stage_is_small_readable_and_steady[1366",
+    "raft_lab/test_designs.py::test_each_mutant_that_is_listed_as_harmless",
+    "raft_lab/test_stages.py::test_the_variations_that_some_mistakes_build_on",
+)
+"""Only `make long` runs these."""
+
+SAMPLED = {
+    "core/member/test_v3_backlog.py::test_watchers_get_the_same_events_with_any_limit": 3,
+    "lab/test_class.py::test_every_question_fits_a_phone_and_a_laptop": 4,
+    "lectures/test_class_record.py::test_a_lecture_resumes_after_each_part": 8,
+    "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,
+    "python_api/test_events.py::test_a_hook_sees_what_the_trace_lists": 3,
+    "raft_lab/test_designs.py::test_a_variation_passes_the_scripted_tests": 4,
+    "raft_lab/test_designs.py::test_no_variation_hides_a_mistake": 4,
+    "raft_lab/test_stages.py::test_a_mistake_fails_first_in_its_own_stage": 4,
+    "recipes/test_plays.py::test_a_naive_recipe_breaks_under_exactly_the_listed_faults": 3,
+    "simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
+    "stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
+    "stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
+    "tui/test_stage.py::test_the_tour_survives_the_readmes_keys_in_any_order": 4,
+    "verification/test_swarm.py::test_correct_code_raises_no_alarm": 2,
+    "widgets/test_features_together.py::test_a_user_mixes_features": 3,
+}
+"""CI runs every nth case of these tests, and `make long` runs all."""
+
+QUICK_LIMIT_S = 5
+SLOW_LIMIT_S = 60
+"""A test that takes more CPU time than its tier's limit is reported, but still passes."""

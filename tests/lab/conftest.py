@@ -1,28 +1,26 @@
 """A real JupyterLab, and a real browser in front of it."""
 
-import fcntl
 import json
-import os
 import shutil
 import subprocess
 import sys
-import urllib.error
-import urllib.request
-from collections.abc import Callable
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from learnetcd_book import code_editor, python_runtime
-from tests.paths import ROOT
+from learnetcd_book.workspace import build_version
+from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
+from tests.lab.published import FOLDER
 from tests.processes import free_port_range
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.waiting import TIMEOUT_S
 
 expect.set_options(timeout=1000 * TIMEOUT_S)
 
-CHROMIUM = shutil.which("chromium") or shutil.which("google-chrome")
+BROWSERS = ("chromium-headless-shell", "chromium", "google-chrome")
+"""The first has no address bar, on which the others spend seconds for each new page."""
+CHROMIUM = next(filter(None, map(shutil.which, BROWSERS)), None)
 OFFLINE_BROWSER_FLAGS = (
     "--no-sandbox",
     "--disable-gpu",
@@ -58,43 +56,13 @@ def browser():
         browser.close()
 
 
-def build_once(factory: pytest.TempPathFactory, name: str, build: Callable[[Path], None]) -> Path:
-    """Return a folder that the first of pytest's workers to need it builds for all of them."""
-    root = factory.getbasetemp()
-    if "PYTEST_XDIST_WORKER" in os.environ:
-        root = root.parent
-    folder = root / name
-    with folder.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not folder.exists():
-            unfinished = factory.mktemp(name)
-            build(unfinished)
-            unfinished.rename(folder)
-    return folder
-
-
 @pytest.fixture(scope="session")
-def runtime(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Python and the code editor, to be copied to a site's `_static` folder."""
-
-    def build(folder: Path) -> None:
-        python_runtime.install_runtime(folder / "python")
-        code_editor.install_editor(folder / "editor")
-
-    return build_once(tmp_path_factory, "runtime", build)
-
-
-@pytest.fixture(scope="session")
-def sample_site(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The folder of a site with one page of each kind, built by Sphinx."""
-
-    def build(folder: Path) -> None:
-        # In a process of its own: Sphinx warns of changes to come in its extensions.
-        command = [sys.executable, "-m", "tests.lab.sample_site", folder]
-        subprocess.run(command, cwd=ROOT, check=True)
-        shutil.copytree(runtime, folder / "html" / "_static", dirs_exist_ok=True)
-
-    return build_once(tmp_path_factory, "sample", build) / "html"
+def published() -> Path:
+    """The folder of the real site. No test writes to it, because CI may publish it afterward."""
+    version = FOLDER / "_static" / "version.txt"
+    assert version.is_file(), "the site is missing: run `make site`"
+    assert version.read_text() == build_version(), "the site is out of date: run `make site`"
+    return FOLDER
 
 
 @pytest.fixture
@@ -171,26 +139,6 @@ def notebook(cells: list[str]) -> dict[str, object]:
         "nbformat": 4,
         "nbformat_minor": 5,
     }
-
-
-def isolated_environment(folder: Path) -> dict[str, str]:
-    """Nobody's settings, and a kernel that finds us."""
-    kinds = ("CONFIG", "DATA", "RUNTIME")
-    directories = {f"JUPYTER_{name}_DIR": str(folder / name.lower()) for name in kinds}
-    directories |= {
-        f"JUPYTERLAB_{name}_DIR": str(folder / name.lower()) for name in ("SETTINGS", "WORKSPACES")
-    }
-    path = os.pathsep.join([str(ROOT), *filter(None, sys.path)])
-    return os.environ | directories | {"HOME": str(folder), "PYTHONPATH": path}
-
-
-def wait_until_responding(url: str, timeout_s: float = TIMEOUT_S) -> None:
-    def responds() -> bool:
-        with suppress(urllib.error.HTTPError):
-            urllib.request.urlopen(url, timeout=TIMEOUT_S).close()
-        return True
-
-    wait_until(responds, "JupyterLab does not start", ignoring=OSError, timeout_s=timeout_s)
 
 
 @pytest.fixture

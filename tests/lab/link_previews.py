@@ -11,7 +11,7 @@ from playwright.sync_api import Page, sync_playwright
 
 from learnetcd.bench.site import serve_folder
 from tests.lab.conftest import OFFLINE_BROWSER_FLAGS
-from tests.lab.sample_site import INCIDENT
+from tests.lab.published import INCIDENT
 from tests.paths import ROOT
 from tests.waiting import TIMEOUT_S
 

@@ -1,4 +1,4 @@
-"""Pages with a stepper, as in the book and the site, without the minutes that Sphinx takes."""
+"""Pages with a stepper, as in the book, without the minutes that Sphinx takes."""
 
 from pathlib import Path
 
@@ -18,11 +18,11 @@ PAGE = """<!doctype html><meta charset="utf-8">
 <body data-theme="light" style="margin: 0">{body}"""
 
 
-def write_pages(folder: Path, bodies: dict[str, str], *, has_python: bool) -> None:
+def write_pages(folder: Path, bodies: dict[str, str]) -> None:
     """Write pages by their names, with the run `first-leader`."""
     session = pages.played(chapter_by_number(3).scene("first-leader"))
     command = "learnetcd tui --scene first-leader"
-    run = frames.run_script("first-leader", Stage(session), command, has_python)
+    run = frames.run_script("first-leader", Stage(session), command, has_python=False)
     texts = {
         **{name: PAGE.format(body=body) for name, body in bodies.items()},
         "_static/widget.css": page_style_sheet(),
@@ -30,7 +30,7 @@ def write_pages(folder: Path, bodies: dict[str, str], *, has_python: bool) -> No
             f"_static/{name}": (ROOT / "book/learnetcd_book/theme" / name).read_text("utf-8")
             for name in ("book.css", "playground.css")
         },
-        "_static/book.js": source_files.bundle_script(has_python=has_python),
+        "_static/book.js": source_files.bundle_script(has_python=False),
         "_static/version.txt": build_version(),
         "_static/runs/first-leader.js": run,
     }

@@ -14,7 +14,8 @@ from learnetcd_book.storyboards import storyboard_to_json
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
-from tests.shipped import drawn_runs
+from tests.shipped import RUNS, drawn_names
+from tests.tiers import IS_LONG
 
 PLAY = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 
@@ -46,7 +47,10 @@ settle
 
 def runs() -> Iterator[tuple[str, Session]]:
     yield "large numbers", played(parse("large-numbers", LARGE_NUMBERS))
-    yield from drawn_runs()
+    # `test_overlaps.py` draws all of them in a browser, with this machine's faster Python.
+    for name in drawn_names() if IS_LONG else drawn_names()[::3]:
+        for session in RUNS[name]():
+            yield name, session
 
 
 def requests() -> Iterator[tuple[str, dict[str, object], object]]:

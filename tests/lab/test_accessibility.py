@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, Response, expect
 
 from learnetcd.bench.site import serve_folder
-from tests.lab.sample_site import BASE_URL, CHAPTER, INCIDENT
+from tests.lab.published import BASE_URL, CHAPTER, INCIDENT
 from tests.paths import ROOT
 from tests.waiting import TIMEOUT_S
 
@@ -42,12 +42,12 @@ KINDS = {
 
 
 @pytest.fixture(scope="module")
-def context(browser: Browser, sample_site: Path) -> Iterator[BrowserContext]:
-    """One visitor of the sample site, so that later pages restore Python from its snapshot."""
+def context(browser: Browser, published: Path) -> Iterator[BrowserContext]:
+    """One visitor of the site, so that later pages restore Python from its snapshot."""
     if not AXE.is_file():
         subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=ROOT, check=True)
     with (
-        serve_folder(sample_site) as (address, _),
+        serve_folder(published) as (address, _),
         browser.new_context(base_url=address, reduced_motion="reduce") as context,
     ):
         context.set_default_timeout(1000 * TIMEOUT_S)

@@ -218,9 +218,7 @@ def test_widget_fits_any_width_and_reports_clicks_and_keys(page: Page, width: in
 @pytest.fixture
 def book_page(tmp_path: Path) -> str:
     """A page with one run, as the book has it: nothing but files."""
-    write_pages(
-        tmp_path, {"index.html": frames.collapsible_stepper("first-leader")}, has_python=False
-    )
+    write_pages(tmp_path, {"index.html": frames.collapsible_stepper("first-leader")})
     return (tmp_path / "index.html").as_uri()
 
 

@@ -9,7 +9,8 @@ from pathlib import Path
 from playwright.sync_api import Page, expect
 
 from learnetcd_lessons.content.chapter import chapter_by_number
-from tests.lab.conftest import free_port, isolated_environment, wait_until_responding
+from tests.lab.conftest import free_port
+from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.waiting import TIMEOUT_S, wait_until
 
 

@@ -16,7 +16,7 @@ from tests.lab.conftest import (
     REQUESTED_URLS,
     record_requests_and_errors,
 )
-from tests.lab.sample_site import CHAPTER
+from tests.lab.published import CHAPTER
 from tests.waiting import TIMEOUT_S
 
 REPAIR = (
@@ -27,8 +27,8 @@ REPAIR = (
 
 
 @pytest.fixture(scope="module")
-def address(sample_site):
-    with serve_folder(sample_site) as (address, _):
+def address(published):
+    with serve_folder(published) as (address, _):
         yield address
 
 
@@ -126,9 +126,5 @@ def test_the_picture_the_goal_and_the_prompt_stay_on_screen_together(page, addre
 
 def test_a_chapters_address_with_evening_leads_to_the_part_on_its_subject(page, address):
     old = f"{address}/{chapter_by_number(10).slug}.html?evening"
-    body = '<script defer src="_static/progress.js"></script>'
-    page.route(
-        lambda url: url == old, lambda route: route.fulfill(body=body, content_type="text/html")
-    )
     page.goto(old, wait_until="commit")
     expect(page).to_have_url(f"{address}/evening/conflict.html")

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Page
 
-from tests.lab.conftest import PAGE_ERRORS, free_port, stop, wait_until_responding
+from tests.lab.conftest import PAGE_ERRORS, free_port, stop
+from tests.lab.jupyter_processes import wait_until_responding
 from tests.lab.test_lab import save_screenshot
 
 SERVER_CODE = "from textual_serve.server import Server; Server({!r}, '127.0.0.1', {}).serve()"

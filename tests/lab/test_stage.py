@@ -316,7 +316,7 @@ def test_a_lessons_question_hides_the_run_until_a_member_is_picked(
     still_page: Page, tmp_path: Path
 ):
     exercise = exercise_by_id("3.1")[1]
-    write_pages(tmp_path, {"index.html": work_area_block("3.1", exercise)}, has_python=False)
+    write_pages(tmp_path, {"index.html": work_area_block("3.1", exercise)})
     still_page.goto((tmp_path / "index.html").as_uri())
     stage = still_page.locator(".le-stage")
     expect(stage.locator(".milliseconds:visible")).to_have_count(3)

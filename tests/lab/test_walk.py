@@ -11,7 +11,7 @@ from tests.lab.pages import write_pages
 
 @pytest.mark.parametrize("width", [390, 1200])
 def test_each_step_shows_its_line_and_its_reason(width, page, tmp_path):
-    write_pages(tmp_path, {"walk.html": walk_block().split("\n")[1]}, has_python=False)
+    write_pages(tmp_path, {"walk.html": walk_block().split("\n")[1]})
     page.set_viewport_size({"width": width, "height": 1300})
     page.emulate_media(reduced_motion="reduce")
     page.goto((tmp_path / "walk.html").as_uri())

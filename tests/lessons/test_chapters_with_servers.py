@@ -8,10 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd_lessons.authoring.lint import lint
 from learnetcd_lessons.checks import servers
 from learnetcd_lessons.content.chapter import Chapter, chapters
-from tests.lessons.test_chapters import starts_servers
+from tests.lessons.test_chapters import lint_sample, starts_servers
 from tests.warm import WarmProcess
 
 
@@ -24,4 +23,4 @@ def start_warm_process(args: list[str], folder: Path, log_path: Path, api: int =
 )
 def test_a_chapter_passes_lint(chapter: Chapter, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(servers, "start_learnetcd", start_warm_process)
-    assert lint(chapter) == []
+    assert lint_sample(chapter) == []

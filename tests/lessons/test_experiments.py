@@ -1,10 +1,10 @@
-"""Each conclusion that a chapter draws from its experiment holds, on other seeds as well.
+"""Each notebook runs once, prints what is stored, and supports its chapter's conclusions.
 
-The tests run the chapters' own cells. `make long` tries more seeds.
+`make long` also checks the conclusions on other seeds.
 """
 
-import os
 import re
+import shutil
 from functools import cache
 from itertools import pairwise
 from statistics import mean, median
@@ -14,36 +14,59 @@ import pytest
 from learnetcd import events
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.cell_runner import run, run_cell, run_plot
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
+from tests.lessons.notebook_runs import run_notebook
+from tests.tiers import IS_LONG
 
-OTHER_SEEDS = int(os.environ.get("LEARNETCD_EXPERIMENT_SEEDS", "1"))
+OTHER_SEEDS = 5 if IS_LONG else 0
 WITH_CELLS = [chapter.number for chapter in chapters() if code_cells(chapter)]
 
 
+@pytest.fixture(scope="module")
+def lessons_dir(template_folder, tmp_path_factory):
+    return shutil.copytree(template_folder, tmp_path_factory.mktemp("notebooks") / "raft")
+
+
+@pytest.fixture(scope="module")
+def notebook_run(lessons_dir):
+    """Return a function that gives the one run of a chapter's notebook."""
+    return cache(lambda number: run_notebook(chapter_by_number(number), lessons_dir))
+
+
 @cache
-def run_chapter(number, offset):
-    """Run the cells with `offset` added to their seeds. Return their names and their outputs."""
+def run_with_other_seeds(number, offset):
+    """Run a chapter's cells with `offset` added to their seeds, and return their names."""
     names = {}
-    outputs = []
     for cell in code_cells(chapter_by_number(number)):
         code = re.sub(r"seed=1\b", f"seed={1 + offset}", cell.code)
         code = re.sub(r"seeds = range\((\d+)\)", rf"seeds = range({offset}, {offset} + \1)", code)
-        if offset == 0 or not cell.is_plot:
-            outputs.append(run_cell(Cell(code), names))
-    return names, outputs
+        if not cell.is_plot:
+            run_cell(Cell(code), names)
+    return names
 
 
 @pytest.fixture(params=range(0, 1000 * OTHER_SEEDS + 1, 1000))
-def results(request):
-    return lambda number: run_chapter(number, request.param)[0]
+def results(request, notebook_run):
+    if request.param == 0:
+        return lambda number: notebook_run(number).names
+    return lambda number: run_with_other_seeds(number, request.param)
+
+
+@pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
+def test_every_cell_runs_from_top_to_bottom(chapter, notebook_run, lessons_dir):
+    assert notebook_run(chapter.number).displayed_count > 5
+    done = [id_ for id_, state in Progress.read(lessons_dir).by_id.items() if state.done]
+    assert done == [], "running the cells solves nothing"
 
 
 @pytest.mark.parametrize("number", WITH_CELLS)
-def test_the_stored_outputs_are_those_of_a_new_run(number):
+def test_the_stored_outputs_are_those_of_a_new_run(number, notebook_run):
     stored = stored_outputs(chapter_by_number(number))
     assert stored, "run `make picture`"
-    for (cell, old), new in zip(stored.items(), run_chapter(number, 0)[1], strict=True):
+    for cell, old in stored.items():
+        new = notebook_run(number).outputs[cell]
         if old.value is None or cell.is_plot:
             assert old.text == new.text, "run `make picture`"
         else:  # a reworded caption need not touch every chapter
@@ -56,8 +79,8 @@ def test_a_key_survives_its_leader(results):
     assert cluster.requests[-1].result() == "hello"
 
 
-def test_a_real_members_store_changes_after_the_commit():
-    path = [event.name for event in run_chapter(2, 0)[0]["path"]]
+def test_a_real_members_store_changes_after_the_commit(notebook_run):
+    path = [event.name for event in notebook_run(2).names["path"]]
     assert path[0] == "HttpRequestReceived"
     assert path[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
 
@@ -82,10 +105,10 @@ def test_the_papers_shortest_timeouts_can_be_measured_too(results):
     assert median(names["failover"]((12, 24), seed)[0] for seed in names["seeds"][:5]) < 1000
 
 
-def test_the_slider_draws_a_plot():
+def test_the_slider_draws_a_plot(notebook_run):
     (cell,) = [cell for cell in code_cells(chapter_by_number(3)) if cell.is_interactive]
     code = re.sub(r"@interact.*\n", "", cell.code) + "\nplot_downtimes(300)"
-    assert "without a leader" in run_plot(code, run_chapter(3, 0)[0]).text
+    assert "without a leader" in run_plot(code, notebook_run(3).names).text
 
 
 def test_availability_follows_the_formula_and_an_even_size_is_worse(results):

@@ -1,4 +1,4 @@
-"""The notebooks are what the chapters say, and run from top to bottom."""
+"""The notebooks match their chapters, and save their answers. `test_experiments.py` runs them."""
 
 import json
 import linecache
@@ -6,14 +6,13 @@ import re
 from pathlib import Path
 
 import pytest
-from matplotlib import pyplot
 
 from learnetcd.cli import main
 from learnetcd.extras import install_command
+from learnetcd.figures.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.grader import grade
-from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import lab, notebook
 from learnetcd_lessons.jupyter.cells import Lesson
 from tests.paths import ROOT
@@ -22,49 +21,29 @@ NOTEBOOKS = ROOT / "notebooks"
 EVERY_CHAPTER = pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
 
 
+@pytest.fixture
+def without_pictures(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Generate notebooks with blank pictures. The build of the site draws the real ones."""
+    blank = Figure(svg="", text="")
+    monkeypatch.setattr(notebook.drawing, "preview", lambda *_: blank)
+    monkeypatch.setattr(notebook.cells, "picture_of_scene", lambda *_: blank)
+    monkeypatch.setattr(notebook, "static_questions", lambda *_: ())
+    for cached in (notebook.collapsed_cells, notebook.appendix_text):
+        monkeypatch.setattr(notebook, cached.__name__, cached.__wrapped__)
+
+
 def sources(text: str) -> list[tuple[str, str]]:
     return [(cell["cell_type"], "".join(cell["source"])) for cell in json.loads(text)["cells"]]
 
 
 @EVERY_CHAPTER
+@pytest.mark.usefixtures("without_pictures")
 def test_a_stored_notebook_has_the_cells_of_its_chapter(chapter: Chapter):
     """Its outputs are not compared, so a change to a picture need not touch every notebook."""
     (path,) = NOTEBOOKS.glob(f"{chapter.number:02}_*.ipynb")
     assert path.name == notebook.file_name(chapter)
     stored = path.read_text(encoding="utf-8")
     assert sources(stored) == sources(notebook.notebook_text(chapter)), "run `make picture`"
-
-
-def run_cells(chapter: Chapter) -> list[object]:
-    """Run all cells in this process, and give what each would show."""
-    names: dict[str, object] = {}
-    outputs = []
-    text = notebook.notebook_text(chapter)
-    for number, cell in enumerate(json.loads(text)["cells"]):
-        if cell["cell_type"] != "code":
-            continue
-        code, name = "".join(cell["source"]), f"<cell {chapter.number}.{number}>"
-        linecache.cache[name] = (len(code), None, code.splitlines(keepends=True), name)
-        *_, last = code.rstrip().split("\n")
-        if last.startswith(("lesson.", "c")) and "=" not in last.split("(")[0]:
-            code = code.rstrip().removesuffix(last) + f"_ = {last}"
-        names["_"] = None
-        exec(compile(code, name, "exec"), names)
-        outputs.append(names["_"])
-    return outputs
-
-
-@EVERY_CHAPTER
-def test_every_cell_runs_from_top_to_bottom(
-    chapter: Chapter, lesson_folder: Path, monkeypatch: pytest.MonkeyPatch
-):
-    monkeypatch.chdir(folder.chapter_dir(lesson_folder, chapter))
-    pyplot.switch_backend("agg")
-    monkeypatch.setattr(pyplot, "show", pyplot.close)  # as in Jupyter, the next plot is a new one
-    outputs = [output for output in run_cells(chapter) if output is not None]
-    assert len(outputs) > 5
-    done = [id_ for id_, state in Progress.read(lesson_folder).by_id.items() if state.done]
-    assert done == [], "who only runs the cells has solved nothing"
 
 
 # --- what is typed in them ------------------------------------------------------------------------
@@ -213,6 +192,7 @@ def test_lab_inside_jupyterlab_starts_no_second_server(
     assert f"The notebooks are in {tmp_path}." in capsys.readouterr().out
 
 
+@pytest.mark.usefixtures("without_pictures")
 def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_path: Path):
     here = lab.prepare_folder(str(tmp_path / "raft"))
     notebooks = sorted(path.parent.name for path in here.glob("*/*.ipynb"))

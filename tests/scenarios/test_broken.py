@@ -12,6 +12,7 @@ from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_runner import play, with_broken_rule
 from learnetcd.verification.mutation.mutants import MUTANTS
+from tests.tiers import IS_LONG
 
 SCRIPT = Path(__file__).parent / "broken_members.py"
 PAIRS = [(name, broken) for name in scene_names() for broken in load_scene(name).fails_under]
@@ -42,6 +43,8 @@ def test_every_scene_fails_with_the_mutants_that_it_names():
     for name, broken in PAIRS:
         if not broken.startswith("rule "):
             scenes_by_mutant[broken].append(name)
+    if not IS_LONG:
+        scenes_by_mutant = dict(list(scenes_by_mutant.items())[::4])
     done = subprocess.run(
         [sys.executable, str(SCRIPT)],
         input=json.dumps(scenes_by_mutant),

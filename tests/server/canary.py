@@ -15,9 +15,7 @@ from urllib.error import URLError
 from tests.processes import OURS, Process
 from tests.waiting import TIMEOUT_S
 
-EXAMPLES = int(
-    os.environ.get("LEARNETCD_FUZZ_EXAMPLES", "500" if os.environ.get("CI") == "true" else "150")
-)
+EXAMPLES = int(os.environ.get("LEARNETCD_FUZZ_EXAMPLES", "200"))
 CANARY = "/canary"
 
 

@@ -15,11 +15,12 @@ from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.state import duration_s
 from tests.lectures.helpers import start_presentation
-from tests.shipped import EVERY_RUN, drawn_runs
+from tests.shipped import drawn_runs
+from tests.tiers import IS_LONG
 
 SMALL, LARGE = (80, 24), (120, 40)
-CHAPTERS = [chapter.number for chapter in chapters()] if EVERY_RUN else [1, 10, 19]
-LECTURES = lecture_names() if EVERY_RUN else ["election", "locks"]
+CHAPTERS = [chapter.number for chapter in chapters()] if IS_LONG else [10]
+LECTURES = lecture_names() if IS_LONG else ["election"]
 
 
 def press(app: Application, key: str) -> None:

@@ -1,20 +1,22 @@
-"""One small site for all tests of this folder."""
+"""Serves the site to the tests of this folder."""
 
+import shutil
 from collections.abc import Iterator
-from functools import partial
 from pathlib import Path
 
 import pytest
 
 from learnetcd.bench.site import serve_folder
-from tests.lab.conftest import build_once
 from tests.lab.site import pages
 
 
 @pytest.fixture(scope="session")
-def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The site's files."""
-    return build_once(tmp_path_factory, "site", partial(pages.build, runtime))
+def folder(published: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A copy of the site's files, with the excerpts."""
+    folder = shutil.copytree(published, tmp_path_factory.mktemp("site"), dirs_exist_ok=True)
+    pages.add_excerpts(folder)
+    pages.shorten_notebooks(folder)
+    return folder
 
 
 @pytest.fixture(scope="module")

@@ -1,25 +1,23 @@
-"""A small site with Python, built without Sphinx, and what its tests share."""
+"""What the site's tests share, and the excerpts that spare them from loading a whole chapter."""
 
 import json
-import shutil
 from pathlib import Path
 
-from learnetcd.session.session import Session
 from learnetcd_book import frames, listing_runs, notebook_lab
-from learnetcd_book.chapter_page import walk_block, work_area_block
-from learnetcd_book.playground_page import playground_element
-from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
+from learnetcd_book.chapter_page import transcript_name, work_area_block
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts
-from learnetcd_lessons.jupyter.notebook import code_cell
+from learnetcd_lessons.jupyter.notebook import code_cell, file_name
 from tests.lab import test_second_sitting as sitting
 from tests.lab.conftest import notebook
-from tests.lab.pages import write_pages
+from tests.lab.pages import PAGE
 
 PYTHON_MS = 120_000
 """Python's start takes some seconds, and more on a busy machine."""
 
 INCIDENT, NODE_INCIDENT = "on-call-slow-writes", "on-call-kubeadm-restore"
+CLUSTER_NOTEBOOK = file_name(chapter_by_number(1))
+COURSE_NOTEBOOK = file_name(chapter_by_number(3))
 
 GRANT_VOTE = "learnetcd.core.raft.rules:GRANT_VOTE"
 GET_TEXT = "node => ace.edit(node).getValue()"
@@ -39,31 +37,25 @@ UNTIL_STORED = """async ([text, longestMs]) => {
 """Waits until the browser has stored a file with this text, which it does in the background."""
 
 
-def build(runtime: Path, folder: Path) -> None:
-    """A small site: a run, two exercises, a scene, a transcript, and the page of links."""
+def add_excerpts(folder: Path) -> None:
+    """Add pages that show one element of a chapter alone, with the site's scripts and runs."""
     work = work_area_block("3.3", exercise_by_id("3.3")[1])
-    _, (part, reads), *_ = transcripts(chapter_by_number(10)).items()
-    text = part.text
+    _, reads, *_ = transcripts(chapter_by_number(10))
+    name = transcript_name(chapter_by_number(10), reads)
+    transcript = f'<div class="transcript" data-name="{name}"><pre>{reads.text}</pre></div>'
     bodies = {
-        "index.html": frames.collapsible_stepper("first-leader") + work,
+        "work.html": frames.collapsible_stepper("first-leader") + work,
         "scene.html": frames.stage_element("first-leader"),
-        "poster.html": frames.stage_element("first-leader", has_poster=True),
         "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
-        "editor.html": walk_block().split("\n")[1],
-        "incident.html": frames.stage_element(INCIDENT),
-        "node.html": frames.stage_element(NODE_INCIDENT),
-        "run.html": SHARED_RUN_STEPPER,
-        "playground.html": playground_element(),
-        "transcript.html": f'<div class="transcript" data-name="reads"><pre>{text}</pre></div>',
+        "transcript.html": transcript,
     }
-    write_pages(folder, bodies, has_python=True)
-    script = frames.transcript_script("reads", reads)
-    (folder / "_static" / "runs" / "reads.js").write_text(script, encoding="utf-8")
-    for name in (INCIDENT, NODE_INCIDENT):
-        script = frames.incident_script(name, Session.open(name), "")
-        (folder / "_static" / "runs" / f"{name}.js").write_text(script, encoding="utf-8")
-    shutil.copytree(runtime, folder / "_static", dirs_exist_ok=True)
+    for page, body in bodies.items():
+        (folder / page).write_text(PAGE.format(body=body), encoding="utf-8")
+
+
+def shorten_notebooks(folder: Path) -> None:
+    """Replace two of JupyterLite's notebooks with a few cells each."""
     cells = [
         "from learnetcd import Cluster\n\nCluster(3)",
         'from learnetcd.cli import main\n\nmain(["check", "swarm", "--seeds", "1"])',
@@ -72,7 +64,7 @@ def build(runtime: Path, folder: Path) -> None:
     picture = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"></svg>'
     stored["cells"].append(code_cell("", {"image/svg+xml": picture, "text/plain": "A picture"}))
     notebooks = {
-        "run.ipynb": json.dumps(stored),
-        "course.ipynb": sitting.chapter_text(),
+        CLUSTER_NOTEBOOK: json.dumps(stored),
+        COURSE_NOTEBOOK: sitting.chapter_text(),
     }
-    notebook_lab.install_jupyterlite(folder / "lab", "../_static/python", notebooks)
+    notebook_lab.write_notebooks(folder / "lab" / "files", notebooks)

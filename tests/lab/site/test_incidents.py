@@ -2,13 +2,13 @@
 
 from playwright.sync_api import Page, expect
 
-from tests.lab.site.pages import PYTHON_MS
+from tests.lab.site.pages import INCIDENT, NODE_INCIDENT, PYTHON_MS
 from tests.lab.test_lab import save_screenshot
 
 
 def test_an_incident_is_repaired_on_a_phone_and_ends_with_its_film(site: str, page: Page):
     page.set_viewport_size({"width": 390, "height": 800})
-    page.goto(f"{site}/incident.html")
+    page.goto(f"{site}/scenes/{INCIDENT}.html")
     expect(page.locator(".alarm")).to_contain_text("Writes take half a second")
     expect(page.locator(".film")).to_be_hidden()
     prompt = page.get_by_role("textbox", name="etcdctl command")
@@ -23,7 +23,7 @@ def test_an_incident_is_repaired_on_a_phone_and_ends_with_its_film(site: str, pa
 
 def test_a_manifest_is_edited_on_a_phone(site: str, page: Page):
     page.set_viewport_size({"width": 390, "height": 800})
-    page.goto(f"{site}/node.html")
+    page.goto(f"{site}/scenes/{NODE_INCIDENT}.html")
     path, bump = "/etc/kubernetes/manifests/etcd.yaml", "--bump-revision 99 --mark-compacted"
     prompt = page.get_by_role("textbox", name="etcdctl command")
     prompt.fill(f"etcdutl snapshot restore /opt/backup/etcd.db --data-dir /new {bump}; vi {path}")
@@ -42,7 +42,7 @@ def test_a_manifest_is_edited_on_a_phone(site: str, page: Page):
 
 
 def test_the_prompt_wraps_long_output(site: str, page: Page):
-    page.goto(f"{site}/incident.html")
+    page.goto(f"{site}/scenes/{INCIDENT}.html")
     prompt = page.get_by_role("textbox", name="etcdctl command")
     prompt.fill("etcdctl endpoint status -w json")
     prompt.press("Enter")

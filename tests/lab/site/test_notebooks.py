@@ -4,11 +4,11 @@ from playwright.sync_api import Page, expect
 
 from tests.lab import test_second_sitting as sitting
 from tests.lab.conftest import external_requests
-from tests.lab.site.pages import PYTHON_MS
+from tests.lab.site.pages import CLUSTER_NOTEBOOK, COURSE_NOTEBOOK, PYTHON_MS
 
 
 def test_a_notebook_runs_without_a_server(site: str, page: Page):
-    page.goto(f"{site}/lab/lab/index.html?path=run.ipynb")
+    page.goto(f"{site}/lab/lab/index.html?path={CLUSTER_NOTEBOOK}")
     widget, swarm = (page.locator(".jp-CodeCell").nth(number) for number in (0, 1))
     # Before Python is there, the laboratory forgets a cell that is run.
     expect(page.get_by_text("Python (Pyodide) | Idle")).to_be_visible(timeout=3 * PYTHON_MS)
@@ -26,7 +26,7 @@ def test_a_notebook_runs_without_a_server(site: str, page: Page):
 
 
 def test_a_notebook_without_a_server_continues_after_a_reload(site: str, page: Page):
-    page.goto(f"{site}/lab/lab/index.html?path=course.ipynb")
+    page.goto(f"{site}/lab/lab/index.html?path={COURSE_NOTEBOOK}")
     expect(page.get_by_text("Python (Pyodide) | Idle")).to_be_visible(timeout=3 * PYTHON_MS)
     sitting.work(page, "jupyterlite")
     page.keyboard.press("Control+s")

@@ -19,7 +19,7 @@ def test_a_listing_opens_a_beat_in_which_it_runs(site: str, page: Page):
 
 def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")
-    page.goto(f"{site}/poster.html")
+    page.goto(f"{site}/scenes/first-leader.html")
     expect(page.locator(".leader .name")).to_have_text("S1")
     page.locator(bench.LIVE_SELECTOR).wait_for(timeout=PYTHON_MS)
     expect(page.locator(".leader .name")).to_have_text("S1")
@@ -41,7 +41,7 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
 
 def test_a_scene_plays_from_its_start(folder: Path, page: Page):
     page.clock.install()
-    page.goto((folder / "poster.html").as_uri())
+    page.goto((folder / "scenes/first-leader.html").as_uri())
     page.get_by_role("button", name="Play from the start").click()
     expect(page.locator(".member.leader")).to_have_count(0)
     while not page.locator(".member.leader").count():

@@ -20,7 +20,7 @@ from tests.lab.test_lab import save_screenshot
 
 
 def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: str, page: Page):
-    page.goto(f"{site}/editor.html")
+    page.goto(f"{site}/walk.html")
     outcome, editor = page.locator(".outcome"), page.locator(".editor")
     edit, run = (
         page.get_by_role("button", name=name, exact=True) for name in ("Edit raft.py", "Run")
@@ -49,7 +49,7 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
 
 
 def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, page: Page):
-    page.goto(f"{site}/index.html")
+    page.goto(f"{site}/work.html")
     page.get_by_text("Step through first-leader here").click()
     page.get_by_role("button", name="Inspect").click()
     cluster = page.locator(".learnetcd").first
@@ -110,7 +110,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
 
 def open_editor(page: Page, site: str) -> Locator:
-    page.goto(f"{site}/index.html")
+    page.goto(f"{site}/work.html")
     page.get_by_text("Solve exercise 3.3 here").click()
     editor = page.locator(".ace_editor")
     expect(editor).to_be_visible(timeout=PYTHON_MS)

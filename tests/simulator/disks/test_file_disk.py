@@ -33,12 +33,12 @@ def test_random_run_is_the_same_on_file_disks_and_in_memory_disks(seed: int):
     assert again.digest() == original.world.digest()
 
 
-def test_each_scene_is_the_same_on_file_disks_and_in_memory_disks():
-    for name in scene_names():
-        worlds: list[World] = []
-        played = play(load_scene(name), lambda runner, *_, seen=worlds: seen.append(runner.world))
-        files = replay(on_files(played.scene.setup), played.decisions)
-        assert files.digest() == worlds[-1].digest(), name
+@pytest.mark.parametrize("name", scene_names())
+def test_a_scene_is_the_same_on_file_disks_and_in_memory_disks(name: str):
+    worlds: list[World] = []
+    played = play(load_scene(name), lambda runner, *_: worlds.append(runner.world))
+    files = replay(on_files(played.scene.setup), played.decisions)
+    assert files.digest() == worlds[-1].digest()
 
 
 def entries(first: int, last: int, term: int = 1, size: int = 200) -> list[Entry]:
