@@ -1,0 +1,67 @@
+# Runs the steps of .ci/run as parallel jobs, and `make long` once a week. If all steps pass on
+# main, it publishes the site that they tested. To enable that: Settings > Pages > Source: GitHub Actions.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+  pages: read
+
+jobs:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        step: >-
+          ${{ fromJSON(github.event_name == 'schedule' && '["long"]' ||
+          '["test", "oracle", "kubernetes", "slow", "packaging", "browser", "compiled", "newest"]') }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ matrix.step == 'long' && 360 || 45 }}
+    container:
+      image: node:22-bookworm # Debian 12, which has etcd 3.4
+      options: --init --privileged --shm-size=2g # for orphaned processes, bubblewrap and Chromium
+    outputs:
+      site: ${{ steps.upload.outputs.artifact_id }}
+    steps:
+      - uses: actions/checkout@v6
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+      - id: pages
+        if: matrix.step == 'browser' && github.ref == 'refs/heads/main'
+        uses: actions/configure-pages@v5
+        continue-on-error: true # without Pages, the site is only tested
+      - run: .ci/run ${{ matrix.step }}
+        env:
+          BASE_URL: ${{ steps.pages.outputs.base_url || 'https://example.org/etcd' }}
+          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
+      - id: upload
+        if: steps.pages.outcome == 'success'
+        uses: actions/upload-pages-artifact@v5
+        with:
+          path: build/site
+
+  deploy:
+    needs: check
+    if: needs.check.outputs.site
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    # A deployment that has started is allowed to finish.
+    concurrency:
+      group: pages
+      cancel-in-progress: false
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v5
