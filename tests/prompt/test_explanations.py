@@ -124,3 +124,10 @@ def test_kubectl_names_containers_and_counts_what_it_lists():
     assert "no nodes" in printed(prompt, "kubectl delete deploy web; kubectl get all", "hint")
     assert Stage(session).view().beat.caption == "You list the objects, and find 3."
     assert cards(session)["You"] == ["list objects", "got 3 objects"]
+
+
+def test_member_add_says_that_it_starts_the_member_only_if_it_does():
+    prompt = Prompt(Session.open())
+    assert "starts by itself" not in printed(prompt, "put x 1; member add S4", "hint")
+    line = "member add S4 --peer-urls=http://127.0.0.1:2386"
+    assert "starts by itself" in printed(prompt, line, "hint")

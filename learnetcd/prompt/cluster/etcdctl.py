@@ -70,6 +70,7 @@ def _means_unix_watch(arguments: Sequence[str]) -> bool:
 def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: CommandEnded) -> None:
     context = host.context
     world = context.scheduler.world
+    verb, _ = split_verb(ETCDCTL, arguments)
     if not host.has_endpoints and isinstance(context.stdout, Terminal):
         context.hint_once(etcdctl_lines.default_hint(world, arguments, ended.text))
     if ended.exit_code and isinstance(context.stderr, Terminal):
@@ -78,8 +79,10 @@ def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: Comma
             context.hint(host.address_hint)
         else:
             context.hint(etcdctl_lines.error_hint(world, arguments, ended.text, member))
-    elif split_verb(ETCDCTL, arguments)[0] == "get":
+    elif verb == "get":
         context.hint(host.connection.miss_hint)
+    elif verb == "member add" and not ended.exit_code and not world.setup.is_strict:
+        context.hint_once(etcdctl_lines.AUTO_START)
 
 
 def run_etcdutl(context: Context, arguments: list[str]) -> Steps[int]:

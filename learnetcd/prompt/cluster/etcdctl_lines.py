@@ -42,8 +42,10 @@ ADDRESSES = "S1 serves clients at 127.0.0.1:2379, S2 at 127.0.0.1:2381, S3 at 12
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
 RECONFIGURATION = (
     "etcd rejects a change that could cost the cluster its quorum. It counts only the members that "
-    "have been connected for five seconds, so `sleep 5` after you start one."
+    "have been connected for five seconds, so `sleep 5` after you start one. To replace a member "
+    "that is down, remove it first."
 )
+AUTO_START = "Here, an added member starts by itself. In etcd, it is down until you start it."
 NO_PROGRESS = "etcd reports a watch's progress every ten minutes. Simulated members never do."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
