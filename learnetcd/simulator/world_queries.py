@@ -64,6 +64,15 @@ def running_members(world: World) -> list[Member]:
     return [world.member(member) for member in members(world) if world.alive(member)]
 
 
+def current_members(world: World) -> tuple[int, ...]:
+    """The members in the newest configuration that a running member has applied."""
+    running = running_members(world)
+    if not running:
+        return world.member_ids
+    newest = max(running, key=lambda member: member.applied_index)
+    return newest.raft.configuration.members
+
+
 def raft_of(world: World, member: int) -> Raft:
     """A member's Raft core; `UserError` if the member is down."""
     if member not in world.member_ids:

@@ -49,6 +49,8 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         ("crash S3; change S1 +S4", "no majority is left", "a majority is 3 of 4"),
         (f"{LEARNER}; heal; run 500 ms; change S1 +S4", "applies promote S4", "is 3 of S1"),
         ("transfer S1 S2", "take over", "TimeoutNow"),
+        (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
+        (f"{LEARNER}; settle; time out S4", "does not start", "voter"),
         (LYING, "only 1 disk", "S1's disk has lied"),
         (f"{LYING}; crash S1; restart S1", "lost", "none of its rules"),
         (f"{S3_BEHIND}; rule up-to-date off; time out S3", "votes for S3", "would have stopped"),

@@ -118,7 +118,8 @@ class RequestOutcomes:
             return "in flight, so it may still commit"
         if not logged.holders:
             return "not in any log, but it could still return"
-        stored = f"stored on {len(logged.holders)} of {len(self.world.member_ids)}"
+        members = {*world_queries.current_members(self.world), *logged.holders}
+        stored = f"stored on {len(logged.holders)} of {len(members)}"
         if self.truth.is_complete:
             return f"{stored}, not committed"
         return f"{stored}, not known to be committed"

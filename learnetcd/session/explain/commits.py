@@ -128,7 +128,9 @@ def _explain_unknown_commit(truth: GroundTruth, member: int, entry: Entry) -> Ex
         rule = f"{leader_name} finds out when it commits an entry of its own term"
         lines = [earlier, ("-", rule, "Raft §5.4.2, §8")]
         return _with_next_commit(truth, leader, Explanation(title, tuple(lines)))
-    if (leader.id, member) in world.cuts:
+    if member not in leader.configuration.members:
+        delivery = f"{leader_name} sends it nothing more, because {name} is not a member"
+    elif (leader.id, member) in world.cuts:
         delivery = f"the link from {leader_name} to {name} is cut"
     else:
         delivery = f"{leader_name}'s messages will carry commit index {leader.log.commit_index}"

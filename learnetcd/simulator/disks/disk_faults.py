@@ -37,7 +37,7 @@ DISK_FAULTS = {
     "entries that {me} has acknowledged, so a term can get two leaders and a committed entry can "
     "disappear.",
     FLIPPED: "A byte in {me}'s WAL is corrupt. The checksum will reveal it at restart, and {me} "
-    "will refuse to start from this disk. The other members still have the committed entries.",
+    "will refuse to start from this disk. Only other members' copies of its entries remain.",
     SOUND: "{me}'s disk works again.",
 }
 """For each fault, a description of what happens and which guarantees survive."""

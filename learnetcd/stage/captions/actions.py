@@ -103,7 +103,8 @@ def _network_action(step: Step, span: Span) -> Caption | None:
             sentence = "This partition leaves no side with a majority, so no new write can commit."
             return Caption(sentence, _no_quorum(span.after), label="partition")
         case decisions.Cut():
-            return Caption(_describe_partition(span.after), faults.PARTITION, label="partition")
+            reason = faults.PARTITION.given(membership.describe_learners(span.after))
+            return Caption(_describe_partition(span.after), reason, label="partition")
         case decisions.Heal():
             return _heal(span)
         case decisions.Hold(sender=sender, receiver=receiver):

@@ -24,7 +24,7 @@ def suggestions(world: World) -> list[Advice]:
     repairs = []
     if world.cuts:
         repairs.append(Advice("healing the network"))
-    members = _current_members(world)
+    members = world_queries.current_members(world)
     for member in members:
         if repair := _repair(world, member):
             repairs.append(repair)
@@ -34,15 +34,6 @@ def suggestions(world: World) -> list[Advice]:
     if repairs or len(members) == 1:
         return [*repairs, write]
     return [Advice("partitioning the network"), write, Advice("crashing the leader")]
-
-
-def _current_members(world: World) -> tuple[int, ...]:
-    """The members in the newest configuration. It does not help to restart one that was removed."""
-    running = world_queries.running_members(world)
-    if not running:
-        return world.member_ids
-    newest = max(running, key=lambda member: member.applied_index)
-    return newest.raft.configuration.members
 
 
 def _repair(world: World, member: int) -> Advice | None:

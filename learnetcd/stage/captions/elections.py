@@ -63,7 +63,9 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         return say(template, reasons.PRE_VOTE.given(silence), who=who)
     template = "{who} times out, votes for itself and requests votes for term {term}."
     reason = reasons.TIMEOUT.given(silence)
-    if world_queries.role_name(span.before, member) == "candidate":
+    if isinstance(step.decision, decisions.Campaign):
+        reason = reasons.FORCED_TIMEOUT.given(describe_reach(span.before, member))
+    elif world_queries.role_name(span.before, member) == "candidate":
         reason = reasons.RETRY.given(describe_reach(span.before, member))
     if not isinstance(step.decision, decisions.FireTimer | decisions.Campaign):
         template = "{who} {who:start} term {term} and {who:request} votes."
@@ -75,7 +77,6 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         template = "{who} time out together, and each votes for itself."
     elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
         template = "{who} is forced to time out and requests votes for term {term}."
-        reason = reasons.FORCED_TIMEOUT
     elif _retries_without_quorum(member, span.before):
         template = "{who} tries again in term {term}, but cannot reach a majority."
     return say(template, reason, who=who, term=event.term, label=f"term {event.term}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
 from learnetcd.core.tracing import member_name, replication
+from learnetcd.core.tracing.elections import ElectionNotStarted
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
@@ -12,7 +13,7 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stage.frames import message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
-from learnetcd.stage.reasons import NO_REASON, elections, faults, leases
+from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
 from learnetcd.stage.sentence import Noun, compose
 from learnetcd.stage.spans import Span
 
@@ -29,6 +30,8 @@ MESSAGE_NOUNS = {
 
 def idle_caption(span: Span) -> Caption:
     """The caption of a beat without a cause."""
+    if refusal := _refused_campaign(span):
+        return refusal
     if heartbeats := _describe_heartbeats(span):
         return Caption(heartbeats, elections.HEARTBEAT)
     arrivals = [step.packet for step in span.steps if step.packet]
@@ -37,7 +40,7 @@ def idle_caption(span: Span) -> Caption:
         links = tuple(f"link-{min(packet.link)}-{max(packet.link)}" for packet in lost)
         receivers = CaptionSubject(*(packet.receiver for packet in lost))
         template = "The {messages} to {receivers} are lost."
-        reason = faults.LOST.given(_describe_loss(lost[0], span.after))
+        reason = faults.LOST.given(*sorted({_describe_loss(packet, span.after) for packet in lost}))
         return say(template, reason, messages=Noun("messages", "plain", links), receivers=receivers)
     if arrivals:
         messages = messages_noun("messages", arrivals)
@@ -71,6 +74,18 @@ def loss_caption(span: Span) -> Caption:
         message=messages_noun(words, alike),
         receivers=CaptionSubject(*(packet.receiver for packet in alike)),
     )
+
+
+def _refused_campaign(span: Span) -> Caption | None:
+    """The caption for a member that is told to time out, but may not start an election."""
+    for step in span.steps:
+        for member, event in step.events:
+            if isinstance(event, ElectionNotStarted) and isinstance(
+                step.decision, decisions.Campaign
+            ):
+                reason = Reason("no-election", f"It cannot be a candidate, because {event.reason}.")
+                return say("{who} does not start an election.", reason, who=CaptionSubject(member))
+    return None
 
 
 def _describe_loss(packet: Packet, world: World) -> str:

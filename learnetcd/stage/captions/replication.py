@@ -214,7 +214,12 @@ def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
     template = "{who} {who:learn} from the leader that {entry} is committed."
     if event.first < event.last:
         template = "{who} {who:learn} that everything up to {entry} is committed."
-    return say(template, reasons.COMMIT_LEARNED, who=who, entry=entry)
+    reason = reasons.COMMIT_LEARNED
+    packet = span.causes[0].packet
+    if packet and packet.sender in span.after.member_ids and not span.after.alive(packet.sender):
+        sender = member_name(packet.sender)
+        reason = reason.given(f"{sender} is down, but its message was already in flight.")
+    return say(template, reason, who=who, entry=entry)
 
 
 def _storage_caption(event: TraceEvent, who: CaptionSubject, world: World) -> Caption | None:

@@ -8,13 +8,19 @@ from learnetcd.stage.labels import clip, lease_label
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import leases, requests, store
 from learnetcd.stage.reasons.membership import CHANGE, changed
+from learnetcd.stage.reasons.replication import REPLAY
 from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.spans import Span
 from learnetcd.text import count
 
+MIN_REPLAYED_ENTRIES = 3
+"""A new cluster may apply its no-op and its first request in one step."""
+
 
 def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
     """The caption of an applied entry or a confirmed read; None for any other trace event."""
+    if replay := _replay(who, span):
+        return replay
     match event:
         case storage.KeysExpired(keys=keys):
             names = clip(", ".join(key.lstrip("/") for key in keys))
@@ -36,6 +42,19 @@ def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption
             return _read_confirmed(event, who, span)
         case _:
             return None
+
+
+def _replay(who: CaptionSubject, span: Span) -> Caption | None:
+    """The caption for a member that applies its log from the start. None of that is news."""
+    member = who.members[0]
+    events = span.causes[0].events
+    applied = [event.index for _, event in events if isinstance(event, storage.EntryApplied)]
+    if who.is_plural or len(applied) < MIN_REPLAYED_ENTRIES or not span.before.alive(member):
+        return None
+    if applied[0] != span.before.member(member).raft.log.first_index:
+        return None
+    template = "{who} builds its store by replaying entries {first} to {last} of its log."
+    return say(template, REPLAY, who=who, first=applied[0], last=applied[-1])
 
 
 def _membership_changed(who: CaptionSubject, span: Span) -> Caption:

@@ -35,8 +35,8 @@ TIMEOUT = Reason(
 )
 FORCED_TIMEOUT = Reason(
     "timeout",
-    "A command has made its election timer expire early. As after any timeout, it becomes a "
-    "candidate in the next term and sends RequestVote to the others.",
+    "A command has made the election timer expire early, as if no heartbeat had arrived in time. "
+    "The member becomes a candidate in the next term and sends RequestVote to the others.",
     "Raft §5.2",
 )
 RETRY = Reason(

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.core.tracing.membership import ChangeRefused
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.reason import Reason
 
@@ -53,6 +54,13 @@ def learner(member: int, world: World, leader: int) -> Reason:
     rule = "A learner receives the log, but does not count toward a majority until it is promoted."
     reason = Reason("learner", rule, "Thesis §4.2.1")
     return reason.given(f"{member_name(member)} is a learner.", describe_voters(world, leader))
+
+
+def describe_learners(world: World) -> str:
+    """Say which members the leader does not count; "" if there are none."""
+    leader = GroundTruth(world).leader
+    learners = world.member(leader).raft.configuration.learners if leader else ()
+    return " ".join(f"{member_name(one)} is a learner, so it does not count." for one in learners)
 
 
 def describe_voters(world: World, member: int) -> str:

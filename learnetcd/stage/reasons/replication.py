@@ -93,6 +93,12 @@ SNAPSHOT = Reason(
     "discarded. A follower that needs discarded entries receives the snapshot instead.",
     "Raft §7",
 )
+REPLAY = Reason(
+    "apply",
+    "After a start, a member builds its store by applying the committed entries in order. That "
+    "repeats old changes, including the end of a lease or a change of membership.",
+    "Raft §5.3",
+)
 APPLY = Reason(
     "apply",
     "A member applies an entry only once it knows that the entry is committed, and always in the "

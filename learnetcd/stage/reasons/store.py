@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.mvcc.errors import RuleViolationError
-from learnetcd.core.mvcc.rules import COMPARE, LeaseFacts, format_bytes
+from learnetcd.core.mvcc.rules import COMPACT, COMPARE, GRANT, LeaseFacts, format_bytes
 from learnetcd.core.store import errors as v2_errors
 from learnetcd.core.tracing.clients import RequestAnswered
 from learnetcd.core.tracing.v3 import BranchTaken
@@ -127,6 +127,8 @@ def v3_rejection(error: RpcError) -> Reason:
         if isinstance(verdict.facts, LeaseFacts):
             return leases.missing(verdict.facts.lease)
         text = f"The request fails because {verdict.because()}."
+        if verdict.rule in (COMPACT, GRANT):
+            text += " Raft only orders requests: the store checks this one after its commit."
         return Reason("rejected", text, verdict.rule.citation)
     if cause := EARLY_REJECTION_REASONS.get(error.status):
         return Reason("rejected", f"The request fails because {cause}.")

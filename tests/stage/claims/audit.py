@@ -243,8 +243,8 @@ class Audit:
             if leader and why.finding != "quorum":
                 future.write(leader)
             future.run(1_200, until=lambda: request.request_id not in future.world.clients.pending)
-            if not future.world.alive(request.member):
-                return  # it has been removed
+            if future.is_removed(request.member):
+                return
             result = future.world.clients[request.request_id]
             raft = future.world.member(request.member).raft
             is_undisturbed = raft.term == term and future.leaders() == {leader}

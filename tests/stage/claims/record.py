@@ -79,6 +79,12 @@ class Record:
         world = self.world
         return {id_ for id_ in world.alive_ids if world.member(id_).raft.role.name == "leader"}
 
+    def is_removed(self, member):
+        """Whether a member of a repaired cluster has exited, or a leader has dropped it."""
+        rafts = [self.world.member(leader).raft for leader in self.leaders()]
+        is_listed = all(member in raft.configuration.members for raft in rafts)
+        return not (is_listed and self.world.alive(member))
+
     def has_quorum(self):
         world = self.world
         for member in world.alive_ids:

@@ -23,8 +23,9 @@ CONCERNS = [
     # Elections
     Concern("there are no heartbeats", "Time passes"),
     Concern("sends heartbeats much more often", "Heartbeats", "HeartbeatHeard"),
-    Concern("receives no heartbeat", "times? out", "ElectionStarted"),
-    Concern("timer expire early", "forced", "Campaign"),
+    Concern("receives no heartbeat", "times? out", "FireTimer"),
+    Concern("timer expire early", "times? out|tries again", "Campaign"),
+    Concern("cannot be a candidate", "does not start", "ElectionNotStarted"),
     Concern("neither wins nor hears", "times? out|tries again", "ElectionStarted"),
     Concern("With PreVote", "pre-vote|would vote|starts? term"),
     Concern("To transfer leadership", "transfer|TimeoutNow|starts? term"),
@@ -60,6 +61,7 @@ CONCERNS = [
     Concern("names the entry that precedes", "match|retries", "AppendRefused NextIndexMovedBack"),
     Concern("A snapshot contains", "snapshot"),
     Concern("applies an entry only once", "applies|store now has"),
+    Concern("repeats old changes", "replaying", "EntryApplied"),
     # Faults
     Concern("disk has lied", "disk|WAL|commits"),
     Concern("loses its memory|system's cache", "crashes|shuts down", "Crash"),
