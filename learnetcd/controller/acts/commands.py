@@ -31,8 +31,7 @@ def is_command(text: str) -> bool:
     """Whether text has the form of a whole command, which may still be impossible."""
     try:
         if is_scene_command(text):
-            scene_commands.parse(text)
-            return True
+            return scene_commands.try_parse(text) is not None
         action, rest = parse_extra_action(text)
     except UserError:
         return False
@@ -112,6 +111,7 @@ def _change_membership(controller: Controller, action: str, rest: str) -> None:
         if leader and not world_queries.raft_of(world, leader).configuration.is_learner(member):
             raise UserError(f"S{member} is not a learner. Add one, and step until that commits.")
         session.add_member(member)
+        controller.notice = f"To promote S{member}, Raft adds it again, this time as a voter."
 
 
 def _change_links(controller: Controller, action: str, rest: str) -> None:

@@ -117,19 +117,28 @@ def with_client(decision: Decision, client: str) -> Decision:
 
 def parse(text: str) -> SceneCommand:
     """Parse a command. Invalid input raises a `UserError` that identifies the wrong word."""
-    line = without_markup(without_comment(" ".join(text.split())))
-    client = ""
-    if named := NAMED_CLIENT.match(line):
-        client = named[1]
-        line = line[named.end() :]
-    if command := _parse_command(line, client):
+    if command := try_parse(text):
         return command
-    # A word such as `#first` could not be read as a key, so take it as a comment.
+    _, line = _split_client(text)
     line, _, _ = line.partition(" #")
-    if command := _parse_command(line, client):
-        return command
     _check_client_name(line)
     raise UserError(f"{line!r} is not a valid command{explain(line, GRAMMAR)}")
+
+
+def try_parse(text: str) -> SceneCommand | None:
+    """Like `parse`, but return None if no form matches, without a slow search for a correction."""
+    client, line = _split_client(text)
+    # If a word such as `#first` cannot be read as a key, take it as a comment.
+    before_comment, _, _ = line.partition(" #")
+    return _parse_command(line, client) or _parse_command(before_comment, client)
+
+
+def _split_client(text: str) -> tuple[str, str]:
+    """Return the client's name, which may be empty, and the command."""
+    line = without_markup(without_comment(" ".join(text.split())))
+    if named := NAMED_CLIENT.match(line):
+        return named[1], line[named.end() :]
+    return "", line
 
 
 def _parse_command(text: str, client: str) -> SceneCommand | None:
