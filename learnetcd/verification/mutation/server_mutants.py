@@ -97,10 +97,8 @@ CLIENTS = (
         "retries a write on the next member after a timeout, so it may be applied twice",
         API_SEMANTICS,
         module="client.failover",
-        old="                    if isinstance(error, OutcomeUnknownError) and not "
-        "idempotent:\n"
-        "                        raise\n",
-        new="",
+        old="if not idempotent:",
+        new="if False:",
         hint=NO_RUN,
         known_from="etcd #18424, #14890",
         tests=("tests/client",),
