@@ -15,7 +15,9 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.errors import LEARNER_NOT_READY
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
+from learnetcd.etcd.api.member_changes import check_promote
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Crash, StartMember
 
@@ -27,6 +29,8 @@ def add(runner: Runner, *, learner: bool, start: bool) -> int:
         if member > MAX_MEMBERS:
             raise UserError(f"A cluster can have only the members S1 to S{MAX_MEMBERS}.")
         leader = _wait_for_ready_leader(runner)
+        if learner and leader.configuration.learners and runner.world.setup.rejects_unsafe_changes:
+            raise RequestRejectedError("etcd allows only one learner. Promote or remove it first.")
         runner.execute(StartMember(member))
         if not start:
             runner.execute(Crash(member, is_clean=True))
@@ -41,6 +45,8 @@ def promote(runner: Runner, member: int) -> None:
         leader = _wait_for_ready_leader(runner)
         if member not in leader.configuration.learners:
             raise RequestRejectedError(f"{member_name(member)} is not a learner.")
+        if runner.world.setup.rejects_unsafe_changes:
+            leader = _wait_for_learner(runner, member)
         _change_and_wait(runner, leader, Change(ChangeKind.ADD_VOTER, member))
 
         def is_informed() -> bool:
@@ -78,6 +84,24 @@ def _wait_for_ready_leader(runner: Runner) -> Raft:
         return runner.run_until(ready_leader, LIMIT_MS, "No leader was ready for a change")
     except TimeLimitError as error:
         raise RequestRejectedError(f"The request was not sent. {error}") from None
+
+
+def _wait_for_learner(runner: Runner, learner: int) -> Raft:
+    """Return the leader once a learner has caught up with it, as etcd requires for a promotion."""
+
+    def is_in_sync() -> bool:
+        leader = leaders.lasting_leader(runner.world)
+        if not leader:
+            return False
+        return check_promote(runner.world.member(leader), learner) != LEARNER_NOT_READY
+
+    runner.run_to(runner.world.now + runner.world.config(learner).request_timeout_ms, is_in_sync)
+    if not is_in_sync():
+        raise RequestRejectedError(
+            f"{member_name(learner)} has not caught up with the leader, so etcd does not promote "
+            "it. Check that it is running and connected."
+        )
+    return _wait_for_ready_leader(runner)
 
 
 def _change_and_wait(runner: Runner, leader: Raft, change: Change) -> None:

@@ -170,3 +170,15 @@ def test_a_huge_file_is_rejected_with_the_limit(tmp_path):
         file.truncate(MAX_FILE_BYTES + 1)  # sparse, so it takes no space
     with pytest.raises(UserError, match=r"at most 1\.2 GB"):
         Cluster.load(path)
+
+
+def test_an_etcd_profile_has_one_learner_and_promotes_it_only_in_sync():
+    cluster = Cluster(3, profile="etcd-3.5")
+    learner = cluster.add_member(learner=True, start=False)
+    with pytest.raises(RequestError, match="only one learner"):
+        cluster.add_member(learner=True)
+    with pytest.raises(RequestError, match="has not caught up"):
+        cluster.promote(learner)
+    learner.restart()
+    cluster.promote(learner)
+    assert cluster.add_member(learner=True).name == "S5"
