@@ -177,7 +177,7 @@ long: $(VENV)/installed-dev
 	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
 	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/server/test_bad_input_layers.py
 	$(BIN)/python -m tests.simulator.histories.test_v3_linearizability 20000
-	LEARNETCD_WHOLE_TRUTH=1 $(PYTEST) tests/truth
+	LEARNETCD_EVERY_RUN=1 $(PYTEST) -n 0 tests/oracle/test_truth.py
 	LEARNETCD_TABLES=50000 $(PYTEST) tests/simulator/log_tables/test_spellings.py
 	LEARNETCD_SHELL_LINES=400 $(PYTEST) tests/oracle/test_shell.py
 	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/raft_lab/test_advice.py -k correct_design

@@ -53,6 +53,7 @@ QUICK = (
     "session/build_views/",
     "simulator/",
     "stage/test_captions.py",
+    "truth/",
     "tui/test_actions.py",
     "tui/test_docs.py",
     "tui/test_snapshots.py",
@@ -85,6 +86,7 @@ LONG = (
     "book/test_book.py::test_the_whole_book",
     "lab/test_class_proxy.py::test_a_class_votes_through_a_proxy[root",
     "lab/test_stage.py::test_the_stage_is_small_readable_and_steady[1366",
+    "oracle/test_truth.py",
     "raft_lab/test_designs.py::test_each_mutant_that_is_listed_as_harmless",
     "raft_lab/test_stages.py::test_the_variations_that_some_mistakes_build_on",
 )

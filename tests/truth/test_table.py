@@ -1,15 +1,15 @@
 """Every front end does what real etcd does, or `differences` says why not.
 
 Each plays the whole table on the default cluster. With the profile `etcd-3.5` they take turns,
-unless `LEARNETCD_WHOLE_TRUTH=1`.
+except in `make long`.
 """
 
-import os
 from itertools import cycle, product
 
 import pytest
 
 from learnetcd import LiveCluster
+from tests.tiers import IS_LONG
 from tests.truth import table
 from tests.truth.differences import DIFFERENCES, expected_column
 from tests.truth.front_ends import FRONT_ENDS, send_from_python
@@ -18,7 +18,7 @@ from tests.truth.front_ends import FRONT_ENDS, send_from_python
 def columns():
     every = list(product(table.SITUATIONS, FRONT_ENDS))
     some = every
-    if not os.environ.get("LEARNETCD_WHOLE_TRUTH"):
+    if not IS_LONG:
         some = zip(table.SITUATIONS, cycle(FRONT_ENDS))
     return [(*pair, "paper") for pair in every] + [(*pair, "etcd-3.5") for pair in some]
 
