@@ -111,6 +111,6 @@ SAMPLED = {
 }
 """CI runs every nth case of these tests, and `make long` runs all."""
 
-QUICK_LIMIT_S = 5
+QUICK_LIMIT_S = 10
 SLOW_LIMIT_S = 60
 """A test that takes more CPU time than its tier's limit is reported, but still passes."""
