@@ -95,7 +95,10 @@ def test_a_rewritten_invariant_forks_all_its_state_and_shares_none(rewrite):
     assert "fork" in vars(module.StoreConsistency)
     original = module.StoreConsistency()
     original.checked, original.last_checked[1] = 7, (2, 3)
+    original.leased[1, b"x"] = b"x"
     fork = original.fork()
+    assert fork.leased is not original.leased
+    assert list(vars(fork).pop("leased")) == list(vars(original).pop("leased"))
     assert vars(fork) == vars(original)
     assert fork.last_checked is not original.last_checked
 
