@@ -1,4 +1,4 @@
-"""The script of a scene: the commands that `Cluster.play` and the stage's Next button follow.
+"""The script of a scene: the commands that a cluster's `play` and the stage's Next button follow.
 
 The script is recorded ahead of the cluster, so that the stage can show its captions. Once a program
 or a hook has intervened, those steps no longer apply, and `play` plans the other commands again.
