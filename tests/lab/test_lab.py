@@ -11,8 +11,9 @@ from playwright.sync_api import Page, expect
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.styles import style_sheet
 from learnetcd_book import frames
-from tests.lab.conftest import CELLS, PAGE_ERRORS, REQUESTED_URLS, ROOT, external_requests
+from tests.lab.conftest import CELLS, PAGE_ERRORS, REQUESTED_URLS, external_requests
 from tests.lab.pages import write_pages
+from tests.paths import ROOT
 
 IDLE = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"
 
