@@ -52,6 +52,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import FRAME_INTERVAL, Timeline
 from learnetcd.simulator.world import World
 from learnetcd.text import normalize_newlines, printable, read_text
+from learnetcd.versions import upgrade_advice
 
 VERSION = "3"
 VERSION_WITHOUT_WRITER = "2"
@@ -161,7 +162,14 @@ class Recording:
     @staticmethod
     def parse(text: str) -> Recording:
         """Parse a recording. Corrupt, edited or unknown input raises `UserError` with the line."""
-        return _parse_recording(normalize_newlines(text))
+        text = normalize_newlines(text)
+        try:
+            return _parse_recording(text)
+        except UserError as error:
+            first_line = re.match(rf"{HEADER} \S+ by (\S+)", text)
+            if first_line and (advice := upgrade_advice(first_line[1])):
+                raise UserError(f"{error} {advice}") from None
+            raise
 
     @staticmethod
     def read(path: Path) -> Recording:
@@ -228,6 +236,8 @@ class Recording:
 
     def _divergence_hint(self) -> str:
         """Why a replay may differ from the recorded run."""
+        if advice := upgrade_advice(self.written_by):
+            return advice
         writer = f"learnetcd {self.written_by}" if self.written_by else "another version"
         return (
             f"It was written by {writer} (this is {__version__}), or with your own Raft code "
@@ -357,9 +367,8 @@ def _parse_writer_version(line: str) -> str:
         raise _line_error(1, f"found {line[:40]!r}, so this is not a learnetcd recording")
     version, _, writer = line.removeprefix(f"{HEADER} ").partition(" by ")
     if version not in (VERSION_WITHOUT_WRITER, VERSION, VERSION_WITH_VOTES):
-        by = f", written by learnetcd {writer[:40]}" if writer else ""
         known = f"{VERSION_WITHOUT_WRITER} to {VERSION_WITH_VOTES}"
-        raise _line_error(1, f"found format {version[:40]!r}{by}; expected {known}")
+        raise _line_error(1, f"found format {version[:40]!r}; expected {known}")
     return writer
 
 

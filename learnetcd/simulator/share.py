@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import base64
 import binascii
+import re
 import zlib
 from collections.abc import Iterable
 from contextlib import suppress
@@ -28,6 +29,8 @@ from learnetcd.text import read_text, user_path
 
 PREFIX = "LE1-"
 """The prefix of every share code. A new format would use a different prefix."""
+_NEWER_FORMAT = re.compile(r"\s*LE[2-9]-[\w\s-]{40,}")  # longer than a likely file name
+_UPGRADE = "This share code seems to be from a newer version. Upgrade learnetcd to open it."
 
 ZLIB_DICTIONARY = "\n".join(
     [
@@ -78,17 +81,22 @@ def make_share_code(setup: Setup, decisions: Iterable[Decision]) -> str:
 
 def is_share_code(source: str) -> bool:
     """Whether this is a share code rather than a file name."""
-    return source.lstrip().startswith(PREFIX)
+    return source.lstrip().startswith(PREFIX) or bool(_NEWER_FORMAT.fullmatch(source))
 
 
 def read_code(code: str) -> Recording:
     """Decode a share code, raising `UserError` if it is invalid."""
+    if _NEWER_FORMAT.fullmatch(code):
+        raise UserError(_UPGRADE)
     lines = _unpack(code)
     if lines is None or "run" not in lines:
         raise UserError("This share code is corrupt. Check that you copied all of it.")
     start = lines.index("run")
-    timeline = Timeline(Setup.parse(lines[:start]))
-    decisions = tuple(parse(line) for line in lines[start + 1 :])
+    try:
+        timeline = Timeline(Setup.parse(lines[:start]))
+        decisions = tuple(parse(line) for line in lines[start + 1 :])
+    except UserError as error:  # zlib's checksum shows that the lines are intact
+        raise UserError(f"{error} {_UPGRADE}") from None
     with suppress(ImpossibleDecisionError):
         for decision in decisions:
             timeline.decide(decision)

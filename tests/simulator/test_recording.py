@@ -106,7 +106,7 @@ def test_recording_does_not_move_the_timeline(recorded):
         ("hello\nworld\n", "Line 1 .* 'hello', so this is not a learnetcd recording"),
         ("\x00\x01\x02", "Line 1 .* not a learnetcd recording"),
         ("learnetcd recording 1\nrun\n", "Line 1 .* format '1'; expected 2 to 4"),
-        ("learnetcd recording 9 by 7.0\nrun\n", "format '9', written by learnetcd 7.0; expected"),
+        ("learnetcd recording 9 by 7.0\nrun\n", "format '9'; expected 2 to 4. It was written by"),
         ("learnetcd recording 2\n", "Line 1 .* truncated before the run begins"),
         ("learnetcd recording 2", "Line 1 .* truncated before the run begins"),
     ],
