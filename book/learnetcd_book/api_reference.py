@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 import griffe
@@ -38,6 +39,26 @@ PUBLIC = (
     "learnetcd.core.member.effects",
 )
 
+CONSTRUCTED = (
+    "learnetcd.Cluster",
+    "learnetcd.LiveCluster",
+    "learnetcd.client.*Client",
+    "learnetcd.client.*Credentials",
+    "learnetcd.client.Mirror",
+    "learnetcd.client.v3.Files",
+    "learnetcd.client.v3.Key",
+    "learnetcd.recipes.balance.*",
+    "learnetcd.recipes.lock.Storage",
+    "learnetcd.recipes.presence.Presence",
+    "learnetcd.widgets.*",
+    "learnetcd.session.session.Subject",
+    "learnetcd.student_code.*",
+    "learnetcd.core.raft.Config",
+    "learnetcd.core.raft.Raft",
+    "learnetcd.core.member.*",
+)
+"""The classes whose constructors are shown. Programs only receive or catch the others."""
+
 READING_ORDER = re.compile(r"\n\n(Pages|Modules), in reading order:.*?(?=\n\n|\Z)", re.DOTALL)
 """The paragraph of a package's docstring that lists its internal modules."""
 
@@ -59,7 +80,8 @@ def module_page(module: griffe.Module) -> str:
     """Return the page of one module."""
     introduction = READING_ORDER.sub("", docstring(module))
     heading = f"# {module.path}\n\n```{{py:module}} {module.path}\n```"
-    return "\n\n".join([heading, introduction, *map(definition_entry, public_names(module))]) + "\n"
+    entries = [definition_entry(module, definition) for definition in public_names(module)]
+    return "\n\n".join([heading, introduction, *entries]) + "\n"
 
 
 def public_names(module: griffe.Module) -> list[Definition]:
@@ -78,12 +100,12 @@ def lookup_export(module: griffe.Module, name: str) -> Definition:
     return module.members[name] if path is None else module.modules_collection[path]
 
 
-def definition_entry(definition: Definition) -> str:
+def definition_entry(module: griffe.Module, definition: Definition) -> str:
     """Return the directive for a class, function or constant, with the members of a class."""
     if definition.is_class:
         members = [member_entry(member) for member in public_members(definition)]
         body = "\n\n".join([docstring(definition), *members])
-        return directive("class", class_signature(definition), body, fence=6)
+        return directive("class", class_signature(module, definition), body, fence=6)
     if definition.is_function:
         return function_entry("function", definition)
     return directive("data", definition.name, attribute_options(definition) + docstring(definition))
@@ -113,8 +135,10 @@ def function_entry(kind: str, function: Definition) -> str:
     return directive(kind, signature, f"{options}\n{docstring(function)}")
 
 
-def class_signature(cls: Definition) -> str:
-    """Return the name of a class with the parameters of its constructor."""
+def class_signature(module: griffe.Module, cls: Definition) -> str:
+    """Return the name of a class, with its constructor's parameters if programs call it."""
+    if not any(fnmatchcase(f"{module.path}.{cls.name}", pattern) for pattern in CONSTRUCTED):
+        return cls.name
     constructor = cls.all_members.get("__init__")
     target = resolve(constructor) if constructor else None
     if not isinstance(target, griffe.Function):

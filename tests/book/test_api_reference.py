@@ -60,3 +60,13 @@ def test_a_method_has_its_signature_and_its_docstring(pages: dict[str, str]):
     assert match[2] == Client.get.__doc__.splitlines()[0]
     assert re.findall(r"(\w+):", match[1]) == list(inspect.signature(Client.get).parameters)[1:]
     assert ", *, " in match[1]
+
+
+def test_only_the_constructors_that_programs_call_are_shown(pages):
+    def constructors(module):
+        return set(re.findall(r"\{py:class\} (\w+)\(", pages[f"{module}.md"]))
+
+    assert constructors("learnetcd") == {"Cluster", "LiveCluster"}
+    assert constructors("learnetcd.events") == set()
+    assert constructors("learnetcd.client.v3") == {"Client", "Credentials", "Files", "Key"}
+    assert {"Member", "Message", "Request"} <= listed_names(pages["learnetcd.md"], "class")
