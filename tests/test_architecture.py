@@ -36,7 +36,7 @@ A module belongs to the box with the longest name that its path begins with.
 IMPORTABLE_BY_ALL = {
     *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
     *("garbage_collection", "progress", "resource_limits", "text", "search", ""),
-    *("platforms", "source_lookup", "transcript_format"),
+    *("platforms", "source_lookup", "transcript_format", "versions"),
 }
 """These modules, and `learnetcd` itself for its version. They import nothing of ours."""
 
@@ -298,14 +298,15 @@ def misplaced_library_imports(root: Path) -> list[str]:
 def reading_order(root: Path) -> list[str]:
     """The pages of the numbered list in `docs/architecture.md`."""
     listed = section(root, "The reading order")
-    return re.findall(r"^\d+\. `(learnetcd/[\w/]+\.py)`", listed, re.M)
+    return re.findall(r"^\d+\. \[`(learnetcd/[\w/]+\.py)`\]\(\.\./\1\)", listed, re.M)
 
 
 def missing_reading_order_names(root: Path) -> list[str]:
     """Names that the reading order mentions, but that the module doesn't contain."""
     entries = re.findall(
-        r"^\d+\. `(\S+)`: (.*(?:\n +.*)*)", section(root, "The reading order"), re.M
+        r"^\d+\. \[`(\S+)`\]\S+:(.*(?:\n +.*)*)", section(root, "The reading order"), re.M
     )
+    assert [path for path, _ in entries] == reading_order(root)
     return [
         f"{path}: {name}"
         for path, text in entries
@@ -440,7 +441,8 @@ def test_a_wrong_next_module_and_an_incomplete_list_are_detected(tmp_path: Path)
     )
     write(tmp_path, "learnetcd/core/raft/log.py", '"""Log. Read next: `learnetcd.core.store`."""')
     write(tmp_path, "learnetcd/core/raft/roles.py", '"""Roles."""')
-    module_paths = "1. `learnetcd/core/raft/log.py`: x\n2. `learnetcd/core/raft/roles.py`: x\n"
+    paths = ["learnetcd/core/raft/log.py", "learnetcd/core/raft/roles.py"]
+    module_paths = "".join(f"1. [`{path}`](../{path}): x\n" for path in paths)
     write(tmp_path, "docs/architecture.md", f"## The reading order\n{module_paths}")
     assert wrong_next_modules(tmp_path) == ["learnetcd/core/raft/log.py names store, not roles"]
     assert wrong_module_lists(tmp_path) == ["learnetcd/core/raft/__init__.py: roles"]

@@ -1,7 +1,9 @@
 """The manual's source. `test_book.py` checks the pages that Sphinx builds from it."""
 
+import re
 import shutil
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -13,7 +15,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.invariants.checker import catalogue
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd_book.manual import command_reference, contents, tables
-from learnetcd_book.manual.pages import adapt_links, manual_pages
+from learnetcd_book.manual.pages import LINK, adapt_links, manual_pages
 from learnetcd_book.workspace import Workspace
 from tests.paths import ROOT
 
@@ -115,3 +117,19 @@ def test_the_generated_tables_are_committed_and_current():
         found += tables.MARKED_TABLE.findall(text)
         assert tables.update_tables(text) == text, f"{path.name}: run `make tables`"
     assert sorted(found) == sorted(tables.TABLES)
+
+
+def anchors_of(page):
+    headings = re.findall(r"^#+ (.*)", page.read_text("utf-8"), re.M)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+@pytest.mark.parametrize("path", sorted({"README.md", *contents.page_names(ROOT)}))
+def test_every_link_leads_to_a_file_and_a_heading(path):
+    page = ROOT / path
+    for link in LINK.finditer(page.read_text("utf-8")):
+        if link["code"] or (target := urlsplit(link["target"])).scheme:
+            continue
+        linked = page.parent / target.path if target.path else page
+        assert linked.exists(), link[0]
+        assert not target.fragment or target.fragment in anchors_of(linked), link[0]
