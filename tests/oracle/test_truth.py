@@ -1,6 +1,7 @@
 """The recorded table of truth is what real etcd does. `LEARNETCD_UPDATE_TRUTH=1` rewrites it.
 
 A stall can cause an election, which is another situation, so `make long` runs this test alone.
+Elsewhere, it runs only with `LEARNETCD_EVERY_RUN=1`.
 """
 
 import json

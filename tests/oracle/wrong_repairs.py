@@ -5,6 +5,10 @@
 
 Each difference is shrunk, and printed as a case for `recorded_repairs.txt`. etcd's outcome can
 depend on a race or on a stalled machine, so a difference counts only if two slower runs confirm it.
+
+A difference can be false when a leader is stopped and wiped, as with seed 435. That member panics
+under its direct successor, which remembers its log, but rejoins under any later leader. The search
+moves leadership to the same member in both clusters, so it may replace the successor in only one.
 """
 
 import argparse

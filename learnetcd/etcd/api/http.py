@@ -117,7 +117,10 @@ class Submission:
 
 @fast_dataclass(frozen=True, slots=True)
 class SlowWork:
-    """Work that is too slow for the event loop, such as hashing a password."""
+    """Work that is too slow for the event loop, such as hashing a password.
+
+    A handler returns it instead of blocking, so this layer knows nothing about threads or bcrypt.
+    """
 
     work: Callable[[], Callable[[], Result]]
     """Runs in a worker thread, so it must not read mutable state. It returns a function that then
