@@ -121,7 +121,9 @@ def member_entry(member: Definition) -> str:
     """Return the directive for a method or an attribute."""
     if member.is_function:
         return function_entry("method", member)
-    return directive("attribute", member.name, attribute_options(member) + docstring(member))
+    # Attributes would outnumber the classes and methods in the page's table of contents.
+    options = f":no-contents-entry:\n{attribute_options(member)}"
+    return directive("attribute", member.name, options + docstring(member))
 
 
 def function_entry(kind: str, function: Definition) -> str:

@@ -96,7 +96,7 @@ async def parse_without_blocking(
     """Parse a request, using a thread if it is large so that the member keeps running.
 
     Two megabytes can hold a million tiny messages, which take longer than an election timeout to
-    parse.
+    parse. Enforcing limits meanwhile would not help: they ignore unknown fields and streams.
     """
     if len(data) < LARGE_REQUEST_BYTES:
         return read(data)
