@@ -16,7 +16,6 @@ Duration: TypeAlias = int | tuple[int, int]
 ELSEWHERE = {
     "isolate": "Use cluster.isolate(member).",
     "heal": "Use cluster.heal(member).",
-    "txn": "Use compare_and_swap(), or cluster.act('v3 txn S1 if version(x)=0 then put x=1').",
     "time_to_live": "Use cluster.etcdctl(f'lease timetolive {lease:x}').",
 }
 """Hints for attributes that users expect, and that no similar name would lead them to."""

@@ -127,7 +127,7 @@ class BaseCluster(ClientMethods):
                 raise UserError("run_until() needs a type of event, or a predicate.")
             case (Request() as request,) if where is None:
                 # The request may belong to the cluster from which this one was forked.
-                return Request(self._runner, request._sent).wait(limit_ms=limit_ms)
+                return type(request)(self._runner, request._sent).wait(limit_ms=limit_ms)
             case (predicate,) if not isinstance(predicate, type | tuple | str):
                 check_function("A predicate", predicate)
                 if where is not None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Literal, overload
 
 from learnetcd.cluster import arguments, leaders
@@ -23,6 +24,8 @@ from learnetcd.simulator.server import routing
 from learnetcd.text import text_to_bytes
 
 if TYPE_CHECKING:
+    from learnetcd.client.v3 import TxnResult
+    from learnetcd.client.v3.requests import Request as Operation
     from learnetcd.cluster.runner import Runner
 
 
@@ -130,6 +133,41 @@ class ClientMethods:
             comparison = kv.Compare(equal, kv.CompareTarget.VALUE, put.key, value=old_value)
         return self._call(kv.TxnRequest((comparison,), (kv.RequestOp(request_put=put),)), wait)
 
+    @overload
+    def txn(
+        self,
+        *,
+        when: Sequence[kv.Compare] = (),
+        then: Sequence[Operation] = (),
+        otherwise: Sequence[Operation] = (),
+        wait: Literal[True] = True,
+    ) -> TxnResult: ...
+    @overload
+    def txn(
+        self,
+        *,
+        when: Sequence[kv.Compare] = (),
+        then: Sequence[Operation] = (),
+        otherwise: Sequence[Operation] = (),
+        wait: Literal[False],
+    ) -> Request[TxnResult]: ...
+    def txn(
+        self,
+        *,
+        when: Sequence[kv.Compare] = (),
+        then: Sequence[Operation] = (),
+        otherwise: Sequence[Operation] = (),
+        wait: bool = True,
+    ) -> object:
+        """Atomically execute `then` if all conditions hold, and `otherwise` if they don't.
+
+        Build the lists with `Key`, `put`, `get` and `delete` from `learnetcd.client.v3`.
+        """
+        from learnetcd.cluster import transaction  # lazy: the client imports trio
+
+        message = transaction.build_message(when, then, otherwise)
+        return self._call(message, wait, transaction.Transaction)
+
     def watch(self, key: str, *, prefix: bool = False, revision: int = 0) -> Request[list[Change]]:
         """Watch a key from now on, or starting at a revision. The request's `changes` then grow.
 
@@ -175,15 +213,26 @@ class ClientMethods:
         """Discard the history before a revision."""
         return self._call(kv.CompactionRequest(arguments.whole_number("revision", revision)), wait)
 
-    def _call(self, message: LoggedRequest | UnloggedRequest, wait: bool) -> object:
+    def _call(
+        self,
+        message: LoggedRequest | UnloggedRequest,
+        wait: bool,
+        kind: type[Request[Any]] = Request,
+    ) -> object:
         """Send a request, and return its result if `wait` is true, or else the `Request`."""
         if not wait:
-            return self._send(message, may_run=False)
+            return self._send(message, kind, may_run=False)
         with self._runner.move():
             self._runner.forbid_in_hook()
-            return self._send(message, may_run=True).result()
+            return self._send(message, kind, may_run=True).result()
 
-    def _send(self, message: LoggedRequest | UnloggedRequest, *, may_run: bool) -> Request[Any]:
+    def _send(
+        self,
+        message: LoggedRequest | UnloggedRequest,
+        kind: type[Request[Any]] = Request,
+        *,
+        may_run: bool,
+    ) -> Request[Any]:
         """Send a request. With `may_run`, the cluster may first run until it has a leader."""
         runner = self._runner
         with runner.move():
@@ -195,7 +244,7 @@ class ClientMethods:
                 member = _choose_lease_member(runner, member, may_run=may_run)
             request_id = runner.stepper.next_request_id()
             runner.execute(Submit(member, request_id, request))
-            return Request(runner, runner.world.clients[request_id])
+            return kind(runner, runner.world.clients[request_id])
 
     def _choose_member(self, *, may_run: bool) -> int:
         """Return the ID of the member that gets the next request."""

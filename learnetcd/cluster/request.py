@@ -114,7 +114,10 @@ class Request(Generic[Result]):
         self.wait(limit_ms=limit_ms)
         if error := self.error:
             raise error
-        return cast("Result", _result_of(self._record()))
+        return self._result_from(self._record())
+
+    def _result_from(self, record: ClientRecord) -> Result:
+        return cast("Result", _result_of(record))
 
     def cancel(self) -> None:
         """Disconnect the client, unless it is done. A write may still take effect."""

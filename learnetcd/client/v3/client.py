@@ -133,16 +133,10 @@ class Client:
         otherwise: Sequence[Request] = (),
     ) -> TxnResult:
         """Atomically execute `then` if all conditions hold, and `otherwise` if they don't."""
-        request = TxnRequest(
-            compare=tuple(map(condition, when)),
-            success=tuple(map(operation, then)),
-            failure=tuple(map(operation, otherwise)),
-        )
+        request = transaction(when, then, otherwise)
         only_reads = is_read_only(request)
         response = await self._caller.call("kv/txn", request, TxnResponse, idempotent=only_reads)
-        results = tuple(map(result_of_operation, response.responses))
-        revision = response.header.revision if response.header else 0
-        return TxnResult(response.succeeded, revision, results)
+        return result_of_transaction(response)
 
     def watch(
         self, key: Text, *, after: int, prefix: bool = False, previous: bool = False
@@ -172,6 +166,17 @@ class Client:
         return Lease(lease_id, ttl_s, self._caller)
 
 
+def transaction(
+    when: Sequence[Compare], then: Sequence[Request], otherwise: Sequence[Request]
+) -> TxnRequest:
+    """Combine conditions and operations into one request."""
+    return TxnRequest(
+        compare=tuple(map(condition, when)),
+        success=tuple(map(operation, then)),
+        failure=tuple(map(operation, otherwise)),
+    )
+
+
 def operation(request: object) -> RequestOp:
     """Wrap a request as a transaction operation."""
     match request:
@@ -192,6 +197,13 @@ def condition(compare: object) -> Compare:
     if not isinstance(compare, Compare):
         raise TypeError(f'expected a condition such as `Key("x").value == "1"`, not {compare!r}')
     return compare
+
+
+def result_of_transaction(response: TxnResponse) -> TxnResult:
+    """Convert a protocol message to a `TxnResult`."""
+    results = tuple(map(result_of_operation, response.responses))
+    revision = response.header.revision if response.header else 0
+    return TxnResult(response.succeeded, revision, results)
 
 
 def result_of_operation(operation: ResponseOp) -> KeyValueResult:
