@@ -39,7 +39,7 @@ from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
 from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.messages import title_with_note
-from learnetcd_lessons.terminal.output import Output, outputs
+from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
 
 
 def chapter_page(chapter: Chapter) -> str:
@@ -63,7 +63,11 @@ def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
     """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
         output = render_graphs_as_images(outputs(chapter)[part])
-        return notebook.code_cell(part.code, *notebook.cell_outputs(output))
+        page_cell = notebook.written_cell(part, output)
+        if part.is_collapsed:
+            del page_cell["source"][0]  # its caption asks the reader to run it
+            page_cell["metadata"] = {"tags": ["hide-input"]}
+        return page_cell
     return notebook.markdown_cell(part_text(chapter, part))
 
 
@@ -81,6 +85,9 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return lesson.without_claims(text)
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
+        case lesson.Suggestion():
+            answer = spoiler("Answer", answer_with_output(chapter, part))
+            return f"{part.prompt}\n\n```python\n{part.cell.code}\n```\n\n{answer}"
         case lesson.TerminalPart():
             return terminal_block(chapter, part)
         case lesson.EditorPart():

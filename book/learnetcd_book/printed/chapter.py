@@ -31,7 +31,7 @@ from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.grading.state_table import format_state
 from learnetcd_lessons.jupyter import cells, notebook
 from learnetcd_lessons.terminal.messages import title_with_note
-from learnetcd_lessons.terminal.output import outputs
+from learnetcd_lessons.terminal.output import answer_with_output, outputs
 from learnetcd_lessons.terminal.pages import played
 
 IMPORT = '#import "layout.typ": *\n\n'
@@ -108,6 +108,8 @@ class ChapterPrinter:
                 return self.prose(text)
             case lesson.Cell():
                 return self.cell(part)
+            case lesson.Suggestion():
+                return self.suggestion(part)
             case lesson.TerminalPart(_, text):
                 return listing(text, "console", part.label)
             case lesson.EditorPart():
@@ -164,12 +166,19 @@ class ChapterPrinter:
         printed = output.printed.rstrip() if svg else output.text.rstrip()
         if svg and not printed:
             return image(svg)
-        markup = listing(cell.code, "python")
+        markup = "" if cell.is_collapsed else listing(cell.code, "python")
         if printed:
             markup += listing(printed, "output")
         if svg:
             markup += image(svg)
         return markup
+
+    def suggestion(self, suggestion: lesson.Suggestion) -> str:
+        """Return a suggestion's question and code, and add its answer to the answers."""
+        answer = answer_with_output(self.chapter, suggestion)
+        link = self.add_answer("Prediction", blocks(f"{suggestion.question}\n\n{answer}"))
+        reference = call("aside", _end_with_link("The answer is on ", link))
+        return blocks(suggestion.prompt) + listing(suggestion.cell.code, "python") + reference
 
     def source(self, symbol: str) -> str:
         """Return a listing of our code, or a reference to the answers if it solves an exercise."""

@@ -4,6 +4,7 @@ A `lesson.md` file is written in the Markdown dialect that jupytext calls MyST, 
 it as a notebook. The following fences are recognized between paragraphs:
 
     ```{code-cell} python            a cell, run in the notebook and in the book
+    ```{try} slow_leader             a suggestion: a question, a cell, and an answer to reveal
     ```{source} learnetcd.core.raft.rules:GRANT_VOTE
     ```{scene} vote-memory           the scene, played when the page is made
     ```{strip} fig8                  the same in small pictures, with its rule and without
@@ -82,6 +83,11 @@ class Cell:
         return self.imports("matplotlib") or self.imports("graphviz")
 
     @property
+    def is_collapsed(self) -> bool:
+        """Whether only its output is meant to be read. Its first line is then a caption."""
+        return self.code.startswith("# Run this cell to ")
+
+    @property
     def is_interactive(self) -> bool:
         """Whether it shows a slider, which needs a running notebook."""
         return "\n@interact" in self.code
@@ -90,6 +96,21 @@ class Cell:
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages and no sockets, can run it."""
         return not self.is_plot and "LiveCluster" not in self.code
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestion:
+    """A question, the cell that settles it, and an answer that the reader has to ask for."""
+
+    name: str
+    question: str
+    cell: Cell
+    answer: str
+
+    @property
+    def prompt(self) -> str:
+        """The question with its label, in Markdown."""
+        return f"**Predict.** {self.question}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -184,6 +205,7 @@ class TerminalPart:
 Part = (
     Prose
     | Cell
+    | Suggestion
     | Source
     | ScenePart
     | QuizPart
@@ -253,14 +275,27 @@ def _flush_prose(prose: list[str], parts: list[Part]) -> None:
 def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
     if kind == "code-cell":
         return Cell("\n".join(body))
+    if kind == "try":
+        return _parse_suggestion(name, body, number)
     if kind == "terminal":
         return _parse_terminal_part(name, body, number)
     if kind not in KINDS:
-        known = ", ".join(["code-cell", "terminal", *KINDS])
+        known = ", ".join(["code-cell", "terminal", *KINDS, "try"])
         raise UserError(f"Line {number}: unknown directive {{{kind}}}. Expected one of: {known}.")
     if not name or any(body):
         raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
     return KINDS[kind](name)
+
+
+def _parse_suggestion(name: str, body: list[str], number: int) -> Suggestion:
+    sections = [section.strip() for section in "\n".join(body).split("\n---\n")]
+    if not name or len(sections) != 3 or not all(sections):
+        raise UserError(
+            f"Line {number}: {{try}} takes a name. Its body is a question, code and an answer, "
+            "with a line `---` between them."
+        )
+    question, code, answer = sections
+    return Suggestion(name, strip_markup_roles(question), Cell(code), strip_markup_roles(answer))
 
 
 def _parse_terminal_part(arguments: str, body: list[str], number: int) -> TerminalPart:

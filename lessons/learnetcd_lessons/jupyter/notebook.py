@@ -37,6 +37,7 @@ from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.jupyter import cells, prediction
+from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
 
@@ -156,8 +157,13 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
     match part:
         case lesson.Prose(text):
             yield markdown_cell(lesson.strip_markup_roles(text))
-        case lesson.Cell(text):
-            yield code_cell(text, *cell_outputs(outputs(chapter)[part]))
+        case lesson.Cell():
+            yield written_cell(part, outputs(chapter)[part])
+        case lesson.Suggestion():
+            answer = f"<details><summary>Answer</summary>\n\n{part.answer}\n\n</details>"
+            yield markdown_cell(part.prompt)
+            yield code_cell(part.cell.code)
+            yield markdown_cell(answer)
         case lesson.TerminalPart(_, text) if part in transcripts(chapter):
             printed = {"text/markdown": f"```console\n{text}\n```"}
             yield code_cell(f"lesson.transcript({transcript_number(chapter, part)})", printed)
@@ -193,6 +199,17 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             exercise = chapter.exercise(name)
             yield _task_cell(chapter, exercise)
             yield from exercise_cells(chapter, exercise)
+
+
+def written_cell(cell: lesson.Cell, output: Output) -> dict[str, Any]:
+    """Return a cell of the chapter's text, with its output."""
+    bundles = [*cell_outputs(output)]
+    if cell.imports("matplotlib") and isinstance(output.value, Figure):
+        bundles[-1]["text/html"] = Plot(output.value).html
+    result = code_cell(cell.code, *bundles)
+    if cell.is_collapsed:
+        result["metadata"] = {"jupyter": {"source_hidden": True}}
+    return result
 
 
 def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str, Any]]:

@@ -18,6 +18,7 @@ from learnetcd import Cluster
 from learnetcd.figures.figure import Figure
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.jupyter.dot_program import provide_dot
+from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
 
 SHOW_PICTURE = re.compile(r'^cluster\.show\(("\w+")\)\Z', re.M)
 """A last line that opens one of the stage's pictures, of which we draw a still."""
@@ -84,25 +85,15 @@ def run(code: str, namespace: dict[str, object]) -> Output:
 
 
 def run_plot(code: str, namespace: dict[str, object]) -> Output:
-    """Run code that draws one plot, whose text is made of the labels of its axes."""
+    """Run code that draws one plot, and ends with `finding`, `slider` or `plt.show`."""
     pyplot = import_module("matplotlib.pyplot")
     pyplot.switch_backend("svg")
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".* is non-interactive")  # from `plt.show()`
         output = run(code, namespace)
-    plot = pyplot.gcf()
-    pyplot.close(plot)
-    if not plot.axes:
+    if isinstance(output.value, Plot):
+        return Output(output.printed, output.value.figure)
+    if not pyplot.gcf().axes:
+        pyplot.close()
         return output
-    svg = StringIO()
-    with pyplot.rc_context({"svg.hashsalt": "learnetcd"}):  # the same plot gives the same file
-        metadata = {"Date": None, "Creator": None}
-        plot.savefig(svg, format="svg", bbox_inches="tight", metadata=metadata)
-    quantities = " and ".join(axes.get_ylabel() for axes in plot.axes)
-    text = f"A plot of {quantities} against {plot.axes[-1].get_xlabel()}."
-    return Output(output.printed, Figure(without_prolog(svg.getvalue()), text))
-
-
-def without_prolog(svg: str) -> str:
-    """Remove the XML declaration and the document type, so that a page can embed the picture."""
-    return svg[svg.index("<svg") :]
+    return Output(output.printed, import_module("learnetcd_lessons.jupyter.plots").capture())

@@ -52,7 +52,7 @@ from learnetcd_lessons.grading.folder import (
     subfolder_name,
 )
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
-from learnetcd_lessons.terminal.output import Output, outputs
+from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
 from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 
 KINDS = {
@@ -319,7 +319,17 @@ def strip_header(chapter: Chapter, exercise: Exercise, text: str) -> str:
 def chapter_text(chapter: Chapter | None, progress: Progress | None) -> str:
     """Return a chapter as text, or for None the appendix on the v2 API."""
     parts = [(chapter, part) for part in chapter.parts()] if chapter else v2_appendix.parts()
-    return "\n\n".join(part_text(owner, part, progress) for owner, part in parts)
+    texts = []
+    answers = []
+    for owner, part in parts:
+        texts.append(part_text(owner, part, progress))
+        if isinstance(part, lesson.Suggestion):
+            label = f"Answer {len(answers) + 1}"
+            texts.append(f"({label} is at the end of the chapter.)")
+            answers.append(format_markdown(f"{label}:\n\n{answer_with_output(owner, part)}"))
+    if answers:
+        texts.insert(-1, "\n\n".join(["## Answers", *answers]))  # before the next chapter's link
+    return "\n\n".join(texts)
 
 
 def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
@@ -330,8 +340,14 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return format_markdown(text)
         case lesson.Cell() if part.is_interactive:
             return "    (The notebook has a slider here: learnetcd lab)"
+        case lesson.Cell() if part.imports("matplotlib") and part in outputs(chapter):
+            return format_aside(f"({outputs(chapter)[part].text} To see it: learnetcd lab)")
         case lesson.Cell() if part.is_plot:
             return "    (The notebook draws these results here: learnetcd lab)"
+        case lesson.Cell() if part.is_collapsed:
+            return format_cell_output(outputs(chapter).get(part))
+        case lesson.Suggestion():
+            return f"{format_markdown(part.prompt)}\n\n{indent(part.cell.code)}"
         case lesson.Cell(code):
             output = format_cell_output(outputs(chapter).get(part))
             return f"{indent(code)}\n\n{output}".rstrip()

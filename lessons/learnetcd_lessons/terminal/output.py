@@ -18,7 +18,7 @@ from pathlib import Path
 
 from learnetcd.figures.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
-from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.terminal.cell_runner import Output as Output
 from learnetcd_lessons.terminal.cell_runner import run_cells
 
@@ -34,7 +34,21 @@ def outputs(chapter: Chapter) -> dict[Cell, Output]:
 
 def code_cells(chapter: Chapter) -> list[Cell]:
     """The cells of a chapter and of its section in the appendix."""
-    return [part for part in (*chapter.body(), *chapter.appendix()) if isinstance(part, Cell)]
+    cells = []
+    for part in (*chapter.body(), *chapter.appendix()):
+        if isinstance(part, Cell):
+            cells.append(part)
+        elif isinstance(part, Suggestion):
+            cells.append(part.cell)
+    return cells
+
+
+def answer_with_output(chapter: Chapter, suggestion: Suggestion) -> str:
+    """What a suggestion's cell prints, followed by its answer, in Markdown."""
+    output = outputs(chapter).get(suggestion.cell)
+    if output is None or not output.text:
+        return suggestion.answer
+    return f"```text\n{output.text}\n```\n\n{suggestion.answer}"
 
 
 def stored_outputs(chapter: Chapter) -> dict[Cell, Output]:

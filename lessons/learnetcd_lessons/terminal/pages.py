@@ -45,6 +45,7 @@ from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import optional_note, part_text, relative_path
+from learnetcd_lessons.terminal.output import answer_with_output
 from learnetcd_tui.guide import AnswerResult, Guide, Page
 
 STEP_HINT = " Press → to step through it."
@@ -164,6 +165,10 @@ def pages(
                 texts.append(instructions)
                 yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
                 texts = []
+            case lesson.Suggestion():
+                texts += [part_text(chapter, part, progress), "The answer is on the next page."]
+                yield from text_page(title, texts)
+                texts = [lesson.format_for_terminal(answer_with_output(chapter, part))]
             case lesson.WalkPart():
                 texts.insert(1, "Press → to start the walk, and q to come back here.")
                 yield Page(title, "\n\n".join(texts), command=walk.COMMAND)

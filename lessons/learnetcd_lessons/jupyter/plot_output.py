@@ -1,0 +1,30 @@
+"""A finished plot, which can be displayed without matplotlib."""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from dataclasses import dataclass
+from html import escape
+
+from learnetcd.figures.figure import Figure
+
+
+@dataclass(frozen=True)
+class Plot:
+    """A plot that is displayed as HTML, because Jupyter gives a plain image no alt text."""
+
+    figure: Figure
+
+    @property
+    def html(self) -> str:
+        """The image, with the figure's text as its alt text."""
+        address = f"data:image/svg+xml;base64,{b64encode(self.figure.svg.encode()).decode()}"
+        return f'<img src="{address}" alt="{escape(self.figure.text)}" style="max-width: 100%">'
+
+    def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
+        return {"text/html": self.html, "text/plain": self.figure.text}
+
+
+def without_prolog(svg: str) -> str:
+    """Remove the XML declaration and the document type, so that a page can embed the picture."""
+    return svg[svg.index("<svg") :]
