@@ -8,10 +8,11 @@ would fail, or install an unrelated package. `pyproject.toml` lists the extras.
 """
 
 import re
-import shlex
 import sys
 from importlib.util import find_spec
 from pathlib import Path
+
+from learnetcd.platforms import shell_command
 
 REPOSITORY_ROOT = Path(__file__).parents[1]
 """The root of the repository, if learnetcd runs from a clone."""
@@ -19,7 +20,7 @@ REPOSITORY_ROOT = Path(__file__).parents[1]
 
 def install_command(extra: str) -> str:
     """Return the shell command that installs an extra into the running environment."""
-    return shlex.join([*detect_install_command(), *install_arguments(extra)])
+    return shell_command(*detect_install_command(), *install_arguments(extra))
 
 
 def detect_install_command() -> list[str]:

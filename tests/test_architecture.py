@@ -108,7 +108,7 @@ EXEMPT = {
     # Keeps its way to the parent free of what a reader's file prints.
     "learnetcd/verification/jobs/child.py": {"os"},
     # Runs a reader's file in a process of its own.
-    "learnetcd/student_code/subprocess_run.py": {"os", "signal", "subprocess"},
+    "learnetcd/student_code/subprocess_run.py": {"os", "subprocess"},
 }
 
 REDIRECT = "lessons/learnetcd_lessons/book.py"

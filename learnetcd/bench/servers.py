@@ -175,7 +175,7 @@ def start_process(
 
 def pin_to_core(pid: int, core: int) -> None:
     """Pin a process to one core, if the system supports it."""
-    if hasattr(os, "sched_setaffinity"):
+    if sys.platform == "linux":
         cores = sorted(os.sched_getaffinity(0))
         if len(cores) > 1:
             os.sched_setaffinity(pid, {cores[core]})

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from argparse import Namespace
 
 from learnetcd.data_files.browser import Browser
@@ -11,6 +10,7 @@ from learnetcd.data_files.findings import Progress
 from learnetcd.data_files.paths import DataPaths
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
+from learnetcd.platforms import shell_command
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
 
@@ -36,7 +36,7 @@ def describe_data_files(paths: DataPaths, args: Namespace) -> int:
     if args.narrate and not redaction.shows_values:
         print("Values are hidden. See --show-secrets.")
     if browser.pictures:
-        command = f"learnetcd tui --recording {shlex.quote(str(paths.given))}"
+        command = f"learnetcd tui --recording {shell_command(str(paths.given))}"
         print(f"Step through it: {printable(command)}")
     if not files.is_understood:
         return 2

@@ -22,6 +22,7 @@ from learnetcd.cli.parser import build_parser
 from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.garbage_collection import import_at_startup
 from learnetcd.old_names.command_line import with_current_names
+from learnetcd.platforms import require_unix
 from learnetcd.resource_limits import exhaustion_message
 from learnetcd.text import printable_lines, user_path
 
@@ -69,6 +70,9 @@ def execute(argv: list[str]) -> int:
     if argv and argv[0] not in _ETCD_COMMANDS:
         argv = [expand_home(arg) for arg in argv]
     for command in COMMANDS:
+        name = command.name.split()
+        if command.needs_unix and argv[: len(name)] == name:
+            require_unix(f"`learnetcd {command.name}`")
         if command.parses_own_args and argv[:1] == [command.name]:
             use_compiled_core(argv, cpu_intensive=command.cpu_intensive)
             handler: Callable[[list[str]], int] = import_handler(command.handler)

@@ -15,7 +15,6 @@ commands are run as far as possible.
 
 from __future__ import annotations
 
-import shlex
 import sys
 from argparse import Namespace
 from collections.abc import Iterator
@@ -27,6 +26,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.data_files.paths import locate
 from learnetcd.errors import UserError
 from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.platforms import shell_command
 from learnetcd.progress import ProgressLine, draw, show_elapsed
 from learnetcd.simulator.formatting import client_line, outcome_text
 from learnetcd.simulator.language import quotes
@@ -138,7 +138,7 @@ def warn_of_stale_quotes(result: SceneResult, name: str) -> None:
     """Print a warning if a user's scene quotes sentences that are not in the trace."""
     if result.stale_quotes and not result.scene.strict:
         sys.stdout.flush()
-        command = f"learnetcd simulate {shlex.quote(name)}"
+        command = f"learnetcd simulate {shell_command(name)}"
         print(quotes.format_warning(result.stale_quotes, command), file=sys.stderr)
 
 

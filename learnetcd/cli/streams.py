@@ -14,6 +14,8 @@ import os
 import sys
 from typing import TextIO
 
+from learnetcd.platforms import IS_WINDOWS
+
 ASCII_REPLACEMENTS = {
     "§": "sec. ",
     "→": "->",
@@ -45,9 +47,18 @@ def prepare_streams() -> None:
         sys.stdout = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115  # the same
     if sys.stderr is None:
         sys.stderr = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115  # the same
+    if IS_WINDOWS and "PYTHONIOENCODING" not in os.environ:
+        _use_utf_8()
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(errors="in-ascii")
+
+
+def _use_utf_8() -> None:
+    """Replace the code page, such as cp1252, that Windows uses for files and pipes."""
+    for stream in (sys.stdin, sys.stdout, sys.stderr):
+        if isinstance(stream, io.TextIOWrapper) and stream.encoding != "utf-8":
+            stream.reconfigure(encoding="utf-8", errors=stream.errors)
 
 
 def replace_with_ascii(error: UnicodeError) -> tuple[str, int]:

@@ -19,6 +19,7 @@ from math import inf
 import trio
 
 from learnetcd.client.results import ClientError
+from learnetcd.platforms import uptime_s
 
 RENEWALS_PER_TTL = 3
 """The number of renewals per TTL. If a member does not respond, there is still time to send the
@@ -26,9 +27,6 @@ next renewal to another member."""
 RETRY_DELAY_S = 0.2
 """The delay before retrying a request."""
 
-CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""A clock that keeps running while the machine is suspended: `CLOCK_BOOTTIME` on Linux, and
-`CLOCK_MONOTONIC` on macOS."""
 CLOCK_RESOLUTION_S = 0.001
 """`now` combines three readings, so it is no more exact than this."""
 
@@ -84,4 +82,4 @@ class Renewal:
 
 def now() -> float:
     """Return trio's time, plus the time for which the machine was suspended."""
-    return trio.current_time() + time.clock_gettime(CLOCK) - time.monotonic()
+    return trio.current_time() + uptime_s() - time.monotonic()

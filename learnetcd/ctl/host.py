@@ -15,6 +15,8 @@ from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, TypeVar
 
+from learnetcd.platforms import uptime_s
+
 if TYPE_CHECKING:
     from learnetcd.core.wire.proto3 import Message
     from learnetcd.ctl.call import Call
@@ -36,8 +38,7 @@ class Host:
 
     def now(self) -> float:
         """Read a clock that keeps running while this machine is suspended, like the cluster's."""
-        clock = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)  # macOS lacks the former
-        return time.clock_gettime(clock)
+        return uptime_s()
 
     def sleep(self, seconds: float) -> None:
         """Let time pass."""

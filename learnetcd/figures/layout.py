@@ -21,8 +21,7 @@ from __future__ import annotations
 
 import shlex
 import subprocess
-import sys
-from pathlib import Path
+import sysconfig
 from shutil import which
 
 from learnetcd.errors import UserError
@@ -83,8 +82,8 @@ def layout(dot: str) -> Layout | None:
 
 def find_graphviz() -> str | None:
     """The path of `dot`, if there is one."""
-    beside_python = Path(sys.executable).parent / "graphviz-pure"
-    return which("dot") or which("graphviz-pure") or which(str(beside_python))
+    scripts = sysconfig.get_path("scripts")  # not on the PATH unless the environment is activated
+    return which("dot") or which("graphviz-pure") or which("graphviz-pure", path=scripts)
 
 
 def parse_layout(plain: str) -> Layout:

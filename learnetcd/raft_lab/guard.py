@@ -9,19 +9,19 @@ has neither timers nor threads, so code that may run there counts the iterations
 import ast
 import gc
 import re
-import signal
 import sys
 import threading
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from itertools import count
 from pathlib import Path
 from types import CodeType, FrameType, ModuleType
 from typing import Any, NamedTuple, TypeVar
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import cpu_alarms, wall_clock_alarms
 from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.text import read_text
 
@@ -159,14 +159,11 @@ class Program:
         if sys.platform == "emscripten" or not is_main:  # no signals
             yield
             return
-        handler = signal.signal(signal.SIGVTALRM, self._on_cpu_alarm)
-        signal.setitimer(signal.ITIMER_VIRTUAL, TIMER_S, TIMER_S)
-        try:
-            with self._wall_clock_alarms():
-                yield
-        finally:
-            signal.setitimer(signal.ITIMER_VIRTUAL, 0)
-            signal.signal(signal.SIGVTALRM, handler)
+        with (
+            cpu_alarms(self._on_cpu_alarm, TIMER_S),
+            wall_clock_alarms(self._on_wall_clock_alarm, self._alarm_interval_s),
+        ):
+            yield
 
     def find_clock(self) -> str:
         """Quote the first line that reads a clock, other than to print it, if there is one."""
@@ -178,28 +175,6 @@ class Program:
         return ""
 
     # -- detecting a call that waits -----------------------------------------------------------
-
-    @contextmanager
-    def _wall_clock_alarms(self) -> Iterator[None]:
-        """Send alarms from a thread, because the real-time timer may belong to our caller."""
-        is_done = threading.Event()
-        main_thread = threading.get_ident()
-
-        def send_alarms() -> None:
-            while not is_done.wait(self._alarm_interval_s()):
-                signal.pthread_kill(main_thread, signal.SIGPROF)
-
-        handler = signal.signal(signal.SIGPROF, self._on_wall_clock_alarm)
-        thread = threading.Thread(target=send_alarms, daemon=True)
-        with suppress(RuntimeError):  # a sandbox may allow no threads
-            thread.start()
-        try:
-            yield
-        finally:
-            is_done.set()
-            if thread.is_alive():
-                thread.join()
-            signal.signal(signal.SIGPROF, handler)
 
     def _alarm_interval_s(self) -> float:
         return REPLAY_TIMER_S if self._blocking_lines else TIMER_S

@@ -6,15 +6,14 @@ Source: etcd 3.4 embed/etcd.go.
 from __future__ import annotations
 
 import os
-import resource
 import socket
-import sys
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.platforms import open_file_limit
 from learnetcd.server.http.server import as_tls_listener, listen, listen_at_path
 from learnetcd.server.options.settings import Settings
 
@@ -63,18 +62,9 @@ def listen_at(url: str, default_port: int) -> socket.socket:
     return as_tls_listener(listener) if parts.scheme in {"https", "unixs"} else listener
 
 
-def raise_file_limit() -> None:
-    """Raise the open file limit, as Go programs do. Each client needs a descriptor."""
-    _, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
-    with suppress(ValueError):  # macOS has a second, lower limit
-        resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
-
-
 def max_client_descriptors() -> int:
     """How many open files the limit leaves for clients."""
-    limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if limit == resource.RLIM_INFINITY:
-        return sys.maxsize
+    limit = open_file_limit()
     # Reserve fewer under a low limit, such as the 256 of macOS.
     reserved = min(RESERVED_DESCRIPTORS, limit // 8)
     return limit - reserved

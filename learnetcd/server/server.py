@@ -24,6 +24,7 @@ from learnetcd.core.raft.overrides import NO_OVERRIDES, Overrides
 from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.garbage_collection import tune_for_server
+from learnetcd.platforms import raise_file_limit
 from learnetcd.server import server_log
 from learnetcd.server.assembly import Server, StartupValues, assemble
 from learnetcd.server.bootstrap import attributes, preflight
@@ -35,7 +36,7 @@ from learnetcd.server.observe import leadership
 from learnetcd.server.observe.recording import MemberStart, record_nothing
 from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.ports import Ports, open_ports, raise_file_limit
+from learnetcd.server.ports import Ports, open_ports
 from learnetcd.server.secure.tls_settings import prepare_tls
 from learnetcd.server.shutdown import STOP_SIGNALS, stop_gracefully
 from learnetcd.server.v3.auto_compaction import keep_compacting

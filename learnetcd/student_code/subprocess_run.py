@@ -15,7 +15,6 @@ Left out: protection against malicious code, since this is your own file on your
 from __future__ import annotations
 
 import os
-import signal
 import subprocess
 import sys
 import tempfile
@@ -24,6 +23,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Never
 
+from learnetcd import platforms
 from learnetcd.fast_dataclass import fast_dataclass
 
 MAX_FILE_BYTES = 16 << 20
@@ -63,40 +63,28 @@ def run_isolated(
         except subprocess.TimeoutExpired:
             code = None
         finally:  # also on Ctrl+C, which doesn't reach another session
-            with suppress(ProcessLookupError, PermissionError):  # no processes remain
-                os.killpg(process.pid, signal.SIGKILL)
+            platforms.kill_process_tree(process)
             process.wait()
         printed.seek(0)
-        return ProcessResult(code, printed.read().decode(errors="replace"))
+        output = printed.read().decode(errors="replace")
+        return ProcessResult(code, output.replace(os.linesep, "\n"))
 
 
 def set_resource_limits(memory: int, cpu_seconds: int | None = None) -> None:
     """Limit this process's memory (in bytes), file size, and CPU time (in seconds)."""
-    import resource  # it does not exist on every platform
-
-    limits = [(resource.RLIMIT_AS, memory), (resource.RLIMIT_FSIZE, MAX_FILE_BYTES)]
-    if cpu_seconds is not None:
-        limits.append((resource.RLIMIT_CPU, cpu_seconds))
-    for kind, maximum in limits:
-        _, hard = resource.getrlimit(kind)
-        maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)
-        with suppress(ValueError, OSError):  # the platform doesn't support this limit
-            resource.setrlimit(kind, (maximum, hard))
+    platforms.limit_resources(memory, MAX_FILE_BYTES, cpu_seconds)
 
 
 def leftover_thread_or_process() -> str:
     """Return what this process would leave running: "a thread", "a process" or ""."""
-    if len(sys._current_frames()) > 1:  # one frame for each thread, however it was started
+    if platforms.has_other_thread():
         return "a thread"
-    try:
-        os.waitpid(-1, os.WNOHANG)
-    except ChildProcessError:  # this process has no children
-        return ""
-    return "a process"
+    return "a process" if platforms.has_child_process() else ""
 
 
 def exit_immediately() -> Never:
     """Flush stdout and exit immediately, even if threads are still running."""
     with suppress(OSError, ValueError):  # output limit exceeded, or stdout closed
         sys.stdout.flush()
+    platforms.kill_descendants(os.getpid())
     os._exit(0)

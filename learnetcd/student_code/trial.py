@@ -71,7 +71,7 @@ def run_trial(
     with tempfile.TemporaryDirectory(prefix="learnetcd-own-") as folder:
         report = Path(folder) / "report.json"
         # -P prevents a module next to your file from shadowing one of ours.
-        args = [sys.executable, "-P", "-c", CHILD, options, str(report)]
+        args = [sys.executable, "-P", "-Xutf8", "-c", CHILD, options, str(report)]
         result = run_isolated(args, seconds + TIME_LIMIT_S)  # its own watchdog should fire first
         if result.code != 0 or not report.is_file():
             return timeout_divergence(path, result.printed, seconds)
@@ -106,7 +106,8 @@ def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
 
     Raise `UserError` if the output does not show a timeout in your file.
     """
-    location = re.search(rf'File "{re.escape(str(path))}", line (\d+) in (\S+)', printed)
+    printed_path = str(path).encode("ascii", "backslashreplace").decode()  # as in `faulthandler`
+    location = re.search(rf'File "{re.escape(printed_path)}", line (\d+) in (\S+)', printed)
     if "Timeout" in printed and location is not None:
         line, name = location.groups()
         problem = f"it did not finish within {seconds:.0f} s"

@@ -9,7 +9,6 @@ A record is never modified, because a crash halfway through would destroy both t
 new version. The file either grows at its end or is replaced as a whole.
 """
 
-import fcntl
 import os
 from pathlib import Path
 from zlib import crc32
@@ -28,6 +27,8 @@ class Wal:
     """The file `tiny.wal` in a member's data directory."""
 
     def __init__(self, directory: Path) -> None:
+        import fcntl  # Windows lacks it, and imports this module to simulate members
+
         directory.mkdir(parents=True, exist_ok=True)
         for parent in directory.resolve().parents:  # a new directory is a change to its parent
             if os.access(parent, os.R_OK | os.W_OK):

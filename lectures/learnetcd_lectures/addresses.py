@@ -1,21 +1,18 @@
 """Where the room server listens, and which URL the students open.
 
-    --host 192.168.1.23                     students open http://192.168.1.23:8000/
-    --host 0.0.0.0                          the same, with the first address of this machine
-    --url https://example.edu/raft/         a proxy or a tunnel forwards this to 127.0.0.1:8000
-
-Source: netdevice(7), for the addresses of the network interfaces.
+--host 192.168.1.23                     students open http://192.168.1.23:8000/
+--host 0.0.0.0                          the same, with the first address of this machine
+--url https://example.edu/raft/         a proxy or a tunnel forwards this to 127.0.0.1:8000
 """
 
 from __future__ import annotations
 
-import fcntl
 import re
 import socket
-import sys
 from collections.abc import Iterator
-from contextlib import suppress
 from urllib.parse import urlsplit
+
+import psutil
 
 from learnetcd.errors import UserError
 from learnetcd.server.options.configuration import is_ip_address
@@ -26,19 +23,12 @@ WILDCARDS = {"0.0.0.0": "127.0.0.1", "::": "::1"}
 HOST_NAME = re.compile("[A-Za-z0-9.-]+")
 PUBLIC_URL = re.compile(r"https?://[^\s/?#@]+(/[^\s?#]*)?", re.IGNORECASE)
 ADVICE = (
-    "Specify this machine's address on the students' network (see `ip address`, or `ifconfig` on "
-    "macOS) and a free port."
+    "Specify this machine's address on the students' network (see `ip address`, `ifconfig` on "
+    "macOS, or `ipconfig` on Windows) and a free port."
 )
 
 LOOPBACK_PREFIX = "127."
 LINK_LOCAL_PREFIX = "169.254."
-
-SIOCGIFADDR = 0x8915 if sys.platform == "linux" else 0xC0206921
-"""The ioctl that gets an interface's IP address. Its number differs between Linux and macOS."""
-IFREQ_BYTES = 40
-"""Room for its argument and result, a `struct ifreq`."""
-IFREQ_IP = slice(20, 24)
-"""The IP address follows the interface's name (16 bytes), the address family and the port."""
 
 
 def http_url(host: str, port: int | None) -> str:
@@ -92,10 +82,9 @@ def students_address(host: str | None, local_address: str) -> str:
 
 
 def interface_addresses() -> Iterator[str]:
-    """The IPv4 address of each network interface that has one."""
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as handle:
-        for _, name in socket.if_nameindex():
-            request = name.encode().ljust(IFREQ_BYTES, b"\0")
-            with suppress(OSError):  # the interface has no IPv4 address
-                reply = fcntl.ioctl(handle, SIOCGIFADDR, request)
-                yield socket.inet_ntoa(reply[IFREQ_IP])
+    """The IPv4 addresses of the connected network interfaces."""
+    disconnected = {name for name, status in psutil.net_if_stats().items() if not status.isup}
+    for name, addresses in psutil.net_if_addrs().items():
+        for address in addresses:
+            if address.family == socket.AF_INET and name not in disconnected:
+                yield address.address

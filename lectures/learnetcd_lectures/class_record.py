@@ -22,6 +22,7 @@ from pathlib import Path
 from platformdirs import user_state_path
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import replace_file
 from learnetcd.simulator.class_vote import ClassVote
 
 # The file extensions. Recordings are written by `class_recordings`.
@@ -80,7 +81,7 @@ class ClassRecord:
         temporary = self.path.with_name(f"{self.path.name}.{os.getpid()}")
         temporary.touch(mode=0o600)  # it contains the secret URL of the notes
         temporary.write_text(f"{json.dumps(asdict(self), indent=1)}\n", "utf-8")
-        temporary.replace(self.path)
+        replace_file(temporary, self.path)
 
     @staticmethod
     def read(path: Path) -> ClassRecord:

@@ -7,7 +7,6 @@ $ learnetcd class --notes           in a second terminal: what to say, the next 
 from __future__ import annotations
 
 import argparse
-import shlex
 import sys
 from contextlib import ExitStack, suppress
 from importlib.resources import files
@@ -16,6 +15,7 @@ from urllib.parse import urlsplit
 
 from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
+from learnetcd.platforms import shell_command
 from learnetcd.session.session import Session
 from learnetcd.simulator.language import quotes
 from learnetcd.text import printable
@@ -114,7 +114,7 @@ def give_lecture(args: argparse.Namespace) -> int:
     url = "" if args.url is None else public_url(args.url)
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
-    _print_warnings(rehearsed, command=f"learnetcd class {shlex.quote(args.lecture)}")
+    _print_warnings(rehearsed, command=f"learnetcd class {shell_command(args.lecture)}")
     record = None if args.anew else find_unfinished(name, text)
     if record is None:
         record = ClassRecord.new(name, text, folder)

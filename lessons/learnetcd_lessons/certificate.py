@@ -24,12 +24,12 @@ from html import escape, unescape
 from itertools import groupby, zip_longest
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
+from learnetcd.platforms import require_unix
 from learnetcd.text import printable, read_text
-from learnetcd_lessons.assignments.runner import check_exercises
-from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
@@ -48,6 +48,9 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
+
+if TYPE_CHECKING:
+    from learnetcd_lessons.assignments.sandbox import Sandbox
 
 FILE = "certificate.html"
 EMBEDDED_DATA = re.compile(r'^<script type="application/json" id="work">(.*)</script>$', re.M)
@@ -238,10 +241,18 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
 # --- checking -------------------------------------------------------------------------------------
 
 
+def load_sandbox() -> Sandbox:
+    """Import the teacher's grader, which a learner does not need, and return its sandbox."""
+    require_unix("Running a certificate's programs")
+    from learnetcd_lessons.assignments.sandbox import find_sandbox
+
+    return find_sandbox()
+
+
 def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> VerificationReport:
     """Check all solutions again, and compare the page with the results."""
     if runs_programs and sandbox is None:
-        sandbox = find_sandbox()
+        sandbox = load_sandbox()
     text = read_text(path, "certificate")
     work = read(path, text)
     lines: dict[str, str] = {}
@@ -328,6 +339,8 @@ def grade_solution(
         if extension in files:
             folder.write(path.with_suffix(extension), files[extension])
     if sandbox and grading_executes_code(id_):
+        from learnetcd_lessons.assignments.runner import check_exercises
+
         return check_exercises(sandbox, work_dir, [id_], reviews_programs=False)[id_].result
     return grade(work_dir, id_)
 

@@ -136,7 +136,7 @@ def test_quorum_overlap_rejects_too_few_or_too_many_voters(voters: tuple[int, ..
 
 
 def test_without_graphviz_there_is_text_and_dot_but_no_svg(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(layouts, "which", lambda name: None)
+    monkeypatch.setattr(layouts, "which", lambda name, path=None: None)
     figure = draw_role_diagram()
     assert figure.svg == ""
     assert figure.dot.startswith("digraph {")
@@ -148,7 +148,9 @@ def test_system_graphviz_is_preferred_to_the_python_package(
     monkeypatch: pytest.MonkeyPatch,
 ):
     installed: set[str] = set()
-    monkeypatch.setattr(layouts, "which", lambda name: name if name in installed else None)
+    monkeypatch.setattr(
+        layouts, "which", lambda name, path=None: name if name in installed else None
+    )
     assert find_graphviz() is None
     installed.add("graphviz-pure")
     assert find_graphviz() == "graphviz-pure"

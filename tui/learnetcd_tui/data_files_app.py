@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import argparse
 import asyncio
-import os
 import signal
 import sys
 from collections.abc import Iterable
@@ -21,12 +20,13 @@ from learnetcd.data_files.findings import Progress
 from learnetcd.data_files.paths import DataPaths
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
+from learnetcd.platforms import IS_WINDOWS
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
 from learnetcd_tui.pane import Pane
-from learnetcd_tui.recovery import EXIT_CODES
+from learnetcd_tui.recovery import EXIT_CODES, INTERNAL_ERROR_EXIT_CODE
 from learnetcd_tui.stage.data_files import DataFilesScreen
 from learnetcd_tui.terminal import is_ascii_only
 from learnetcd_tui.terminal_app import SinglePaneApp
@@ -52,7 +52,7 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     if code := application.run():
         return code
     # Textual sets `return_code` after an unhandled exception.
-    return os.EX_SOFTWARE if application.return_code else 0
+    return INTERNAL_ERROR_EXIT_CODE if application.return_code else 0
 
 
 class DataFilesApplication(SinglePaneApp):
@@ -76,6 +76,8 @@ class DataFilesApplication(SinglePaneApp):
 
     def on_mount(self) -> None:
         """Restore the terminal if a signal ends the program. There is nothing to save."""
+        if IS_WINDOWS:  # its event loop handles no signals
+            return
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, self.exit, EXIT_CODES[number])
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import argparse
 import contextlib
-import os
 import signal
 import sys
 import time
@@ -160,7 +159,7 @@ def run_application(application: Application) -> int:
         code = application.run()
     if code is None:  # the browser was closed, or Textual reported a bug
         application.recovery_file = recovery.save_recovery_file(application.controller.session)
-        code = os.EX_SOFTWARE if application.return_code else 0
+        code = recovery.INTERNAL_ERROR_EXIT_CODE if application.return_code else 0
     with contextlib.suppress(OSError):  # the terminal may be gone
         if application.recovery_file is not None:
             print(f"The run was saved to {application.recovery_file}", file=sys.stderr)

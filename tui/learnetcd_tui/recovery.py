@@ -22,15 +22,15 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
+from learnetcd.platforms import IS_WINDOWS, STOP_SIGNALS
 from learnetcd.session.real.read_only import ReadableSession
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
 
-EXIT_CODES = {
-    int(number): 128 + number for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT)
-}
+EXIT_CODES = {int(number): 128 + number for number in STOP_SIGNALS}
 """The exit code for each signal, following the shell convention."""
+INTERNAL_ERROR_EXIT_CODE = 70
 
 TIMEOUT_S = 30.0
 """The time allowed for a clean shutdown; a busy machine needs some, a stuck terminal all of it."""
@@ -74,6 +74,8 @@ def wait_for_hang_up(terminal: int) -> None:
     The kernel signals only the terminal's controlling process. A shell forwards the signal to its
     children, but `make` (as in `make tui`) doesn't.
     """
+    if IS_WINDOWS:  # it ends the programs of a closed window itself
+        return
     poll = select.poll()
     poll.register(terminal, 0)  # hang-ups are reported regardless of the event mask
     while not (ready := poll.poll(1_000)):

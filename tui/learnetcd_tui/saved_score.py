@@ -15,6 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.controller.score import Score
+from learnetcd.platforms import replace_file
 
 
 class SavedScore(Score):
@@ -49,4 +50,4 @@ class SavedScore(Score):
         with suppress(OSError):
             self.path.parent.mkdir(parents=True, exist_ok=True)
             new.write_text(f"{json.dumps(numbers)}\n", "utf-8")
-            new.replace(self.path)
+            replace_file(new, self.path)

@@ -2,8 +2,10 @@
 
 import locale
 import os
+import select
 import sys
-from select import select
+
+from learnetcd.platforms import IS_WINDOWS
 
 TERMINAL = 2
 BROWSER = 1
@@ -25,6 +27,8 @@ def is_ascii_only() -> bool:
     """Whether the locale limits the terminal to ASCII, or the user has set `LEARNETCD_ASCII`."""
     if os.environ.get("LEARNETCD_ASCII"):
         return True
+    if IS_WINDOWS:  # its console takes Unicode, whatever the locale's code page
+        return False
     # Not the preferred encoding: with LC_ALL=C, Python switches that to UTF-8 (PEP 540).
     return "utf" not in locale.getencoding().lower()
 
@@ -39,6 +43,8 @@ def is_output_blocked(*, is_web: bool) -> bool:
 
     Textual blocks once thirty frames are queued, which would stall the cluster too.
     """
+    if IS_WINDOWS:  # it can poll only sockets
+        return False
     descriptor = BROWSER if is_web else TERMINAL
-    _, writable, _ = select([], [descriptor], [], 0)
+    _, writable, _ = select.select([], [descriptor], [], 0)
     return not writable

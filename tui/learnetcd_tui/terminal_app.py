@@ -6,7 +6,6 @@ from typing import TypeVar
 
 from textual.app import App, ComposeResult
 from textual.driver import Driver
-from textual.drivers.linux_driver import LinuxDriver
 
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.layout import Rect
@@ -24,7 +23,7 @@ class TerminalApp(App[Result]):
     def get_driver_class(self) -> type[Driver]:
         """Keep any driver that `TEXTUAL_DRIVER` names, such as the browser's."""
         driver = super().get_driver_class()
-        if driver is not LinuxDriver:
+        if driver.__name__ != "LinuxDriver":  # Windows cannot import that class
             return driver
         try:
             from learnetcd_tui.tolerant_driver import TolerantDriver

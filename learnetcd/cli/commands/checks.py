@@ -364,6 +364,7 @@ With --etcd, some members run etcd; disk faults affect only the others.
   learnetcd check cluster --seed 7           repeat the same faults (their timing varies)
 """,
         handler="learnetcd.cli.check_cluster:run",
+        needs_unix=True,
         cpu_intensive=True,
         add_options=add_fault_test_options,
     ),
@@ -421,6 +422,7 @@ students' pages of `learnetcd class`, and the web pages of `learnetcd site`.
   learnetcd bench --seeds 1000               repeat more runs: a few minutes
 """,
         handler="learnetcd.cli.bench:run",
+        needs_unix=True,
         cpu_intensive=True,
         add_options=add_bench_options,
     ),

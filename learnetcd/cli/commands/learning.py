@@ -297,6 +297,7 @@ command explains how to install them. It does not use or change ~/.kube.
   learnetcd kubernetes --stop-at /registry/pods/    stop only when a Pod is written
 """,
         handler="learnetcd_tui.main:run_kubernetes",
+        needs_unix=True,
         add_options=add_kubernetes_options,
     ),
     Command(
@@ -361,6 +362,7 @@ answers and the glossary. That requires the `pdf` extra instead.
   learnetcd book --pdf raft.pdf --chapters 3,5-7    print only these chapters
 """,
         handler="learnetcd_book.command:run",
+        needs_unix=True,
         add_options=add_book_options,
     ),
     Command(
@@ -378,6 +380,7 @@ Requires the `site` extra, and npm to download Pyodide (Python for the browser).
   learnetcd site etcd-course --pyodide DIR   use a local copy of Pyodide
 """,
         handler="learnetcd_book.site:run",
+        needs_unix=True,
         add_options=add_site_options,
     ),
 )

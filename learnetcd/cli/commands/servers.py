@@ -123,6 +123,7 @@ SERVERS = (
         name="serve",
         summary="run one member, with etcd's v2 and v3 APIs, files and flags",
         handler="learnetcd.cli.serve:run",
+        needs_unix=True,
         cpu_intensive=True,
         parses_own_args=True,
     ),
@@ -143,6 +144,7 @@ watching the others. Ctrl+C stops them all.
   learnetcd cluster tutorial                 etcd-0-8, etcd-0-17 and etcd-0-14
 """,
         handler="learnetcd.server.local.local_cluster:run",
+        needs_unix=True,
         cpu_intensive=True,
         add_options=add_real_cluster_options,
     ),
@@ -166,6 +168,7 @@ command then prints the flags that members and clients need to use them.
         name="tiny",
         summary="run the tiny edition, a whole etcd to read in one sitting",
         handler="learnetcd.cli.tiny:run",
+        needs_unix=True,
         parses_own_args=True,
     ),
     Command(
@@ -186,6 +189,7 @@ the recipe keeps it. Exits with status 1 if the guarantee was violated.
   learnetcd demo lock --endpoint https://127.0.0.1:2379 --ca-file pki/ca.pem -u alice
 """,
         handler="learnetcd.recipes.demo.command:run",
+        needs_unix=True,
         add_options=add_demo_options,
     ),
     Command(

@@ -18,6 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.ctl.v3.session import Session
+from learnetcd.platforms import KILL_SIGNAL
 from learnetcd.text import text_to_bytes
 
 GRACE = 0.1
@@ -69,8 +70,8 @@ def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
     try:
         process.wait(grace_s)
     except subprocess.TimeoutExpired:
-        send(list_process_tree(process.pid), signal.SIGKILL)
-    send(descendants, signal.SIGKILL)
+        send(list_process_tree(process.pid), KILL_SIGNAL)
+    send(descendants, KILL_SIGNAL)
     process.wait()
 
 

@@ -19,7 +19,6 @@ Source: etcd 3.4 pkg/fileutil.
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
 import shutil
 import struct
@@ -28,9 +27,10 @@ import sys
 from learnetcd.etcd.disk.directory import PRIVATE_FILE
 from learnetcd.etcd.disk.errors import FileLockedError
 from learnetcd.etcd.disk.files import File
+from learnetcd.platforms import IS_UNIX, require_unix
 
-_FULL_SYNC: int | None = getattr(fcntl, "F_FULLFSYNC", None)
-_OFD_SETLK: int | None = getattr(fcntl, "F_OFD_SETLK", None)
+if IS_UNIX:
+    import fcntl
 
 
 class RealFile:
@@ -85,8 +85,8 @@ class RealFile:
 
     def sync(self) -> None:
         """Make the contents and length durable."""
-        if _FULL_SYNC is not None:
-            fcntl.fcntl(self._descriptor, _FULL_SYNC)
+        if sys.platform == "darwin":
+            fcntl.fcntl(self._descriptor, fcntl.F_FULLFSYNC)
         elif sys.platform == "linux":
             os.fdatasync(self._descriptor)
         else:
@@ -94,14 +94,16 @@ class RealFile:
 
     def lock(self) -> None:
         """Lock the file exclusively until it is closed, or raise `FileLockedError`."""
-        if _OFD_SETLK is None or sys.platform != "linux":
+        set_lock: int | None = getattr(fcntl, "F_OFD_SETLK", None)
+        is_linux = sys.platform == "linux"
+        if set_lock is None or not is_linux:
             self.flock()
             return
         # struct flock: type, whence, start, length (0 means the whole file), pid (0).
         # The final `0q` adds no field; it pads the struct as a C compiler would.
         whole_file = struct.pack("hhqqi0q", fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
         try:
-            fcntl.fcntl(self._descriptor, _OFD_SETLK, whole_file)
+            fcntl.fcntl(self._descriptor, set_lock, whole_file)
         except (BlockingIOError, PermissionError):
             raise FileLockedError(self.path) from None
 
@@ -125,6 +127,7 @@ class RealFiles:
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
         """Open a file for reading and writing. With `create`, create it if it is missing."""
+        require_unix("Opening a real member's files")
         flags = os.O_RDWR | os.O_CLOEXEC
         if create:
             flags |= os.O_CREAT
@@ -174,6 +177,7 @@ class ReadOnlyFiles(RealFiles):
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
         """Open an existing file for reading."""
+        require_unix("Opening a real member's files")
         return RealFile(path, os.open(path, os.O_RDONLY | os.O_CLOEXEC))
 
 

@@ -34,11 +34,12 @@ from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.net.credentials import Credentials, credentials_from_environment
 from learnetcd.net.http_client import NO_CREDENTIALS, HttpClient, NoResponseError
+from learnetcd.platforms import STOP_SIGNALS
 from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, Demo, DemoResult
 from learnetcd.recipes.demo.external_cluster import run_on_external_cluster
-from learnetcd.server.local.local_cluster import STOP_SIGNALS, Terminal, wait_until_responding
+from learnetcd.server.local.local_cluster import Terminal, wait_until_responding
 from learnetcd.server.local.local_member import (
     LocalMember,
     environment,

@@ -19,6 +19,7 @@ import trio
 if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
 
+IP_FAMILIES = (socket.AF_INET, socket.AF_INET6)
 READ_BYTES = 1 << 16
 SEND_BYTES = 1 << 20
 """The most that one call hands to the socket, so that a large buffer is not copied each time."""
@@ -30,7 +31,7 @@ def _ignore(*arguments: object) -> None:
 
 def client_address(connected: socket.socket) -> str:
     """The IP address of a client; `@`, as in Go, if it uses a Unix socket."""
-    return "@" if connected.family == socket.AF_UNIX else str(connected.getpeername()[0])
+    return str(connected.getpeername()[0]) if connected.family in IP_FAMILIES else "@"
 
 
 class BufferedSocket:

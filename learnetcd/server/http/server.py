@@ -26,12 +26,14 @@ import trio
 from learnetcd.etcd.api.http import MAX_FORM_BYTES, HttpRequest, Result
 from learnetcd.net.tls import SecuredSocket, Tls, UntrustedCertificateError, common_name
 from learnetcd.net.tls_errors import handshake_failure_reason
+from learnetcd.platforms import IS_WINDOWS
 from learnetcd.server import server_log
 from learnetcd.server.failures import log_failed_request
-from learnetcd.server.http.buffered_socket import client_address
+from learnetcd.server.http.buffered_socket import IP_FAMILIES, client_address
 from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.poller import Poller
 from learnetcd.server.http.responder import Stream
+from learnetcd.server.http.task_poller import TaskPoller
 from learnetcd.server.http.task_pool import TaskPool
 from learnetcd.server.member_driver import MemberDriver
 
@@ -114,7 +116,9 @@ class HttpServer:
         self.is_stopping = False
         self.connect: Callable[[HttpServer, socket.socket], Connection] = Connection
         """Makes the connection object of a client."""
-        self.poller = Poller()
+        self.poller: Poller | TaskPoller = (
+            TaskPoller(lambda: self.nursery) if IS_WINDOWS else Poller()
+        )
         self.slow_workers = trio.CapacityLimiter(SLOW_WORKERS)
         self.nursery: trio.Nursery
         self.tasks: TaskPool
@@ -143,7 +147,7 @@ class HttpServer:
                     return  # the connection came while the server was stopping
                 accepted, _ = listener.accept()
                 connected = await self._wait_for_descriptor(accepted)
-            except (BlockingIOError, ConnectionAbortedError):
+            except (BlockingIOError, ConnectionError):
                 continue  # the client is gone already
             except trio.ClosedResourceError:
                 return
@@ -154,7 +158,7 @@ class HttpServer:
                 await trio.sleep(ACCEPT_RETRY_S)  # until another connection ends
                 continue
             connected.setblocking(False)
-            if connected.family != socket.AF_UNIX:
+            if connected.family in IP_FAMILIES:
                 connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if isinstance(listener, SecuredListener):
                 self.nursery.start_soon(self._handshake_and_accept, connected)
@@ -268,6 +272,7 @@ def as_tls_listener(plain: socket.socket) -> SecuredListener:
 
 def listen_at_path(path: Path) -> socket.socket:
     """Listen on a Unix socket. Like etcd, replace one left by an earlier server."""
+    assert not IS_WINDOWS, "only real members listen at a path"
     if path.is_socket():
         path.unlink()
     listener = socket.socket(socket.AF_UNIX)

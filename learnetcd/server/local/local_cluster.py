@@ -37,6 +37,7 @@ from learnetcd.core.raft.config import PROFILES
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.net.tls import Tls
+from learnetcd.platforms import STOP_SIGNALS
 from learnetcd.server.local import tutorial_cluster
 from learnetcd.server.local.local_member import (
     ENABLE_V2,
@@ -54,7 +55,6 @@ from learnetcd.server.local.local_member import (
 from learnetcd.server.secure import certificates
 from learnetcd.server.shutdown import exit_with_signal
 
-STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 DEFAULT_SIZE = 3
 FIRST_PORT = 2379
 PKI = "pki"

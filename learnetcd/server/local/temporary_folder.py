@@ -15,13 +15,17 @@ Source: flock(2).
 
 from __future__ import annotations
 
-import fcntl
 import os
 import shutil
 import stat
 import tempfile
 from contextlib import suppress
 from pathlib import Path
+
+from learnetcd.platforms import IS_UNIX
+
+if IS_UNIX:
+    import fcntl
 
 PREFIX = "learnetcd-live-"
 LOCK = "lock"

@@ -11,10 +11,11 @@ Left out: memory and open files where there is no `/proc`, as on macOS; they are
 from __future__ import annotations
 
 import os
-import resource
+from mmap import PAGESIZE
 from pathlib import Path
 
 from learnetcd.etcd.api.server_info import Usage
+from learnetcd.platforms import open_file_limit
 
 PROC = Path("/proc/self")
 
@@ -23,14 +24,12 @@ def usage() -> Usage:
     """Read the figures from the operating system."""
     times = os.times()
     virtual_pages, resident_pages = pages()
-    page_bytes = resource.getpagesize()
-    soft_file_limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     return Usage(
         cpu_seconds=times.user + times.system,
-        resident_bytes=resident_pages * page_bytes,
-        virtual_bytes=virtual_pages * page_bytes,
+        resident_bytes=resident_pages * PAGESIZE,
+        virtual_bytes=virtual_pages * PAGESIZE,
         open_files=count_open_files(),
-        max_open_files=soft_file_limit,
+        max_open_files=open_file_limit(),
     )
 
 

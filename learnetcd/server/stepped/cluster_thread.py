@@ -22,7 +22,7 @@ from typing import Protocol, TypeVar
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.server.ports import raise_file_limit
+from learnetcd.platforms import raise_file_limit
 
 Result = TypeVar("Result")
 

@@ -42,12 +42,13 @@ from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
 from learnetcd.net.http_client import NoResponseError
 from learnetcd.net.response_reader import ResponseReader
 from learnetcd.net.tls import Tls
+from learnetcd.platforms import raise_file_limit
 from learnetcd.server import server_log
 from learnetcd.server.http.responder import Responder, Stream
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.ports import CLIENT_PORT, listen_at, raise_file_limit
+from learnetcd.server.ports import CLIENT_PORT, listen_at
 from learnetcd.server.secure.tls_settings import client_tls_files, peer_tls_files, prepare_tls
 from learnetcd.server.shutdown import STOP_SIGNALS
 from learnetcd.server.v2proxy.director import Director, initial_peer_urls

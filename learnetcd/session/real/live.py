@@ -34,6 +34,7 @@ from typing import NoReturn
 from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.core.raft.entry import StoredState
 from learnetcd.errors import UserError
+from learnetcd.platforms import require_unix
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.server.options.raft_config import build_raft_config
 from learnetcd.server.options.settings import Settings
@@ -85,6 +86,7 @@ class LiveSession(Session):
 
         `api` is as for `Session.open`.
         """
+        require_unix("Running real members")
         self._scene = scene
         """The initial scene (see `real_scene`)."""
         self._temp_folder: TemporaryFolder | None = None

@@ -111,8 +111,8 @@ def find_sandbox(fallback_user: str = "") -> Sandbox:
 
     This starts Python in bubblewrap, because a container or a security policy may forbid that.
     """
-    program = shutil.which("bwrap")
-    if sys.platform != "linux" or program is None:
+    program = shutil.which("bwrap") if sys.platform == "linux" else None
+    if program is None:
         problem = "bubblewrap is not installed (on Linux: apt install bubblewrap)"
         return Sandbox(problem=problem, fallback_user=fallback_user)
     for size in (["--size", str(SCRATCH_BYTES)], []):  # bubblewrap 0.6 has no --size

@@ -24,7 +24,6 @@ from __future__ import annotations
 import json
 import os
 import shlex
-import signal
 import subprocess
 import sys
 import time
@@ -41,6 +40,7 @@ from typing import Any
 from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import RecoveredState, recover
+from learnetcd.platforms import require_unix
 from learnetcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.checks import server_commands
 from learnetcd_lessons.checks.server_requests import DIRECT_OPENER, curl, post_v3
@@ -96,6 +96,7 @@ class Servers:
         `before` holds the exercise's setup commands, and `corrupt_files` corrupts the resulting
         files. `prepare` may then use the running servers.
         """
+        require_unix("Running real members")
         self._ports = server_commands.PortMapping()
         self._before, self._commands = server_commands.parse_commands(self._ports, before, text)
         self._corrupt_files = corrupt_files
@@ -331,7 +332,9 @@ class Servers:
 
     def _run_learnetcd(self, args: Sequence[str], api: int = 2) -> tuple[int, str]:
         """Run `learnetcd`, and return its exit code and output, or raise `TimeoutExpired`."""
-        with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as output_file:
+        with NamedTemporaryFile(
+            "r", prefix="learnetcd-ctl-", encoding="utf-8", errors="replace"
+        ) as output_file:
             process = start_learnetcd(args, self.folder, Path(output_file.name), api)
             try:
                 code = process.wait(TIMEOUT_S)
@@ -443,9 +446,9 @@ def environment(api: int = 2) -> dict[str, str]:
 
 def stop_process(process: subprocess.Popen[bytes]) -> None:
     """Stop a process, killing it if necessary."""
-    process.send_signal(signal.SIGTERM)
+    process.terminate()
     try:
         process.wait(5)
     except subprocess.TimeoutExpired:
-        process.send_signal(signal.SIGKILL)
+        process.kill()
         process.wait()

@@ -8,7 +8,6 @@ from pathlib import Path
 
 from learnetcd.text import count, printable_lines
 from learnetcd_lessons import certificate
-from learnetcd_lessons.assignments.sandbox import find_sandbox
 from learnetcd_lessons.grading import folder
 
 
@@ -25,7 +24,7 @@ def run_certificate(args: argparse.Namespace) -> int:
 
 def run_verify(args: argparse.Namespace) -> int:
     """Verify a certificate. The exit code is 0 only if all of it was verified."""
-    sandbox = find_sandbox() if args.run_programs else None
+    sandbox = certificate.load_sandbox() if args.run_programs else None
     if sandbox and sandbox.problem:
         print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
     report = certificate.verify(args.file, args.run_programs, sandbox)

@@ -7,9 +7,9 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from learnetcd.cli.parser import HintingParser, OverviewParser, help_options
+from learnetcd.platforms import require_unix
 from learnetcd_lessons.belief_test.paper import FORMS
 from learnetcd_lessons.cli import (
-    assignments,
     authoring,
     belief_test,
     certificate,
@@ -168,12 +168,12 @@ def _add_assessment_commands(command: _AddCommand) -> None:
 
 
 def _add_teacher_commands(command: _AddCommand) -> None:
-    add = command("assign", "write an assignment's folder for each student", assignments.run_assign)
+    add = command("assign", "write an assignment's folder for each student", _run_assign)
     add("file", metavar="FILE", type=Path, help="the assignment, such as hw1.toml")
     add("--new", action="store_true", help="write an example with a new seed")
     add("-o", "--output", metavar="DIR", type=Path, help="(default: FILE without its extension)")
 
-    add = command("results", "grade the students' folders and print CSV", assignments.run_results)
+    add = command("results", "grade the students' folders and print CSV", _run_results)
     add("folders", nargs="+", metavar="DIR", type=Path, help="the students' folders or archives")
     add(
         "--assignment",
@@ -196,6 +196,20 @@ def _add_teacher_commands(command: _AddCommand) -> None:
         default="",
         help="for root: without bubblewrap, run submissions as this user",
     )
+
+
+def _run_assign(args: argparse.Namespace) -> int:
+    require_unix("Creating assignments")
+    from learnetcd_lessons.cli.assignments import run_assign
+
+    return run_assign(args)
+
+
+def _run_results(args: argparse.Namespace) -> int:
+    require_unix("Grading submissions")
+    from learnetcd_lessons.cli.assignments import run_results
+
+    return run_results(args)
 
 
 def _add_author_commands(command: _AddCommand) -> None:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 from collections.abc import Sequence
 from textwrap import fill
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import shell_command
 from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.search.entries import course_index
@@ -78,4 +78,4 @@ def open_command(entry: Entry) -> str:
         return ""
     if entry.title == chapter_by_number(entry.chapter).title:
         return f"learnetcd lesson {entry.chapter}"
-    return f"learnetcd lesson {entry.chapter} --section {shlex.quote(entry.title)}"
+    return f"learnetcd lesson {entry.chapter} --section {shell_command(entry.title)}"

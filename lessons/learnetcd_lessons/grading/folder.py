@@ -26,6 +26,7 @@ from pathlib import Path
 from zlib import crc32
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import replace_file
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub as stub_of
 from learnetcd_lessons.checks.exercise import (
@@ -245,7 +246,7 @@ def write(path: Path, contents: str | bytes) -> None:
         partial.write_bytes(as_bytes(contents))
         if path.exists():
             shutil.copymode(path, partial)
-        partial.replace(path)
+        replace_file(partial, path)
     finally:
         partial.unlink(missing_ok=True)
 

@@ -15,7 +15,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import signal
 import sys
 import tempfile
 import traceback
@@ -26,6 +25,7 @@ from types import ModuleType
 
 from learnetcd import student_code
 from learnetcd.errors import UserError
+from learnetcd.platforms import CPU_LIMIT_EXIT_CODE
 from learnetcd.session.session import Session
 from learnetcd.student_code.divergence import first_divergence
 from learnetcd.student_code.subprocess_run import (
@@ -68,12 +68,12 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
         out = Path(folder) / "verdict.json"
         args = [chapter.id_of(exercise), str(path), str(out), str(cpu_limit_s)]
         process = run_isolated(
-            [sys.executable, "-m", "learnetcd_lessons.grading.grader_process", *args],
+            [sys.executable, "-Xutf8", "-m", "learnetcd_lessons.grading.grader_process", *args],
             timeout_s,
             folder=path.parent,
             environment=os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
         )
-        if process.code == -signal.SIGXCPU:
+        if process.code == CPU_LIMIT_EXIT_CODE:
             stopped = f"{path.name} was stopped after {cpu_limit_s} s. Is there an infinite loop?"
             return ExerciseResult(False, stopped, printed=process.printed[:MAX_OUTPUT_CHARS])
         if process.code is None:  # it timed out

@@ -9,15 +9,14 @@ A learner can edit the file, so it proves nothing: `results` checks all exercise
 from __future__ import annotations
 
 import json
-import os
-import sys
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
 from types import NoneType
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import lock_folder
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
@@ -100,14 +99,7 @@ class Progress:
     @contextmanager
     def updating(self) -> Iterator[None]:
         """Lock the folder, reread the file and save the changes, so that no update is lost."""
-        with ExitStack() as stack:
-            if sys.platform != "emscripten":  # a browser has only one process, and no locks
-                import fcntl
-
-                descriptor = os.open(self.folder, os.O_RDONLY)
-                stack.callback(os.close, descriptor)
-                with suppress(OSError):  # some network file systems cannot lock a directory
-                    fcntl.flock(descriptor, fcntl.LOCK_EX)
+        with lock_folder(self.folder):
             self.refresh()
             yield
             self.save()

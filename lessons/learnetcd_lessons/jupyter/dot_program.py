@@ -9,9 +9,11 @@ from __future__ import annotations
 import hashlib
 import os
 from contextlib import suppress
+from pathlib import Path
 from shutil import which
 
 from learnetcd.figures.layout import find_graphviz
+from learnetcd.platforms import link_program
 
 
 def provide_dot() -> None:
@@ -26,5 +28,5 @@ def provide_dot() -> None:
     folder = user_cache_path("learnetcd") / "graphviz" / installation
     with suppress(OSError):  # the link exists, or `graphviz` will report the missing program
         folder.mkdir(parents=True, exist_ok=True)
-        (folder / "dot").symlink_to(program)
+        link_program(Path(program), folder / "dot")
     os.environ["PATH"] = os.pathsep.join([*os.get_exec_path(), str(folder)])

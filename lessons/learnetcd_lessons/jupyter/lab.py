@@ -15,7 +15,6 @@ folder is equivalent.
 from __future__ import annotations
 
 import os
-import shlex
 import sys
 from argparse import Namespace
 from importlib.util import find_spec
@@ -23,6 +22,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
+from learnetcd.platforms import hand_over, is_root, shell_command
 from learnetcd.text import count
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder
@@ -36,7 +36,7 @@ JUPYTER_VARIABLES = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
 
 
 def run(args: Namespace) -> int:
-    """Prepare the folder, then exec JupyterLab so that it receives signals directly."""
+    """Prepare the folder, then hand the terminal over to JupyterLab."""
     require_optional_dependencies("lab", "jupyterlab")
     if args.port is None and any(name in os.environ for name in JUPYTER_VARIABLES):
         print("Preparing the notebooks. The first time, this takes about a minute.", flush=True)
@@ -47,14 +47,10 @@ def run(args: Namespace) -> int:
     lessons_dir = create_folder(args.folder)
     handle_outdated(lessons_dir, update=args.update)
     NotebookFile(lessons_dir, chapters()[0]).create()
-    sys.stdout.flush()  # before the child inherits the buffer, and `execve` discards it
-    if os.fork() == 0:  # the other notebooks take a minute, which the learner spends on the first
-        os.nice(10)
-        write_notebooks(lessons_dir)
-        return 0
     command = _jupyterlab_command(lessons_dir, args)
     provide_dot()
-    os.execve(sys.executable, command, environment())
+    # The other notebooks take a minute, which the learner spends on the first.
+    return hand_over(command, environment(), background=lambda: write_notebooks(lessons_dir))
 
 
 def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
@@ -62,7 +58,7 @@ def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
     command = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={lessons_dir}"]
     url = first_notebook_url(lessons_dir)
     command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
-    if os.geteuid() == 0:  # usual in a container, but Jupyter refuses to run without this flag
+    if is_root():  # usual in a container, but Jupyter refuses to run without this flag
         command.append("--allow-root")
     if args.no_browser:
         command.append("--no-browser")
@@ -115,7 +111,7 @@ def handle_outdated(lessons_dir: Path, *, update: bool) -> None:
         print("The notebooks are up to date.")
     elif outdated:
         print(f"The course has a new version of {count(len(outdated), 'notebook')}.")
-        command = shlex.join(["learnetcd", "lab", str(lessons_dir), "--update"])
+        command = shell_command("learnetcd", "lab", str(lessons_dir), "--update")
         print(f"To update, and keep your work, close your notebooks and run: {command}")
 
 

@@ -14,9 +14,10 @@ Left out: single keystrokes without Enter. Reading whole lines also works throug
 from __future__ import annotations
 
 import os
-import select
 import sys
 from pathlib import Path
+
+from learnetcd.platforms import wait_for_input
 
 POLL_INTERVAL_S = 0.2
 
@@ -39,8 +40,7 @@ def wait(path: Path) -> str:
     """Wait, and return "saved", or the line that was typed ("q" at the end of the input)."""
     before = file_signature(path)
     while True:
-        ready, _, _ = select.select([sys.stdin], [], [], POLL_INTERVAL_S)
-        if ready:
+        if wait_for_input(POLL_INTERVAL_S):
             line = os.read(sys.stdin.fileno(), 1024).decode(errors="replace")
             return line.strip().lower() if line else "q"
         if file_signature(path) != before:

@@ -24,6 +24,7 @@ from textual.app import ComposeResult, SuspendNotSupported
 from learnetcd import garbage_collection
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, SAVE_PROMPT_KEY
+from learnetcd.platforms import IS_WINDOWS
 from learnetcd.session.session import Session
 from learnetcd.simulator.log_tables.table import is_table
 from learnetcd_tui.app.commands import Commands
@@ -308,6 +309,10 @@ class Application(TerminalApp[int]):
         Like a terminal, this signals the whole process group. Textual's own action stops only this
         process, which hangs under `make tui` and where no shell has job control.
         """
+        if IS_WINDOWS:
+            self.controller.notice = "To undo, press z."
+            self.draw()
+            return
         try:
             with self.suspend():
                 handler = signal.signal(signal.SIGTSTP, signal.SIG_DFL)
