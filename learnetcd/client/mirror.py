@@ -22,6 +22,7 @@ from typing import Self
 import trio
 
 from learnetcd.client.any_client import AnyClient
+from learnetcd.client.failover import retry_through_outage
 from learnetcd.client.results import Change, HistoryCompactedError, Node
 
 
@@ -57,7 +58,8 @@ class Mirror:
                 async for change in self._client.watch(self._directory, after=self.etcd_index):
                     await self.apply(change)
             except HistoryCompactedError:
-                await self.read(quorum=True)  # a local read might be as stale as the mirror
+                # A local read might be as stale as the mirror.
+                await retry_through_outage(lambda: self.read(quorum=True))
 
     async def apply(self, change: Change) -> None:
         """Apply one change.

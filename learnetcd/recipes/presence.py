@@ -45,6 +45,7 @@ from learnetcd.client import (
 from learnetcd.client.renewal import CLOCK as CLOCK  # programs import it from here
 from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
+from learnetcd.errors import UserError
 
 REFRESHES_PER_TTL = RENEWALS_PER_TTL
 """The number of refreshes per TTL."""
@@ -60,6 +61,8 @@ class Presence:
 
     def __init__(self, client: AnyClient, key: str, value: str, ttl_s: int) -> None:
         """Prepare a key without creating it yet. Each owner must use a different value."""
+        if ttl_s <= 0:  # the owner could never be sure of the key, and would retry forever
+            raise UserError(f"Expected a TTL of at least 1 s for {key}, found {ttl_s}.")
         self.key = key
         self.value = value
         self.ttl_s = ttl_s

@@ -21,6 +21,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 
 from learnetcd.client import AnyClient, HistoryCompactedError, Node
+from learnetcd.client.failover import retry_through_outage
 
 RETENTION_S = 60
 """How long a message is retained."""
@@ -51,7 +52,7 @@ async def messages(client: AnyClient, name: str, *, after: int) -> AsyncIterator
                 if not change.is_removal:
                     yield change.node
         except HistoryCompactedError:
-            retained, current_index = await client.files(topic(name), quorum=True)
+            retained, current_index = await retry_through_outage(lambda: client.files(topic(name), quorum=True))
             for node in retained:
                 if node.created_index > after:
                     yield node

@@ -95,6 +95,9 @@ def test_a_mirror_applies_whole_transactions_and_removes_only_deleted_keys():
         lambda: {"when": [Key("k") == "1"]},
         lambda: {"when": [Key("k").value == 0]},
         lambda: {"when": [Key("k").version == ""]},
+        lambda: {"when": [Key("k").version >= 1]},
+        lambda: {"when": [Key("k").version <= 1]},
+        lambda: {"then": [put("k", "1", lease=None)]},
         lambda: {"then": ["put k 1"]},
     ],
 )

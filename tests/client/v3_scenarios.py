@@ -66,6 +66,8 @@ async def check_lease(etcd: Client) -> None:
     lease = await etcd.grant(600)
     await etcd.put("/here", "me", lease=lease)
     await lease.renew()
+    assert await etcd.txn(when=[Key("/here").lease == lease])
+    assert not await etcd.txn(when=[Key("/here").lease != lease])
     assert (await etcd.get("/here")).value == "me"
     for _ in range(2):
         await lease.revoke()

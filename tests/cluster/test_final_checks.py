@@ -197,3 +197,16 @@ def test_non_linearizable_history_is_drawn_next_to_the_logs(
     output = capsys.readouterr().out
     assert f"{tmp_path}/trial-0-b.svg shows the response about /trial/0/b" in output
     assert "c1 get trial/0/b: not found" in (tmp_path / "trial-0-b.svg").read_text("utf-8")
+
+
+def test_a_client_compares_each_key_with_its_last_seen_value():
+    client = KeyClient("c1", ["http://m1"], ClientHistory(), Random(1))
+
+    async def read_both():
+        for key in ("/a", "/b"):
+            node = {"key": key, "value": f"at {key}", "modifiedIndex": 1, "createdIndex": 1}
+            client.record_response(KeyRequest(Method.GET, key), 0, {"action": "get", "node": node})
+
+    trio.run(read_both)
+    for key in ("/a", "/b"):
+        assert f"at {key}" in {client.random_request(key).prev_value for _ in range(50)}

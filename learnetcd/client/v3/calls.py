@@ -10,7 +10,7 @@ been applied, or may be applied later (`OutcomeUnknownError`). Any other error e
 
 The client sends the password once, in exchange for a token that accompanies later requests.
 
-Source: etcd 3.4 clientv3/retry.go, for the errors that a client may retry.
+Source: etcd 3.4 clientv3/retry.go and retry_interceptor.go, for what a client may retry.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from typing import Generic, TypeVar
 from learnetcd.client.failover import Body, Members
 from learnetcd.client.results import (
     ClientError,
+    ClusterUnreachableError,
     NotEtcdError,
     OutcomeUnknownError,
     RequestRejectedError,
@@ -33,7 +34,9 @@ from learnetcd.core.wire.rpcpb.errors import (
     AUTH_NOT_ENABLED,
     AUTH_OLD_REVISION,
     INVALID_TOKEN,
+    NOT_FOR_LEARNERS,
     UNKNOWN_OUTCOME_CODES,
+    USER_EMPTY,
 )
 from learnetcd.etcd.v3.gateway_errors import parse_status
 from learnetcd.etcd.v3.message_json import read_message, to_json
@@ -49,6 +52,8 @@ REQUIRE_LEADER_HEADERS = {"Grpc-Metadata-hasleader": "true"}
 STALE_TOKEN_ERRORS = {INVALID_TOKEN.message, "auth: invalid auth token", AUTH_OLD_REVISION.message}
 """Errors that change nothing and require a new token, because the old one has expired or the users
 have changed. The Maintenance service uses its own error text."""
+MAX_LOGINS = 100
+"""How many tokens one request tries, in case a member accepts none."""
 
 
 class Caller:
@@ -73,12 +78,16 @@ class Caller:
 
         `idempotent` says whether it is safe for more than one member to receive the request.
         """
+        attempts = 0
         while True:
+            attempts += 1
             headers = await self._headers()
             try:
                 return await self._send(path, request, response_type, headers, idempotent)
             except RequestRejectedError as error:
-                if "Authorization" not in headers or error.cause not in STALE_TOKEN_ERRORS:
+                # Authentication may have been enabled since the client found that it was off.
+                needs_token = error.cause in STALE_TOKEN_ERRORS or error.cause == USER_EMPTY.message
+                if not needs_token or not self._credentials.username or attempts == MAX_LOGINS:
                     raise
                 self._token = None
 
@@ -183,6 +192,8 @@ def error_for_response(url: str, status: int, body: bytes) -> ClientError:
     """Return the exception for an HTTP response that does not hold the expected message."""
     rpc_status = parse_status(body)
     if rpc_status is not None:
+        if rpc_status.message == NOT_FOR_LEARNERS.message:  # so even a write can try a voter
+            return ClusterUnreachableError(f"{url} is a learner, which cannot serve this request")
         if rpc_status.code in UNKNOWN_OUTCOME_CODES:
             return OutcomeUnknownError(f"{url}: {rpc_status.message}")
         return error_for_status(rpc_status)

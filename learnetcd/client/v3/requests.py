@@ -93,8 +93,14 @@ def get(
 
 def put(key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = False) -> PutRequest:
     """Write a key, optionally with a lease. With `previous`, return the replaced pair."""
-    lease_id = lease if isinstance(lease, int) else lease.id
-    return PutRequest(to_bytes(key), to_bytes(value), lease_id, previous)
+    return PutRequest(to_bytes(key), to_bytes(value), _lease_id(lease), previous)
+
+
+def _lease_id(lease: object) -> int:
+    lease_id = getattr(lease, "id", lease)
+    if not isinstance(lease_id, int):
+        raise TypeError(f"expected a lease, its ID, or 0 for no lease, not {lease!r}")
+    return lease_id
 
 
 def delete(key: Text, *, prefix: bool = False, previous: bool = False) -> DeleteRangeRequest:
@@ -159,10 +165,10 @@ class CompareOperand:
         self._prefix = prefix
         self._name = name
 
-    def __eq__(self, other: Text | int) -> Compare:  # type: ignore[override]
+    def __eq__(self, other: Text | int | Lease) -> Compare:  # type: ignore[override]
         return self._compare(CompareResult.EQUAL, other)
 
-    def __ne__(self, other: Text | int) -> Compare:  # type: ignore[override]
+    def __ne__(self, other: Text | int | Lease) -> Compare:  # type: ignore[override]
         return self._compare(CompareResult.NOT_EQUAL, other)
 
     def __lt__(self, other: Text | int) -> Compare:
@@ -171,7 +177,20 @@ class CompareOperand:
     def __gt__(self, other: Text | int) -> Compare:
         return self._compare(CompareResult.GREATER, other)
 
-    def _compare(self, result: CompareResult, other: Text | int) -> Compare:
+    def __le__(self, other: NoReturn) -> NoReturn:
+        raise TypeError("etcd has no `<=`: expected ==, !=, < or >. For `<= 5`, write `< 6`")
+
+    def __ge__(self, other: NoReturn) -> NoReturn:
+        raise TypeError("etcd has no `>=`: expected ==, !=, < or >. For `>= 5`, write `> 4`")
+
+    def _compare(self, result: CompareResult, other: object) -> Compare:
+        if other is None:
+            raise TypeError(
+                f"expected a {self._name} to compare with, not None. "
+                f"To require that the key is missing, use `Key({self._key!r}).version == 0`"
+            )
+        if self._name == "lease":
+            other = _lease_id(other)
         low, end = key_range(self._key, self._prefix)
         if isinstance(other, int) == (self._name == "value"):
             expected = "str or bytes" if self._name == "value" else "an int"

@@ -40,7 +40,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 
-def to_bytes(text: str | bytes) -> bytes:
+def to_bytes(text: object) -> bytes:
     """Encode a key or value as the bytes that etcd stores."""
     if isinstance(text, str):
         return text_to_bytes(text)

@@ -57,6 +57,8 @@ class Watch:
         self._previous = previous
         self._changes: deque[Change] = deque()
         self._stream: Stream[WatchResponse] | None = None
+        self._probe_at = inf
+        """When to probe a silent member. It outlasts a caller's own, shorter timeouts."""
         self._trio_token: trio.lowlevel.TrioToken
         """Set along with the stream, so that `__del__` can reach trio from any thread."""
 
@@ -97,18 +99,41 @@ class Watch:
             self._stream = await self._caller.open_stream(
                 url, "watch", WatchRequest(request), WatchResponse
             )
+            self._postpone_probe()
         try:
-            while True:
-                with trio.move_on_after(IDLE_TIMEOUT_S) as quiet:
-                    response = await self._stream.next()
-                if quiet.cancelled_caught:
-                    # This raises if the member does not respond, and the watch then fails over.
-                    await self._members.transport.request(self._stream.url, "GET", "/version")
-                elif response.canceled or not response.created:
-                    return response  # anything but the confirmation that the watch exists
+            return await self._next_response(self._stream)
         except Exception:
             self.close()
             raise
+
+    async def _next_response(self, stream: Stream[WatchResponse]) -> WatchResponse:
+        """Wait for anything but the confirmation that the watch exists."""
+        while True:
+            with trio.move_on_at(self._probe_at) as quiet:
+                response = await stream.next()
+            if quiet.cancelled_caught:
+                await self._probe(stream.url)
+                continue
+            self._postpone_probe()
+            if response.canceled or not response.created:
+                return response
+            if self.after == -1 and response.header:
+                # To etcd, revision 0 means "now". Resuming at a later "now" would leave a gap.
+                self.after = response.header.revision
+
+    async def _probe(self, url: str) -> None:
+        """Raise if the member does not respond, so that the watch fails over."""
+        try:
+            await self._members.transport.request(url, "GET", "/version")
+        except trio.Cancelled:
+            # A caller that polls cancels every probe before it can time out.
+            if trio.current_time() > self._probe_at + IDLE_TIMEOUT_S:
+                self.close()
+            raise
+        self._postpone_probe()
+
+    def _postpone_probe(self) -> None:
+        self._probe_at = trio.current_time() + IDLE_TIMEOUT_S
 
     def _handle_response(self, response: WatchResponse) -> None:
         if response.canceled:
