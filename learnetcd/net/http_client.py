@@ -19,8 +19,9 @@ Left out: redirects, cookies, compression. Members need none of them.
 
 from __future__ import annotations
 
+import socket
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping, Sequence
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from typing import Self
@@ -40,6 +41,7 @@ from learnetcd.resource_limits import exhaustion_message
 READ_BYTES = 1 << 16
 SEND_BYTES = 1 << 16
 """A body is sent in chunks of this size, each of which counts as progress."""
+KEEPALIVE_S = 15
 PORTS = {"http": 80, "https": 443}
 MAX_IDLE = 4
 """The maximum number of idle connections kept per server."""
@@ -325,6 +327,7 @@ async def open_connection(
         plain = await trio.open_tcp_stream(host, port)
     except (OSError, ValueError) as error:  # another member may advertise a bad address
         raise connection_error(error) from error
+    _enable_keepalive(plain)
     if parts.scheme != "https":
         if proxy:
             return ClientConnection(plain, parts.netloc, f"http://{parts.netloc}", proxy.headers)
@@ -386,3 +389,12 @@ def errors_as_no_response() -> Iterator[None]:
         raise NoResponseError(reason) from error
     except httptools.HttpParserError as error:
         raise NoResponseError(f"the response is not HTTP: {error}") from error
+
+
+def _enable_keepalive(stream: trio.SocketStream) -> None:
+    """Probe an idle connection, as Go does. Otherwise, a watch never notices a server's reboot."""
+    with suppress(OSError):  # the connection may be closed already
+        stream.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for name in ("TCP_KEEPIDLE", "TCP_KEEPALIVE", "TCP_KEEPINTVL"):  # these vary by system
+            if hasattr(socket, name):
+                stream.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), KEEPALIVE_S)
