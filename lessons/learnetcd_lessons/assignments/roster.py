@@ -89,7 +89,7 @@ def add_student(roster: Roster, table: Table, row: Row, key: str, where: str) ->
     if roster.students.setdefault(name, aliases) != aliases:
         raise UserError(f"{where}: {name} is listed twice.")
 
-    if not table.is_unicode:
+    if not table.has_known_encoding:
         note_uncertain_spellings(roster, row, [name, names["name"]])
     if doubt:
         roster.doubts.append((name, f"{where}: {doubt}"))
@@ -110,7 +110,7 @@ def describe_invalid_name(table: Table, row: Row, key: str, name: str) -> str:
     if row.doubt == OPEN_QUOTE:
         return OPEN_QUOTE
     found = repr(name) if name else "an empty cell"
-    advice = "" if table.is_unicode or name.isascii() else " Save it as CSV UTF-8."
+    advice = "" if table.has_known_encoding or name.isascii() else " Save it as CSV UTF-8."
     return f"expected a student's {key}, found {found}.{advice}"
 
 

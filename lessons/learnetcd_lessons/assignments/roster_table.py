@@ -27,12 +27,18 @@ HEADINGS = {
 }
 """The headings of the columns that are read, in lowercase and without punctuation."""
 FOREIGN_HEADINGS = {
-    "email": r".*(mail|courriel|corre|mél|lectr|post|ad+res).*",
-    "first": r"pr[ée]nom|nombre|nome|voornaam",
-    "last": r"nom(defamille)?|apellidos?|cognome|sobrenome|achternaam",
+    "email": r".*(mail|courriel|corre|mél|lectr|post|ad+res|почт|[邮郵信][箱件]|メール|메일).*",
+    "user": r"用户名|账号|帳號|ユーザー?名|아이디|логин|benutzername|identifiant|usu[aá]rio",
+    "id": r"学号|學號|学[籍生]番号|학번|matr[ií]c[ou]l[ae]|n(uméro)?d?étudiant|studentnummer",
+    "name": r"(学生|學生)?(姓名|氏名)|名字|名前|이름|성명|фио|naam|nom(bre|e)?completo?",
+    "first": r"pr[ée]nom|nombre|nome|voornaam|имя",
+    "last": r"nom(defamille)?|apellidos?|cognome|sobrenome|achternaam|фамилия",
 }
 """Used only if no heading is in `HEADINGS`, so that they never change a student's name."""
-LABEL = r"(grand |sub)?(totals?|notes?|source|generated|exported|printed)"
+LEGACY_ENCODINGS = ("gb18030", "cp950", "cp932", "cp949", "cp1251")
+"""How Excel saves CSV in China, Taiwan, Japan, Korea and Russia."""
+DELIMITERS = ",;\t|\N{FULLWIDTH COMMA}"
+LABEL = r"(grand |sub)?(totals?|notes?|source|generated|exported|printed|[合总總][计計]|합계|итого)"
 """The words with which a footer begins."""
 TOTAL = re.compile(r"(grand |sub)?totals? ", re.IGNORECASE)
 REMARK = re.compile(
@@ -73,7 +79,7 @@ class Table:
     kinds: list[str]
     """For each column, a key of `HEADINGS`, "former" for a student's former name, or ""."""
     rows: list[Row]
-    is_unicode: bool
+    has_known_encoding: bool
     skipped: list[Row] = field(default_factory=list)
 
     def cells(self, row: Row) -> list[tuple[str, str]]:
@@ -96,14 +102,16 @@ class Layout(NamedTuple):
 
 def read_table(path: Path) -> Table:
     """Read a file with or without headings."""
-    text, is_unicode = decode(path)
+    text, has_known_encoding = decode(path)
     if addresses := list_of_addresses(text):
-        return Table(header=[], kinds=["email"], rows=addresses, is_unicode=is_unicode)
-    splits = [split_rows(path, text, delimiter) for delimiter in ",;\t|"]
+        return Table(
+            header=[], kinds=["email"], rows=addresses, has_known_encoding=has_known_encoding
+        )
+    splits = [split_rows(path, text, delimiter) for delimiter in DELIMITERS]
     all_rows, header, kinds = find_header(path, splits)
     if "github_username" in header.cells:
         kinds = [classroom_column_kind(heading) for heading in header.cells]
-    table = Table(header.cells, kinds, rows=[], is_unicode=is_unicode)
+    table = Table(header.cells, kinds, rows=[], has_known_encoding=has_known_encoding)
     for row in all_rows:
         if row.doubt == OPEN_QUOTE and (row.line <= header.line or is_remark(row)):
             raise UserError(f"{path}, line {row.line}: {OPEN_QUOTE}")
@@ -147,23 +155,33 @@ def list_of_addresses(text: str) -> list[Row]:
 
 def find_header(path: Path, splits: list[list[Row]]) -> Layout:
     """Choose the split and the header row that give the most kinds of known columns."""
+    layouts = possible_layouts(splits, HEADINGS)
+    finest_split = max(splits, key=lambda rows: sum(len(row.cells) for row in rows))
+    has_addresses = any(EMAIL.fullmatch(cell) for row in finest_split for cell in row.cells)
+    if not layouts and not has_addresses:
+        headings = {kind: words for kind, words in FOREIGN_HEADINGS.items() if kind != "email"}
+        layouts = possible_layouts(splits, headings)
+    if layouts:
+        return max(layouts, key=lambda layout: len(set(layout.kinds) - {""}))
+    return infer_layout(path, finest_split)
+
+
+def possible_layouts(splits: list[list[Row]], headings: dict[str, str]) -> list[Layout]:
+    """Return a layout for each row that has one of these headings."""
     layouts = []
     for rows in splits:
         for position, row in enumerate(rows[:HEADER_SEARCH_ROWS]):
-            kinds = [column_kind(cell) for cell in row.cells]
+            kinds = [column_kind(cell, headings) for cell in row.cells]
             if any(kinds) and can_be_header(row, rows_above=rows[:position]):
                 layouts.append(Layout(rows, row, kinds))
-    if layouts:
-        return max(layouts, key=lambda layout: len(set(layout.kinds) - {""}))
-    finest_split = max(splits, key=lambda rows: sum(len(row.cells) for row in rows))
-    return infer_layout(path, finest_split)
+    return layouts
 
 
 def can_be_header(row: Row, rows_above: list[Row]) -> bool:
     """Whether a row could be the header. Below other user names, `sid` is a student."""
     if any(map(EMAIL.fullmatch, row.cells)):
         return False
-    if len(row.cells) > 1:
+    if len(row.cells) > 1 or not re.search("[a-zA-Z]", row.cells[0]):
         return True
     return all(" " in above.cells[0] or is_remark(above) for above in rows_above)
 
@@ -184,7 +202,9 @@ def infer_layout(path: Path, rows: list[Row]) -> Layout:
         if email_column >= len(foreign_kinds) or foreign_kinds[email_column] != "email":
             return Layout(rows, no_header, kinds)
         return Layout(rows, above, list(map(combine_kinds, kinds, foreign_kinds)))
-    raise UserError(f"{path} has no column named Email, Username, Student ID or Name.")
+    raise UserError(
+        f"{path} has no column named Email, Username, Student ID or Name. Rename or add a heading."
+    )
 
 
 def combine_kinds(cell_kind: str, heading_kind: str) -> str:
@@ -216,7 +236,7 @@ def is_total(table: Table, row: Row) -> bool:
 
 
 def decode(path: Path) -> tuple[str, bool]:
-    """Return the text, and whether it was Unicode. Otherwise, assume Excel in Western Europe."""
+    """Return the text, and whether its encoding is certain."""
     try:
         data = path.read_bytes()
     except OSError as error:
@@ -227,7 +247,21 @@ def decode(path: Path) -> tuple[str, bool]:
     try:
         return normalize_newlines(data.decode(encoding)), True
     except UnicodeDecodeError:
-        return normalize_newlines(data.decode("cp1252", errors="replace")), False
+        encoding = guess_encoding(data)
+    return normalize_newlines(data.decode(encoding, errors="replace")), encoding in LEGACY_ENCODINGS
+
+
+def guess_encoding(data: bytes) -> str:
+    """Return the encoding in which a file has a known heading, or else that of Western Europe."""
+    start = b"\n".join(data.splitlines()[:HEADER_SEARCH_ROWS])
+    for encoding in LEGACY_ENCODINGS:
+        cells = re.split(f"[\n{DELIMITERS}]", start.decode(encoding, errors="replace"))
+        if any(column_kind(cell) for cell in cells):
+            break
+        non_latin = [cell for cell in cells if not re.search("[a-zA-Z]", cell)]
+        if any(column_kind(cell, FOREIGN_HEADINGS) for cell in non_latin):
+            return encoding
+    return "cp1252"
 
 
 def split_rows(path: Path, text: str, delimiter: str) -> list[Row]:
