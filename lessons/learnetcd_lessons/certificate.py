@@ -30,10 +30,11 @@ from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.platforms import require_unix
 from learnetcd.text import printable, read_text
+from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.checks.verdict import ExerciseResult, headline
 from learnetcd_lessons.content.chapter import (
     QUIZ,
     all_ids,
@@ -126,6 +127,8 @@ class VerificationReport:
     """The first line that failed verification, and why."""
     renamed: tuple[str, ...] = ()
     """A note on each title on the page that the course does not use."""
+    outdated: tuple[str, ...] = ()
+    """A note on each solution that fails a test which is newer than the certificate."""
 
 
 # --- writing --------------------------------------------------------------------------------------
@@ -257,6 +260,7 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
     work = read(path, text)
     lines: dict[str, str] = {}
     not_run = 0
+    outdated = []
     with TemporaryDirectory(prefix="learnetcd-certificate-") as work_dir:
         for id_ in work.solutions:
             if grading_executes_code(id_) and not runs_programs:
@@ -264,14 +268,17 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
                 not_run += 1
             else:
                 verdict = grade_solution(Path(work_dir), id_, work.solutions[id_], sandbox)
-            if not verdict.passed:
-                why = verdict.sentence.partition("\n")[0]
+            if note := added_test_note(verdict, work.version):
+                outdated.append(f"{label_of(id_)} {title_of(id_)}: {note}")
+            elif not verdict.passed:
+                why = headline(verdict.sentence)
                 error = f"{label_of(id_)} {title_of(id_)}: {why}{version_note(work)}"
                 return VerificationReport(checked=0, not_run=0, error=error)
             lines[id_] = solution_line(id_, verdict, work)
     if difference := first_difference(text, render_page(work, lines)):
         return VerificationReport(checked=0, not_run=0, error=difference + version_note(work))
-    return VerificationReport(len(lines) - not_run, not_run, renamed=title_notes(work))
+    checked = len(lines) - not_run - len(outdated)
+    return VerificationReport(checked, not_run, renamed=title_notes(work), outdated=tuple(outdated))
 
 
 def first_difference(page: str, expected_page: str) -> str:

@@ -5,5 +5,5 @@
 
 Modules, in reading order: `assignment`, `roster_table`, `roster`, `predictions`, `handout`,
 `student_check`, `services`, `unpacking`, `sender`, `submission`, `sandbox`, `originality`,
-`submission_process`, `runner`, `scoring`, `results`.
+`submission_process`, `runner`, `changed_tests`, `scoring`, `results`.
 """

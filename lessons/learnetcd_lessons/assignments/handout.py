@@ -20,6 +20,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments import predictions, services
@@ -47,7 +48,7 @@ This folder belongs to {student}. Edit the files below, and hand in the whole fo
 |---|---|---|
 {rows}
 
-You need Python 3.11 or later, and your teacher's version of learnetcd:
+You need Python 3.11 or later, and your teacher's version of learnetcd, {version}:
 
 ```
 python3 -m venv .venv && source .venv/bin/activate
@@ -71,6 +72,8 @@ class Handout:
     student: str
     points: dict[str, float]
     fault_seed: str
+    version: str = __version__
+    """The learnetcd version that first wrote the folder. Those up to 0.4.0 left it empty."""
 
 
 def is_sheet(id_: str) -> bool:
@@ -159,6 +162,8 @@ def write_personal_files(assignment: Assignment, student: str, target: Path, com
     handout = Handout(assignment.title, student, points, assignment.fault_seed(student))
     if earlier is not None and earlier.fault_seed != handout.fault_seed:
         raise UserError(f"{target} was made with another seed. Restore that seed, or use --output.")
+    if earlier is not None:  # its exercise files stay as they are
+        handout = replace(handout, version=earlier.version)
     folder.write(target / FILE, f"{json.dumps(asdict(handout), indent=1)}\n")
     folder.write(target / "README.md", readme_text(assignment, student, common))
     for id_ in points:
@@ -182,6 +187,7 @@ def readme_text(assignment: Assignment, student: str, common: Path) -> str:
         rows="\n".join(rows),
         chapter=min(map(chapter_number, assignment.points)),
         source=source,
+        version=__version__,
     )
 
 
@@ -193,6 +199,12 @@ def read_handout(lessons_dir: Path) -> Handout | None:
     try:
         data = json.loads(read_text(path, "assignment"))
         points = dict(parse_points(data["points"]))
-        return Handout(str(data["title"]), str(data["student"]), points, str(data["fault_seed"]))
+        return Handout(
+            title=str(data["title"]),
+            student=str(data["student"]),
+            points=points,
+            fault_seed=str(data["fault_seed"]),
+            version=str(data.get("version", "")),
+        )
     except (ValueError, TypeError, LookupError, RecursionError):
         raise UserError(f"{FILE} is corrupt. Restore the file that you received.") from None

@@ -20,6 +20,7 @@ from learnetcd_lessons.assignments.assignment import (
     exercise_title,
 )
 from learnetcd_lessons.assignments.scoring import ExerciseGrade, Report
+from learnetcd_lessons.checks.verdict import headline
 from learnetcd_lessons.grading.spreadsheet import write_csv
 
 COLUMNS = (
@@ -83,12 +84,6 @@ def feedback(grade: ExerciseGrade) -> str:
     if score and handout.is_sheet(grade.id):
         return f"{score} answers are correct."
     return f"{text}\n\nIn all, {score} tests pass." if score else text
-
-
-def headline(text: str) -> str:
-    """Return the first line of some feedback, skipping the tests that passed."""
-    lines = (line for line in text.split("\n") if not line.startswith(("    ok ", "    not run ")))
-    return " ".join(next(lines, "").split())
 
 
 def write_totals(reports: Sequence[Report], out: TextIO) -> None:

@@ -21,6 +21,7 @@ from tempfile import TemporaryDirectory
 from learnetcd.errors import UserError
 from learnetcd_lessons.assignments import handout, originality, predictions, submission
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_label
+from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.runner import CheckedExercise, check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox
@@ -159,9 +160,19 @@ def grade_assignment(
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
             checked[id_] = CheckedExercise(result)
         grade = award(id_, checked[id_], weight, progress)
-        grades.append(replace(grade, flags=(*grade.flags, *work_by_id[id_].flags)))
+        flags = (*grade.flags, *work_by_id[id_].flags, *_version_flags(grade, files))
+        grades.append(replace(grade, flags=flags))
     lab = _read_lab(copy, sandboxed_ids)
     return Report(name, sender.name, tuple(grades), sender.flags, lab=lab)
+
+
+def _version_flags(grade: ExerciseGrade, files: Files) -> list[str]:
+    """Flag a failure that the student's own version of the tests may not have shown."""
+    version = submission.handout_version(files)
+    if version is None or grade.points is None or handout.is_sheet(grade.id):
+        return []
+    note = handout_note(grade.result, version)
+    return [note] if note else []
 
 
 def _require_some_work(files: Files, work_by_id: dict[str, submission.Work]) -> None:

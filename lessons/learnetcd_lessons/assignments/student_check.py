@@ -14,6 +14,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments.assignment import exercise_heading, exercise_label
+from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.handout import file_of, is_sheet, read_handout
 from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.checks import fault_seeds
@@ -51,6 +52,7 @@ def describe_assignment(lessons_dir: Path | None) -> str:
 
 def check_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) -> int:
     """Check assigned exercises and print their results. Return the exit code."""
+    handout = read_handout(lessons_dir)
     unfinished = []
     for id_ in ids:
         if is_sheet(id_):
@@ -61,6 +63,8 @@ def check_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
             result = check_work(lessons_dir, id_)
             progress.record(id_, result)
             print(f"\n{format_result(id_, result, lessons_dir)}", flush=True)
+            if handout and (note := handout_note(result, handout.version)):
+                print(f"Note: {note}.", flush=True)
         if not result.passed:
             unfinished.append(exercise_label(id_))
     if len(ids) > 1:

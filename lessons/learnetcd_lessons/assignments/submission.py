@@ -110,6 +110,15 @@ def handout_owners(files: Files) -> dict[PurePosixPath, str]:
     return owners or sheets
 
 
+def handout_version(files: Files) -> str | None:
+    """Return the version in a submission's handout: "" if it has none, None without a handout."""
+    for path, data in files.items():
+        if data and path.name == handout.FILE:
+            with suppress(ValueError, AttributeError, RecursionError):
+                return str(json.loads(data).get("version", ""))
+    return None
+
+
 def without_other_handouts(files: Files, student: str) -> Files:
     """Leave out the classmates' folders, if the student's own is there too."""
     # Only folders count here. A path that is in `files` is a single sheet.

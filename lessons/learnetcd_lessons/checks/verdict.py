@@ -42,3 +42,9 @@ def result_from_error(path: Path, error: UserError) -> ExerciseResult:
     if not message.startswith(path.name):
         message = f"{path.name}: {message}"
     return ExerciseResult(False, message)
+
+
+def headline(text: str) -> str:
+    """Return the first line of some feedback, skipping the tests that passed."""
+    lines = (line for line in text.split("\n") if not line.startswith(("    ok ", "    not run ")))
+    return " ".join(next(lines, "").split())

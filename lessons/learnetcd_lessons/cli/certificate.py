@@ -33,6 +33,14 @@ def run_verify(args: argparse.Namespace) -> int:
         return 1
     for note in report.renamed:
         print(f"Warning: {note}")
+    if report.outdated:
+        for note in report.outdated:
+            print(f"Not confirmed: {note}.")
+        print(
+            f"The rest is valid: {count(report.checked, 'solution')} checked. To check all of it, "
+            "use the earlier version of learnetcd that wrote it."
+        )
+        return 1
     if not report.not_run:
         print(f"The certificate is valid: {count(report.checked, 'solution')} checked.")
         return 0

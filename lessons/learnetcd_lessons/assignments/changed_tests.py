@@ -1,0 +1,47 @@
+"""Notes on work that fails today's checks, but was done for those of another version.
+
+A note changes no points, because a student could edit the version in a handout.
+"""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd import __version__
+from learnetcd.text import printable
+from learnetcd_lessons.checks.verdict import ExerciseResult, headline
+
+ADDED_TESTS = {
+    "a reply arrives after the leader has moved on": "0.3.0",
+    "a reply arrives after the leader has moved past its snapshot": "0.3.0",
+    "a deposed leader's heartbeats keep arriving": "0.4.0",
+    "a command commits despite old heartbeats": "0.4.0",
+    "the retry comes much later": "0.4.0",
+    "many other clients append before the retry": "0.4.0",
+    "a request arrives after a thousand later ones": "0.4.0",
+}
+"""Each test that was added to a released stage of the Raft lab, and in which version."""
+
+
+def added_test_note(result: ExerciseResult, version: str) -> str:
+    """Say so if the failed test is newer than `version`, which is "" if unknown. Else return ""."""
+    failure = headline(result.sentence)
+    for name, added_in in ADDED_TESTS.items():
+        if failure.startswith(f"FAILED {name} (") and _numbers(version) < _numbers(added_in):
+            return f'the tests changed: it fails "{name}", which learnetcd {added_in} added'
+    return ""
+
+
+def handout_note(result: ExerciseResult, version: str) -> str:
+    """Explain a failure that the version which wrote a handout may not have found, or return ""."""
+    if result.passed or version == __version__:
+        return ""
+    change = added_test_note(result, version)
+    if not version:
+        return f"{change} (the handout is from 0.4.0 or earlier)" if change else ""
+    change = change or f"the tests of learnetcd {__version__} may differ"
+    return f"{change} (the handout is from {printable(version[:20])})"
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(number) for number in re.findall("[0-9]{1,9}", version)]

@@ -1,0 +1,67 @@
+"""Work that passed the tests of an earlier version, and fails a newer one."""
+
+import json
+
+import pytest
+
+from learnetcd import __version__
+from learnetcd.cli import main
+from learnetcd.raft_lab import report
+from learnetcd.raft_lab.stages import STAGES
+from learnetcd_lessons import certificate
+from learnetcd_lessons.assignments import handout
+from learnetcd_lessons.assignments.assignment import read_assignment
+from learnetcd_lessons.assignments.changed_tests import ADDED_TESTS, handout_note
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import chapter_by_number
+
+CHAPTER = chapter_by_number(18)
+RETRIES = CHAPTER.id_of(CHAPTER.exercise("retries"))
+FORGETFUL = CHAPTER.text("retries/solution.py").replace(
+    "if request.serial > serial:", "if not serial - 100 < request.serial <= serial:"
+)
+NEW_TEST = "a request arrives after a thousand later ones"
+NOTE = f'the tests changed: it fails "{NEW_TEST}", which learnetcd 0.4.0 added'
+FAILURE = ExerciseResult(False, f"    ok      first\n    FAILED  {NEW_TEST} (2 of 2)")
+
+
+def test_every_test_that_was_added_to_the_lab_is_listed():
+    names = [name for stage in [*STAGES, "retries"] for name in report.test_names(stage)]
+    assert set(ADDED_TESTS) <= set(names)
+    assert len(names) - len(ADDED_TESTS) == 88  # those with which the stages were released
+
+
+def test_only_a_failure_under_another_version_gets_a_note():
+    assert NOTE in handout_note(FAILURE, "0.3.0")
+    assert "may differ" in handout_note(FAILURE, "0.100.0")
+    assert not handout_note(FAILURE, __version__)
+    assert not handout_note(ExerciseResult(True, ""), "0.3.0")
+    assert not handout_note(ExerciseResult(False, "Not yet."), "")
+
+
+def test_the_grade_of_an_earlier_handout_names_the_new_test(tmp_path, capsys):
+    path = tmp_path / "hw.toml"
+    path.write_text('seed = "s"\nstudents = ["ann"]\n[points]\n18.i = 40')
+    (ann,) = handout.write_handouts(read_assignment(path), tmp_path)
+    data = json.loads((ann / handout.FILE).read_text())
+    assert data.pop("version") == __version__
+    (ann / handout.FILE).write_text(json.dumps(data))
+    list(handout.write_handouts(read_assignment(path), tmp_path))  # it stays an earlier one
+    handout.file_of(ann, RETRIES).write_text(FORGETFUL)
+    main(["lesson", "results", f"--assignment={path}", "--totals", "--allow-no-sandbox", str(ann)])
+    assert NOTE in capsys.readouterr().out.replace('""', '"')
+
+
+@pytest.mark.parametrize(
+    ("version", "expected"), [("0.3.0", NOTE), ("0.4.0", f"FAILED {NEW_TEST}")]
+)
+def test_verify_names_the_failed_test(tmp_path, capsys, monkeypatch, version, expected):
+    monkeypatch.setattr(certificate, "grade_solution", lambda *_: FAILURE)
+    titles = certificate.current_titles([RETRIES])
+    work = certificate.CertificateData({RETRIES: {}}, {}, "Ann", "today", version, titles=titles)
+    page = tmp_path / certificate.FILE
+    page.write_text(certificate.render_page(work, {RETRIES: titles[RETRIES]}))
+    assert main(["lesson", "verify", "--run-programs", str(page)]) == 1
+    printed = capsys.readouterr().out
+    assert expected in printed
+    assert ("Invalid" in printed) == (version == "0.4.0")
