@@ -24,6 +24,7 @@ from learnetcd.errors import UserError
 
 MAX_FILE_BYTES = 1_200_000_000
 """The largest file that is read. A server stops recording once it has written 1 GiB."""
+UTF_16_MARKS = (b"\xff\xfe", b"\xfe\xff")
 
 Params = ParamSpec("Params")
 Item = TypeVar("Item")
@@ -39,7 +40,7 @@ def user_path(path: str | Path) -> Path:
     return Path(path)
 
 
-def read_text(path: Path, kind: str) -> str:
+def read_text(path: Path, kind: str, *, accepts_utf_16: bool = False) -> str:
     r"""Read a text file and normalize line endings to "\n". Raise `UserError` if not UTF-8.
 
     `kind` describes the expected file in error messages, for example "recording".
@@ -47,7 +48,11 @@ def read_text(path: Path, kind: str) -> str:
     if path.is_dir():
         raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
     try:
-        return _decode(_read_limited(path, kind), path, kind)
+        data = _read_limited(path, kind)
+        if accepts_utf_16 and data.startswith(UTF_16_MARKS):
+            with suppress(UnicodeDecodeError):
+                return normalize_newlines(data.decode("utf-16"))
+        return _decode(data, path, kind)
     except MemoryError:
         raise UserError(f"{path} does not fit into this computer's memory.") from None
 
@@ -112,7 +117,7 @@ def _is_utf_8(data: bytes) -> bool:
 
 def is_utf_16(data: bytes) -> bool:
     """Detect UTF-16 from its byte-order mark or from a zero byte in the first character."""
-    return data[:2] in (b"\xff\xfe", b"\xfe\xff") or data[:2].count(0) == 1
+    return data.startswith(UTF_16_MARKS) or data[:2].count(0) == 1
 
 
 # --- what clients send ----------------------------------------------------------------------------

@@ -62,7 +62,7 @@ def run(args: Sequence[str]) -> int:
 
 def read_file(path: str) -> str:
     """Read a configuration file."""
-    return read_text(Path(path), "configuration file")
+    return read_text(Path(path), "configuration file", accepts_utf_16=True)
 
 
 def load_overrides(settings: Settings) -> Overrides:

@@ -7,7 +7,7 @@ scheduler. Members are identified by their numbers, and 0 stands for none.
 |---|---|
 | etcdctl | `etcdctl`, `simulated_host`, `simulated_clients`, `etcdctl_lines`, `backups` |
 | its requests | `endpoints`, `connection`, `membership`, `roster`, `v2` |
-| kubectl | `kubectl`, `api_calls`, `kubectl_input`, `yaml_files`, `kubectl_output` |
+| kubectl | `kubectl`, `api_calls`, `kubectl_input`, `kubectl_output` |
 | the members' processes | `faults`, `processes`, `member_flags`, `startup`, `auto_compaction` |
 | their metrics and logs | `monitor`, `diagnosis` |
 """

@@ -16,10 +16,12 @@ KIND = "Deployment"
 
 def parse_deployment(manifest: str, path: str) -> ApiObject:
     """Return the Deployment in the text of a file, or raise `CommandError`."""
-    from learnetcd.prompt.cluster import yaml_files  # lazy: few runs need PyYAML
+    from learnetcd import yaml_files  # lazy: few runs need PyYAML
 
     try:
-        body = yaml_files.load(manifest)
+        body, *others = filter(None, yaml_files.documents(manifest))  # kubectl skips empty ones
+        if others:
+            raise UserError("a file with several documents is not simulated")
         metadata = body["metadata"]
         _require("kind", body["kind"], KIND)
         _require("apiVersion", body["apiVersion"], API_VERSIONS[KIND])

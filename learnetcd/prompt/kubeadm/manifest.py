@@ -15,7 +15,7 @@ from importlib.resources import files
 from itertools import pairwise
 from typing import Any
 
-from learnetcd.prompt.cluster import yaml_files
+from learnetcd import yaml_files
 from learnetcd.prompt.shell.file_system import absolute, is_in
 
 NODE = "cp1"
@@ -96,7 +96,7 @@ def parse(text: str) -> Pod:
 def _pod_or_error(text: str) -> Pod | str:
     """Return an error as text, so that it is cached too: the kubelet rereads files each second."""
     try:
-        return _to_pod(yaml_files.load(text, ignores_rest=True) or {})
+        return _to_pod(next(yaml_files.documents(text), None) or {})
     except ManifestError as error:
         return str(error)
     except yaml_files.YamlError as error:

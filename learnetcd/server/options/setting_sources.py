@@ -240,34 +240,42 @@ def from_config_file(path: str, text: str) -> tuple[list[GivenSetting], list[str
 def config_file_entries(path: str, text: str) -> list[tuple[str, str, object]]:
     """For each line: its name in the file, the name of the flag, and the value."""
     lines: list[tuple[str, str, object]] = []
-    for name, value in load_yaml(path, text).items():
+    for key, value in load_yaml(path, text).items():
+        name = key.lower()  # Go matches the fields of JSON in any case
         if name in SECTIONS and isinstance(value, dict):
             for inner, inner_value in value.items():
-                flag_name = SECTIONS[name].get(inner, "")
+                flag_name = SECTIONS[name].get(inner.lower(), "")
                 lines.append((f"{name}: {inner}", flag_name, inner_value))
         elif name not in SECTIONS:
-            lines.append((str(name), str(name), value))
+            lines.append((key, name, value))
     return lines
 
 
 HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
 """A line such as `ETCD_NAME=...`, even if it is commented out."""
+MAX_CONFIG_CHARACTERS = 10_000_000
+STRING_SETTINGS = {
+    flag.name for flag in FLAGS if flag.kind.in_yaml in (str, list) and flag.kind is not DURATION
+}
 
 
-def load_yaml(path: str, text: str) -> dict[object, object]:
+def load_yaml(path: str, text: str) -> dict[str, object]:
     """Parse the file as a dictionary, or raise an error that explains why it is not one."""
-    import yaml  # slow to import, and most servers have no configuration file
+    from learnetcd import yaml_files  # slow to import, and few servers need it
 
     hint = ""
     if HAS_VARIABLES.search(text):
         hint = " Is it an environment file? Use --environment-file for it."
+    # Differs: `name: y` and `name: 1e3` are strings. etcd rejects them unless they are quoted.
+    documents = yaml_files.documents(
+        text, max_characters=MAX_CONFIG_CHARACTERS, string_keys=STRING_SETTINGS
+    )
     try:
-        loaded = yaml.safe_load(text)
-    except yaml.YAMLError as error:
-        mark = getattr(error, "problem_mark", None)
-        location = f"{path}, line {mark.line + 1}" if mark else path
-        reason = getattr(error, "problem", None) or "unreadable"
-        raise UserError(f"{location}: invalid YAML: {reason}.{hint}") from error
+        loaded = next(documents, None)
+    except yaml_files.YamlError as error:
+        raise UserError(
+            f"{path}, line {error.line}: invalid YAML: {error.problem}.{hint}"
+        ) from error
     if isinstance(loaded, dict):
         return loaded
     if loaded is None:
@@ -275,16 +283,10 @@ def load_yaml(path: str, text: str) -> dict[object, object]:
     raise UserError(f"{path}: expected 'NAME: VALUE' lines.{hint}")
 
 
-WITH_EXPONENT = re.compile(r"[0-9]{1,19}(\.0|(\.[0-9]+)?[eE]\+?[0-9]{1,2})")
-"""A whole number such as `8e9`, which PyYAML reads as a string or a float."""
-
-
 def read_yaml_value(path: str, name: str, flag: Flag, value: object) -> object:
     """A value of the file. As in etcd, a number is not accepted as text, nor text as a number."""
     if flag.kind is DURATION and type(value) is int:
         value = f"{value}ns"  # the only form that etcd reads
-    elif flag.kind.in_yaml is int and WITH_EXPONENT.fullmatch(str(value)):
-        value = int(float(str(value)))
     if type(value) is not flag.kind.in_yaml and flag.support is FlagSupport.HONOURED:
         type_names = {bool: "true or false", int: "a number", list: "a list", str: "a string"}
         raise UserError(

@@ -46,6 +46,18 @@ def test_a_configuration_file_fills_the_settings():
     )
 
 
+@pytest.mark.parametrize("name", ["12:30", "2026-13-29", "2026-12-29", "y", "1e3"])
+@pytest.mark.parametrize("layout", ["name:\t{}\t# mine", "name: {}\n---\n", "name: {}\n---\n["])
+def test_a_name_is_read_as_it_is_written(layout: str, name: str):
+    settings, _ = settings_of("--config-file=f", f=layout.format(name))
+    assert settings.name == name
+
+
+def test_settings_are_spelled_as_freely_as_in_etcd():
+    settings, _ = settings_of("--config-file=f", f="Max-WALs: 0o10\nenable-v2: n")
+    assert (settings.max_wals, settings.enable_v2) == (8, False)
+
+
 def test_config_file_overrides_flags_and_variables_with_a_warning():
     settings, warnings = settings_of(
         "--name=a", environ={"ETCD_CONFIG_FILE": "f", "ETCD_MAX_WALS": "1"}, f="name: b"
@@ -140,6 +152,9 @@ def test_settings_file_with_bom_and_crlf_is_read(tmp_path: Path, flag: str, text
     file.write_bytes(("\ufeff" + text.replace("\n", "\r\n")).encode())
     settings, _ = read_settings([f"{flag}={file}"], {}, serve.read_file)
     assert settings.name == "n1"
-    file.write_bytes(text.encode("utf-16"))
+    for encoding in ("utf-16-le", "utf-16-be"):
+        file.write_bytes(f"\ufeff{text}".encode(encoding))
+        assert read_settings([f"{flag}={file}"], {}, serve.read_file)[0] == settings
+    file.write_bytes(text.encode("utf-16-le"))  # etcd needs the byte-order mark too
     with pytest.raises(UserError, match="is encoded as UTF-16"):
         read_settings([f"{flag}={file}"], {}, serve.read_file)
