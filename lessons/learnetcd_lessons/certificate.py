@@ -30,6 +30,7 @@ from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.platforms import require_unix
 from learnetcd.text import printable, read_text
+from learnetcd.versions import upgrade_advice
 from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers
@@ -304,6 +305,9 @@ def read(path: Path, text: str) -> CertificateData:
     try:
         return _parse_embedded_data(text)
     except (ValueError, TypeError, AttributeError, LookupError):
+        version = re.search(r'"version": "([^"]*)"', text)
+        if version and (advice := upgrade_advice(version[1])):
+            raise UserError(f"Cannot read {path}. {advice}") from None
         raise UserError(
             f"{path} contains no solutions that this version can read. Expected a complete file "
             "written by `learnetcd lesson certificate`."
@@ -356,6 +360,8 @@ def version_note(work: CertificateData) -> str:
     """Return a note if the certificate was written by another version."""
     if work.version == __version__:
         return ""
+    if advice := upgrade_advice(work.version):
+        return f"\n{advice}"
     by = printable(work.version)
     return f"\nlearnetcd {by} wrote it, and this is {__version__}. An exercise may have changed."
 

@@ -6,6 +6,7 @@ import pytest
 
 from learnetcd import __version__
 from learnetcd.cli import main
+from learnetcd.errors import UserError
 from learnetcd.raft_lab import report
 from learnetcd.raft_lab.stages import STAGES
 from learnetcd_lessons import certificate
@@ -33,7 +34,8 @@ def test_every_test_that_was_added_to_the_lab_is_listed():
 
 def test_only_a_failure_under_another_version_gets_a_note():
     assert NOTE in handout_note(FAILURE, "0.3.0")
-    assert "may differ" in handout_note(FAILURE, "0.100.0")
+    assert "may differ" in handout_note(ExerciseResult(False, "Not yet."), "0.3.0")
+    assert "Upgrade" in handout_note(FAILURE, "99.0.0")
     assert not handout_note(FAILURE, __version__)
     assert not handout_note(ExerciseResult(True, ""), "0.3.0")
     assert not handout_note(ExerciseResult(False, "Not yet."), "")
@@ -65,3 +67,12 @@ def test_verify_names_the_failed_test(tmp_path, capsys, monkeypatch, version, ex
     printed = capsys.readouterr().out
     assert expected in printed
     assert ("Invalid" in printed) == (version == "0.4.0")
+
+
+def test_unreadable_files_of_a_newer_version_say_to_upgrade(tmp_path):
+    data = json.dumps({"version": "99.0.0", "points": {"3.99": 1}, "solutions": {"3.99": {}}})
+    (tmp_path / handout.FILE).write_text(data)
+    with pytest.raises(UserError, match="Upgrade learnetcd"):
+        handout.read_handout(tmp_path)
+    with pytest.raises(UserError, match="Upgrade learnetcd"):
+        certificate.read(tmp_path, f'<script type="application/json" id="work">{data}</script>')

@@ -5,10 +5,9 @@ A note changes no points, because a student could edit the version in a handout.
 
 from __future__ import annotations
 
-import re
-
 from learnetcd import __version__
 from learnetcd.text import printable
+from learnetcd.versions import release_numbers, upgrade_advice
 from learnetcd_lessons.checks.verdict import ExerciseResult, headline
 
 ADDED_TESTS = {
@@ -27,7 +26,8 @@ def added_test_note(result: ExerciseResult, version: str) -> str:
     """Say so if the failed test is newer than `version`, which is "" if unknown. Else return ""."""
     failure = headline(result.sentence)
     for name, added_in in ADDED_TESTS.items():
-        if failure.startswith(f"FAILED {name} (") and _numbers(version) < _numbers(added_in):
+        is_newer = release_numbers(added_in) > release_numbers(version)
+        if is_newer and failure.startswith(f"FAILED {name} ("):
             return f'the tests changed: it fails "{name}", which learnetcd {added_in} added'
     return ""
 
@@ -36,12 +36,10 @@ def handout_note(result: ExerciseResult, version: str) -> str:
     """Explain a failure that the version which wrote a handout may not have found, or return ""."""
     if result.passed or version == __version__:
         return ""
+    if advice := upgrade_advice(version):
+        return f"the handout's tests may differ. {advice.removesuffix('.')}"
     change = added_test_note(result, version)
     if not version:
         return f"{change} (the handout is from 0.4.0 or earlier)" if change else ""
     change = change or f"the tests of learnetcd {__version__} may differ"
     return f"{change} (the handout is from {printable(version[:20])})"
-
-
-def _numbers(version: str) -> list[int]:
-    return [int(number) for number in re.findall("[0-9]{1,9}", version)]

@@ -23,6 +23,7 @@ from tempfile import TemporaryDirectory
 from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
+from learnetcd.versions import upgrade_advice
 from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_heading, parse_points
 from learnetcd_lessons.assignments.predictions import TOPICS
@@ -196,15 +197,21 @@ def read_handout(lessons_dir: Path) -> Handout | None:
     path = lessons_dir / FILE
     if not path.is_file():
         return None
+    version = ""
     try:
         data = json.loads(read_text(path, "assignment"))
+        version = str(data.get("version", ""))
         points = dict(parse_points(data["points"]))
         return Handout(
             title=str(data["title"]),
             student=str(data["student"]),
             points=points,
             fault_seed=str(data["fault_seed"]),
-            version=str(data.get("version", "")),
+            version=version,
         )
-    except (ValueError, TypeError, LookupError, RecursionError):
+    except (UserError, ValueError, TypeError, AttributeError, LookupError, RecursionError) as error:
+        if advice := upgrade_advice(version):
+            raise UserError(f"Cannot read {FILE}. {advice}") from None
+        if isinstance(error, UserError):
+            raise
         raise UserError(f"{FILE} is corrupt. Restore the file that you received.") from None
