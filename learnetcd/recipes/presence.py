@@ -26,6 +26,7 @@ Source: etcd's Documentation/v2/api.md, "Refreshing key TTL".
 from __future__ import annotations
 
 import secrets
+import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
 
@@ -42,13 +43,14 @@ from learnetcd.client import (
     Node,
     OutcomeUnknownError,
 )
-from learnetcd.client.renewal import CLOCK as CLOCK  # programs import it from here
 from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 from learnetcd.errors import UserError
 
 REFRESHES_PER_TTL = RENEWALS_PER_TTL
 """The number of refreshes per TTL."""
+CLOCK = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
+"""For programs that import it: the ID of the clock that measures a TTL, or None on Windows."""
 
 
 def unique_name(name: str) -> str:
