@@ -97,6 +97,11 @@ EXEMPT = {
     "learnetcd/core/tracing/guard.py": {"logging"},
     # Runs real members in real time.
     "learnetcd/cluster/live.py": {"logging", "threading", "time"},
+    # Run a user's trio program in simulated time, with seeded chance.
+    "learnetcd/cluster/programs/call.py": {"trio"},
+    "learnetcd/cluster/programs/determinism.py": {"random", "threading", "trio"},
+    "learnetcd/cluster/programs/program.py": {"trio"},
+    "learnetcd/cluster/programs/transport.py": {"trio"},
     # The one lock that lets a session be used from any thread.
     "learnetcd/session/lock.py": {"threading"},
     # Asks graphviz where the boxes of a graph stand.
@@ -126,7 +131,7 @@ OWNERS = {
     "textual": {"tui", "lectures"},
     "rich": {"tui", "lectures"},
     "trio": {
-        *("net", "server", "client", "recipes", "recipes.demo"),
+        *("net", "server", "client", "recipes", "recipes.demo", "cluster"),
         *("verification.fault_injection", "bench", "lectures"),
         *("tiny", "verification.tiny"),
     },

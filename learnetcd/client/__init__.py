@@ -13,7 +13,7 @@ This client uses the v2 API, and works with both learnetcd and etcd. For the v3 
 Modules, in reading order: `results` (results and errors), `client` (the requests), `failover`
 (retries and member selection), `http_transport` (sockets), `watch` (resumable watches),
 `any_client` (the interface common to both APIs), `mirror` (a local copy of a directory),
-`renewal` (keeping a lease or a key alive).
+`renewal` (keeping a lease or a key alive), `simulation` (repeatable runs).
 """
 
 from learnetcd.client.any_client import AnyClient

@@ -19,6 +19,7 @@ from math import inf
 import trio
 
 from learnetcd.client.results import ClientError
+from learnetcd.client.simulation import is_simulated
 from learnetcd.platforms import uptime_s
 
 RENEWALS_PER_TTL = 3
@@ -82,4 +83,6 @@ class Renewal:
 
 def now() -> float:
     """Return trio's time, plus the time for which the machine was suspended."""
+    if is_simulated():
+        return trio.current_time()
     return trio.current_time() + uptime_s() - time.monotonic()

@@ -6,7 +6,7 @@ import warnings
 from collections.abc import Callable, Iterable, Iterator
 from itertools import permutations, product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, overload
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar, overload
 
 from learnetcd.cluster import arguments, commands, explanations, leaders, notebook
 from learnetcd.cluster.arguments import Duration
@@ -14,6 +14,8 @@ from learnetcd.cluster.client import ClientMethods
 from learnetcd.cluster.hooks import ALL_EVENTS, EventTypes, Hook, check_function, parse_event_types
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.message import Message
+from learnetcd.cluster.programs import links as client_links
+from learnetcd.cluster.programs.links import NamedClient, client_name
 from learnetcd.cluster.request import LIMIT_MS, Request
 from learnetcd.cluster.results import WhyResult
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
@@ -28,6 +30,8 @@ if TYPE_CHECKING:
 Value = TypeVar("Value")
 SomeEvent = TypeVar("SomeEvent", bound=Event)
 Function = TypeVar("Function", bound=Callable[[Any], object])
+LinkEnd: TypeAlias = Member | NamedClient | str
+"""A member or a client, or its name."""
 
 
 class BaseCluster(ClientMethods):
@@ -83,7 +87,7 @@ class BaseCluster(ClientMethods):
         """Take the smallest step, such as one delivery, timer or fsync, and return its events."""
         runner = self._runner
         with runner.move(), runner.collect(ALL_EVENTS) as events:
-            runner.forbid_in_hook()
+            runner.forbid_running()
             decision = runner.stepper.next_decision()
             if decision is None:
                 raise UserError(f"Nothing can happen. {leaders.describe_leadership(runner.world)}")
@@ -182,19 +186,29 @@ class BaseCluster(ClientMethods):
             raise UserError("A partition needs two groups, as in partition(['S1'], ['S2', 'S3']).")
         self._runner.execute(decisions.Cut(tuple(sorted(links))))
 
-    def isolate(self, member: Member | str) -> None:
-        """Cut all links of a member, in addition to those that are already cut."""
-        isolated = self[member]._id
+    def isolate(self, member: LinkEnd) -> None:
+        """Cut a member or a client off from all other members, in addition to earlier cuts."""
+        if client := client_name(self._runner, member):
+            self._runner.execute(decisions.CutClient(client))
+            return
+        isolated = self._member_id(member)
         links: set[decisions.Link] = set()
         for peer in self._runner.world.member_ids:
             if peer != isolated:
                 links |= {(isolated, peer), (peer, isolated)}
         self._add_cuts(links)
 
-    def cut(self, sender: Member | str, receiver: Member | str, *, one_way: bool = False) -> None:
-        """Cut the link between two members, in addition to those that are already cut."""
-        first = self[sender]._id
-        second = self[receiver]._id
+    def cut(self, sender: LinkEnd, receiver: LinkEnd, *, one_way: bool = False) -> None:
+        """Cut a member's link to another member or a client, in addition to earlier cuts."""
+        if client := client_name(self._runner, sender):
+            member = self._member_id(receiver)
+            self._runner.execute(decisions.CutClient(client, member, responses=not one_way))
+            return
+        first = self._member_id(sender)
+        if client := client_name(self._runner, receiver):
+            self._runner.execute(decisions.CutClient(client, first, requests=not one_way))
+            return
+        second = self._member_id(receiver)
         if first == second:
             raise UserError(f"A link needs two members, but both are {sender}.")
         links = {(first, second)}
@@ -202,9 +216,22 @@ class BaseCluster(ClientMethods):
             links.add((second, first))
         self._add_cuts(links)
 
-    def heal(self, *members: Member | str) -> None:
-        """Restore all links, those of one member, or those among several members."""
-        chosen = set(self._member_ids(members or self.members))
+    def heal(self, *members: LinkEnd) -> None:
+        """Restore all links, those of one member or client, or those among several."""
+        runner = self._runner
+        clients = [name for end in members if (name := client_name(runner, end))]
+        ids = [self._member_id(end) for end in members if not client_name(runner, end)]
+        with runner.move():
+            first_step = runner.world.step
+            if clients or len(ids) < 2:
+                client_links.heal(runner, clients, ids)
+            if clients and len(ids) < 2:
+                return
+            # After healing only a client, the stage should not add that there is nothing to heal.
+            if runner.world.cuts or runner.world.step == first_step:
+                self._heal_members(set(ids or runner.world.member_ids))
+
+    def _heal_members(self, chosen: set[int]) -> None:
         if len(chosen) == 1:
             remaining = [link for link in self._runner.world.cuts if chosen.isdisjoint(link)]
         else:
@@ -241,8 +268,16 @@ class BaseCluster(ClientMethods):
 
     def _member_ids(self, group: Iterable[Member | str] | Member) -> list[int]:
         if isinstance(group, str) or not isinstance(group, Iterable):
-            return [self[group]._id]
-        return [self[member]._id for member in group]
+            return [self._member_id(group)]
+        return [self._member_id(member) for member in group]
+
+    def _member_id(self, member: LinkEnd) -> int:
+        if isinstance(member, NamedClient) or client_name(self._runner, member):
+            raise UserError(
+                f"Expected a member, found the client {member}. "
+                "Use isolate(client) or cut(client, member)."
+            )
+        return self[member]._id
 
     def _add_cuts(self, links: set[decisions.Link]) -> None:
         if links:

@@ -9,6 +9,7 @@ from learnetcd.cluster import arguments, leaders
 from learnetcd.cluster.entry import Change
 from learnetcd.cluster.request import Request
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.core.member.request import Request as MemberRequest
 from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.wire.rpcpb import kv
 from learnetcd.core.wire.rpcpb.lease import (
@@ -93,8 +94,8 @@ class ClientMethods:
             revision=arguments.whole_number("revision", revision),
             serializable=bool(serializable),
         )
-        # A hook may not run the cluster, but this read is answered without running it.
-        if serializable and wait and self._runner.is_in_hook:
+        # A hook or a program may not run the cluster, but this read does not need that.
+        if serializable and wait and not self._runner.may_run:
             return self._send(request, may_run=False).result()
         return self._call(request, wait)
 
@@ -223,7 +224,7 @@ class ClientMethods:
         if not wait:
             return self._send(message, kind, may_run=False)
         with self._runner.move():
-            self._runner.forbid_in_hook()
+            self._runner.forbid_running()
             return self._send(message, kind, may_run=True).result()
 
     def _send(
@@ -237,18 +238,25 @@ class ClientMethods:
         runner = self._runner
         with runner.move():
             member = self._choose_member(may_run=may_run)
-            request = V3Request(message)
-            if calls.needs_first_commit(request):
-                _append_missing_no_op(runner)
-            if routing.needs_lease_clock(request):
-                member = _choose_lease_member(runner, member, may_run=may_run)
-            request_id = runner.stepper.next_request_id()
-            runner.execute(Submit(member, request_id, request))
+            request_id = submit(runner, member, V3Request(message), may_run=may_run)
             return kind(runner, runner.world.clients[request_id])
 
     def _choose_member(self, *, may_run: bool) -> int:
         """Return the ID of the member that gets the next request."""
         raise NotImplementedError
+
+
+def submit(
+    runner: Runner, member: int, request: MemberRequest, client: str = "", *, may_run: bool = False
+) -> int:
+    """Hand a request to a member, and return its ID."""
+    if calls.needs_first_commit(request):
+        _append_missing_no_op(runner)
+    if routing.needs_lease_clock(request):
+        member = _choose_lease_member(runner, member, may_run=may_run)
+    request_id = runner.stepper.next_request_id()
+    runner.execute(Submit(member, request_id, request, client))
+    return request_id
 
 
 def _append_missing_no_op(runner: Runner) -> None:

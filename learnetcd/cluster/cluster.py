@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+import sys
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from copy import copy
 from pathlib import Path
 from types import MappingProxyType
-from typing import Any, ClassVar, Self, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Self, TypeVarTuple, overload
 
 from learnetcd.cluster import arguments, commands, explanations, membership
 from learnetcd.cluster.arguments import Duration
-from learnetcd.cluster.base import BaseCluster, SomeEvent, check_filter
+from learnetcd.cluster.base import BaseCluster, SomeEvent, Value, check_filter
 from learnetcd.cluster.hooks import parse_event_types
 from learnetcd.cluster.member import Member
+from learnetcd.cluster.request import LIMIT_MS
 from learnetcd.cluster.runner import Runner
 from learnetcd.cluster.script import Script
 from learnetcd.cluster.settings import build_setup
@@ -23,6 +25,11 @@ from learnetcd.session.opening import SCENE_API, from_logs, new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.log_tables.outlook import outlook_of
 from learnetcd.simulator.log_tables.table import parse_table
+
+if TYPE_CHECKING:
+    from learnetcd.cluster.programs.client import SimulatedClient
+
+Arguments = TypeVarTuple("Arguments")
 
 
 class Cluster(BaseCluster):
@@ -188,6 +195,43 @@ class Cluster(BaseCluster):
             raise UserError("The script has ended without that event. Go on with run_until().")
         return events[0]
 
+    def client(
+        self, name: str, member: Member | str | None = None, latency_ms: Duration = 1
+    ) -> SimulatedClient:
+        """Return a `learnetcd.client.v3.Client` for `run_program`, which tries `member` first.
+
+        It also has `pause()`, `resume()` and `crash()`, and `isolate`, `cut` and `heal` accept it.
+        """
+        from learnetcd.cluster.programs.client import SimulatedClient  # lazy: it imports trio
+
+        endpoints = [other._id for other in self.members if other.role != "learner"]
+        if member is not None:
+            first = self[member]._id
+            endpoints = [first, *(other for other in endpoints if other != first)]
+        return SimulatedClient(self._runner, name, endpoints, latency_ms)
+
+    def run_program(
+        self,
+        function: Callable[[*Arguments], Awaitable[Value]],
+        *args: *Arguments,
+        limit_ms: int = LIMIT_MS,
+    ) -> Value:
+        """Like `trio.run`, but on the cluster's clock: the cluster runs while the program waits.
+
+        After `limit_ms`, cancel the program and raise `TimeLimitError`.
+        """
+        if sys.platform == "emscripten":
+            raise UserError("A program needs trio, which cannot run in a browser. Use a terminal.")
+        from learnetcd.cluster.programs.program import Program  # lazy: it imports trio
+
+        if not callable(function):
+            raise UserError(
+                f"Expected an async function, found {function!r}. "
+                "Write run_program(main, cluster), not run_program(main(cluster))."
+            )
+        program = Program(self._runner, arguments.whole_number("limit_ms", limit_ms))
+        return program.run(lambda: function(*args))
+
     def fork(self) -> Self:
         """Return an independent copy, with the same past and seed, but without the hooks."""
         fork = self._of(self._runner.copy_session())
@@ -198,7 +242,7 @@ class Cluster(BaseCluster):
         """Undo some steps, or all those after the step of an event. No hook is called."""
         runner = self._runner
         with runner.session.lock:
-            runner.forbid_in_hook()
+            runner.forbid_running()
             if to is not None:
                 explanations.require_in_past(runner, to)
                 steps = runner.world.step - to.step

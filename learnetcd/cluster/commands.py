@@ -23,12 +23,12 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
     command = scene_commands.parse(line)
     with runner.move():
         if command.advances_time:
-            runner.forbid_in_hook()
+            runner.forbid_running()
         if command.text.startswith("run "):
             _run(runner, command.text.removeprefix("run "))
             return None
         step_size = runner.session.history.origin.step_size
-        if runner.is_in_hook:
+        if not runner.may_run:
             step_size = StepSize.EFFECT
         request: Request[Any] | None = None
         plan = command.plan(runner.world, step_size)
@@ -78,7 +78,7 @@ def run_at_prompt(runner: Runner, line: str) -> Output:
     from learnetcd.prompt.terminals import INTERRUPT
 
     with runner.move():
-        runner.forbid_in_hook()
+        runner.forbid_running()
         prompt = Prompt(runner.session)
         lines = prompt.run(line)
         shell = shell_at(runner.session.history, runner.world.step)

@@ -101,7 +101,7 @@ class Request(Generic[Result]):
 
     def _wait_until_registered(self) -> None:
         """Let a member that was just added join, and then accept or reject this watch."""
-        if self._record().answer or self._runner.is_in_hook or self.member.paused:
+        if self._record().answer or not self._runner.may_run or self.member.paused:
             return
         failure = f"`{self.command}` was not registered"
         self._runner.run_until(lambda: self._record().answer, LIMIT_MS, failure)

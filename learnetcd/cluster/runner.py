@@ -33,6 +33,7 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
+    from learnetcd.cluster.programs.program import Program
     from learnetcd.cluster.script import Script
 
 Value = TypeVar("Value")
@@ -60,6 +61,8 @@ class Runner:
         """While the cluster is here, its stage opens with a preview of the scene."""
         self.hooks = Hooks()
         self.is_in_hook = False
+        self.program: Program | None = None
+        """The program that is running the cluster, if any."""
         self.on_move: list[Callable[[], None]] = []
         """Called after each move, to update a display."""
         self._is_moving = False
@@ -165,7 +168,7 @@ class Runner:
 
     def run_to(self, deadline: int, predicate: Callable[[], Value | None]) -> Value | None:
         """During a move, run until the predicate is true or the clock reads `deadline`."""
-        self.forbid_in_hook()
+        self.forbid_running()
         timeline = self.cursor.timeline
         now = timeline.world.now
         steps_at_this_time = 0
@@ -189,12 +192,23 @@ class Runner:
             return PassTime(deadline)
         return decision
 
-    def forbid_in_hook(self) -> None:
-        """Reject an attempt to move through time from a hook."""
+    @property
+    def may_run(self) -> bool:
+        """Whether a call may move through time, which it may not from a hook or a program."""
+        return not self.is_in_hook and self.program is None
+
+    def forbid_running(self) -> None:
+        """Reject an attempt to move through time from a hook or a program."""
         if self.is_in_hook:
             raise UserError(
                 "A hook cannot run or rewind the cluster. Send requests with wait=False, or stop "
                 "at the event with run_until() and continue from there."
+            )
+        if self.program is not None:
+            raise UserError(
+                "A program cannot run or rewind the cluster, which runs while the program waits. "
+                "Use `await trio.sleep(seconds)` to let time pass, and `await etcd.get(key)` or "
+                "`await etcd.put(key, value)` with `etcd = cluster.client('Ann')` for a request."
             )
 
     def _standstill_error(self) -> UserError:

@@ -61,7 +61,7 @@ class Script:
 
     def play(self, runner: Runner, is_done: Callable[[], bool]) -> None:
         """During a move, play the rest of the script, unless `is_done` becomes true first."""
-        runner.forbid_in_hook()
+        runner.forbid_running()
         timeline = runner.cursor.timeline
         while self.includes(timeline, timeline.step):
             if is_done() or timeline.step == len(self._decisions):

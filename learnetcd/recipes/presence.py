@@ -25,7 +25,6 @@ Source: etcd's Documentation/v2/api.md, "Refreshing key TTL".
 
 from __future__ import annotations
 
-import secrets
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
@@ -44,6 +43,7 @@ from learnetcd.client import (
     OutcomeUnknownError,
 )
 from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
+from learnetcd.client.simulation import random_source
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 from learnetcd.errors import UserError
 
@@ -55,7 +55,7 @@ CLOCK = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
 
 def unique_name(name: str) -> str:
     """Add a random suffix to a name, so that programs with the same name get different values."""
-    return f"{name} {secrets.token_hex(4)}"
+    return f"{name} {random_source().randbytes(4).hex()}"
 
 
 class Presence:

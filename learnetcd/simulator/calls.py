@@ -7,7 +7,7 @@
     calls.response_to(world, sent.request_id)
 
 `server` does the rest for every client. These functions only return decisions, because each client
-executes them in its own way: the apiserver in a loop like this one, the prompt as tasks, the demos
+executes them in its own way: the apiserver in a loop like this one, the prompt as tasks, programs
 under trio, and the exercises as scene commands.
 """
 

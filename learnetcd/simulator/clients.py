@@ -18,8 +18,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import ClassVar
+from typing import ClassVar, Literal, TypeAlias
 
+from learnetcd.core.member.effects import NotifyV3Watcher, NotifyWatcher, Reply
 from learnetcd.core.member.request import (
     MemberResponse,
     Outcome,
@@ -32,6 +33,9 @@ from learnetcd.core.store.event import Event
 from learnetcd.core.tracing.event import Name, TraceEvent, member_name
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.fast_dataclass import fast_dataclass
+
+Delivery: TypeAlias = Reply | NotifyWatcher | NotifyV3Watcher
+"""What a member sends to a client."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -90,6 +94,32 @@ class ClientRecord:
         return len(self.notices) > received or not self.watches
 
 
+@fast_dataclass(frozen=True, slots=True)
+class ClientState:
+    """The faults of a named client (see `client_faults`)."""
+
+    status: Literal["running", "paused", "crashed"] = "running"
+    crashes: int = 0
+    """How many clients of this name have crashed."""
+    cut_to: frozenset[int] = frozenset()
+    """The members that its requests do not reach."""
+    cut_from: frozenset[int] = frozenset()
+    """The members whose responses do not reach it."""
+
+    @property
+    def cuts(self) -> frozenset[int]:
+        """The members to which its link is cut in either direction."""
+        return self.cut_to | self.cut_from
+
+    def can_send(self, member: int) -> bool:
+        """Whether a request would reach a member now."""
+        return self.status == "running" and member not in self.cut_to
+
+    def can_receive(self, member: int) -> bool:
+        """Whether a member's response would reach the client now."""
+        return self.status == "running" and member not in self.cut_from
+
+
 @fast_dataclass(slots=True)
 class RequestQueued(TraceEvent):
     """A request has reached a server whose member cannot handle it, or not yet."""
@@ -107,7 +137,7 @@ class RequestQueued(TraceEvent):
 class Clients(Mapping[int, ClientRecord]):
     """All requests in a run, keyed by request id, in the order they were sent."""
 
-    __slots__ = ("_pending", "_records", "_watching", "queued")
+    __slots__ = ("_pending", "_records", "_watching", "queued", "states", "withheld")
 
     def __init__(self) -> None:
         self._records: Chunks[ClientRecord] = Chunks()
@@ -115,6 +145,10 @@ class Clients(Mapping[int, ClientRecord]):
         self._watching: dict[int, int] = {}  # likewise, for open watches
         self.queued: dict[int, ClientRecord] = {}
         """The pending requests that a server holds or has forwarded (see `routing`)."""
+        self.states: dict[str, ClientState] = {}
+        """The clients of programs, by name. Forks share it, so it is only replaced."""
+        self.withheld: tuple[Delivery, ...] = ()
+        """What those clients cannot receive yet, in the order in which it was sent."""
 
     def __getitem__(self, request_id: int) -> ClientRecord:
         low, high = self._records.start, self._records.end
@@ -158,6 +192,17 @@ class Clients(Mapping[int, ClientRecord]):
     def is_open(self, request_id: int) -> bool:
         """Whether a request is pending, or is an open watch."""
         return request_id in self._pending or request_id in self._watching
+
+    def state_of(self, client: str) -> ClientState:
+        """The faults of a client. Only that of a program can have any."""
+        return self.states.get(client) or ClientState()
+
+    def is_blocked(self, request_id: int) -> bool:
+        """Whether a request is open, but its client cannot receive anything from its member."""
+        if not self.states or not self.is_open(request_id):
+            return False
+        record = self[request_id]
+        return not self.state_of(record.client).can_receive(record.member)
 
     def open_ids(self) -> tuple[int, ...]:
         """The ids of the pending requests and the open watches."""
@@ -240,4 +285,6 @@ class Clients(Mapping[int, ClientRecord]):
         copy._pending = self._pending.copy()
         copy._watching = self._watching.copy()
         copy.queued = self.queued.copy()
+        copy.states = self.states
+        copy.withheld = self.withheld
         return copy

@@ -27,7 +27,7 @@ from learnetcd.core.tracing.clients import (
 )
 from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
-from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator import client_faults, decisions, world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.decisions.files import FileDecision, LoseData
 from learnetcd.simulator.disks.disk_faults import describe_fault
@@ -128,6 +128,8 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return f"{member_name(member)}'s wall clock reads {reading}."
         case decisions.Cancel(member=member, request_id=number):
             return f"The client of request c{number} disconnects from {member_name(member)}."
+        case _ if isinstance(decision, decisions.ClientDecision):
+            return client_faults.describe_decision(decision)
         case decisions.SetLoad(per_second=0):
             return "The clients stop writing."
         case decisions.SetLoad(per_second=per_second):

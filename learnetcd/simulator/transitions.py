@@ -32,11 +32,12 @@ from learnetcd.core.member.inputs import (
 )
 from learnetcd.core.member.request import Request
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import load
+from learnetcd.simulator import client_faults, load
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
     Cancel,
+    ClientDecision,
     Decision,
     Deliver,
     Dispatch,
@@ -96,6 +97,8 @@ def decide(world: World, decision: Decision) -> None:
             _measure_database(world, world.active_machine(member), size)
         case Report(member, peer):
             _deliver_snapshot_report(world, world.active_machine(member), peer)
+        case _ if isinstance(decision, ClientDecision):
+            client_faults.decide(world, decision)
         case _:
             apply_intervention(world, decision)
 
@@ -223,13 +226,15 @@ def _set_load(world: World, per_second: int, key: str) -> None:
 
 
 def _cancel(world: World, member: int, request_id: int) -> None:
-    is_queued = request_id in world.clients.queued
-    machine = world.writable_machine(member) if is_queued else world.active_machine(member)
-    if not world.clients.is_open(request_id) or world.clients[request_id].member != member:
+    clients = world.clients
+    client = clients[request_id].client if clients.is_open(request_id) else ""
+    may_be_paused = request_id in clients.queued or client in clients.states
+    machine = world.writable_machine(member) if may_be_paused else world.active_machine(member)
+    if not clients.is_open(request_id) or clients[request_id].member != member:
         raise ImpossibleDecisionError(
             f"Request c{request_id} is not pending on {member_name(member)}."
         )
     world.begin_step(world.now)
-    world.clients.abandon(request_id, world.now, world.step)
-    if not machine.paused:
+    clients.abandon(request_id, world.now, world.step)
+    if not machine.paused and clients.state_of(client).can_send(member):
         world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))

@@ -39,7 +39,7 @@ from learnetcd.core.raft.entry import StoredState
 from learnetcd.core.tracing import TraceEvent, Tracer, discard, member_name
 from learnetcd.core.tracing.storage import MemberPanicked
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator import environment
+from learnetcd.simulator import client_faults, environment
 from learnetcd.simulator.clients import ClientRecord, Clients
 from learnetcd.simulator.decisions import (
     Decision,
@@ -435,10 +435,8 @@ class World:
                     machine.request_apply(through, now, step)
                 case Reply(request_id, reply):
                     routing.respond(self, machine.id, request_id, reply)
-                case NotifyWatcher(request_id, event, done):
-                    self.clients.notify(request_id, event, done=done)
-                case NotifyV3Watcher(request_id, response, done):
-                    self.clients.notify(request_id, response, done=done)
+                case NotifyWatcher() | NotifyV3Watcher():
+                    client_faults.deliver(self, effect)
                 case LearnToken() | ForgetTokens():
                     pass  # simulated clients state their identity directly
                 case SaveSnapshot(snapshot, own=True):

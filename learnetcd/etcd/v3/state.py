@@ -32,6 +32,11 @@ from learnetcd.core.wire.rpcpb.maintenance import (
 )
 
 
+def leaderless_limit_ms(member: Member) -> int:
+    """How long a stream that requires a leader may go without one: three election timeouts."""
+    return 3 * member.config.election_ticks * member.config.tick_ms
+
+
 def is_learner(member: Member) -> bool:
     """Whether this member is a non-voter, which serves very few kinds of request."""
     return not member.raft.configuration.is_voter(member.id)

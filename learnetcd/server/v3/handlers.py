@@ -96,9 +96,6 @@ ROOT_METHODS = {
 AUTHENTICATED_METHODS = ("Cluster/MemberList", "Maintenance/Status")
 """Calls that any user may make, but no anonymous client. `admission` covers further ones."""
 
-MAX_LEADERLESS_TIMEOUTS = 3
-"""The election timeouts that a `hasleader` stream may go without a leader."""
-
 
 class V3Api:
     """The calls of one member."""
@@ -197,8 +194,7 @@ class V3Api:
     async def end_streams_without_leader(self) -> None:
         """End `hasleader` streams whenever the leader stays missing, until cancelled."""
         driver = self._driver
-        config = self._driver.member.config
-        timeout_ms = MAX_LEADERLESS_TIMEOUTS * config.election_ticks * config.tick_ms
+        timeout_ms = state.leaderless_limit_ms(driver.member)
         while True:
             await driver.wait_until(lambda member: member.raft.leader == NO_MEMBER)
             # Use the member's clock, which can be paused for teaching.

@@ -94,6 +94,15 @@ from learnetcd.simulator.decisions.network import (
     SetWeather,
 )
 from learnetcd.simulator.decisions.parsing import KINDS, parse
+from learnetcd.simulator.decisions.programs import (
+    ClientDecision,
+    CrashClient,
+    CutClient,
+    HealClient,
+    PauseClient,
+    ResumeClient,
+    StartClient,
+)
 
 __all__ = [
     "KINDS",
@@ -102,12 +111,15 @@ __all__ = [
     "Campaign",
     "Cancel",
     "ChangeSettings",
+    "ClientDecision",
     "Configure",
     "CopyFile",
     "Crash",
+    "CrashClient",
     "CreateData",
     "CreateDatabase",
     "Cut",
+    "CutClient",
     "Decision",
     "Delay",
     "Deliver",
@@ -120,6 +132,7 @@ __all__ = [
     "ForceNewCluster",
     "ForgetLeader",
     "Heal",
+    "HealClient",
     "Hold",
     "HoldGate",
     "ImpossibleDecisionError",
@@ -133,6 +146,7 @@ __all__ = [
     "OpenGate",
     "PassTime",
     "Pause",
+    "PauseClient",
     "Receive",
     "Release",
     "RemoveFile",
@@ -141,6 +155,7 @@ __all__ = [
     "Restart",
     "RestoreBackup",
     "Resume",
+    "ResumeClient",
     "SaveBackup",
     "SetLoad",
     "SetProfile",
@@ -151,6 +166,7 @@ __all__ = [
     "Skew",
     "SlowApply",
     "SlowDisk",
+    "StartClient",
     "StartMember",
     "Submit",
     "Sync",

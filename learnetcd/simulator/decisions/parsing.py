@@ -10,7 +10,7 @@ from inspect import getmodule
 from urllib.parse import unquote
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.simulator.decisions import due, external, files, machines, network
+from learnetcd.simulator.decisions import due, external, files, machines, network, programs
 from learnetcd.simulator.decisions.decision import Decision, Link
 from learnetcd.simulator.decisions.external import Submit
 from learnetcd.simulator.decisions.network import Cut
@@ -18,7 +18,7 @@ from learnetcd.simulator.request_syntax import VERBS, parse_request, split
 
 KINDS = tuple(
     kind
-    for module in (due, external, machines, network, files)
+    for module in (due, external, machines, network, files, programs)
     for kind in vars(module).values()
     if isinstance(kind, type) and issubclass(kind, Decision) and getmodule(kind) is module
 )

@@ -23,6 +23,7 @@ from typing import TYPE_CHECKING
 from learnetcd.core.member import proposals
 from learnetcd.core.member.api_v3.v3_clients import build_response
 from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.effects import Reply
 from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.core.member.request import MemberResponse, Outcome, Request, V3MemberResponse
 from learnetcd.core.raft.entry import NO_MEMBER
@@ -32,6 +33,7 @@ from learnetcd.core.tracing.event import member_name
 from learnetcd.core.wire.rpcpb.errors import NOT_FOR_LEARNERS, NOT_LEADER, RpcError
 from learnetcd.etcd.peer.leases import LeaseRequest
 from learnetcd.etcd.v3 import state
+from learnetcd.simulator import client_faults
 from learnetcd.simulator.clients import ClientRecord, RequestQueued
 from learnetcd.simulator.decisions import Decision, Dispatch, Expire, ImpossibleDecisionError
 from learnetcd.simulator.machine import SERVER, DueKey
@@ -60,7 +62,8 @@ def receive(world: World, record: ClientRecord) -> None:
 
 def refuse_connection(world: World, record: ClientRecord) -> None:
     """End a request that no member has seen, so that its client knows that nothing happened."""
-    _record_response(world, record, MemberResponse(Outcome.REFUSED))
+    refusal = MemberResponse(Outcome.REFUSED)
+    world.clients.record_response(record.request_id, refusal, world.now, world.step)
 
 
 def needs_lease_clock(request: Request) -> bool:
@@ -197,7 +200,7 @@ def respond(world: World, member: int, request_id: int, response: MemberResponse
         is_lost = not world.can_reach(member, record.member)
         if is_lost or _says_not_leader(response):
             return
-    world.clients.record_response(request_id, response, world.now, world.step)
+    client_faults.deliver(world, Reply(request_id, response))
 
 
 def _says_not_leader(response: MemberResponse) -> bool:
@@ -207,4 +210,4 @@ def _says_not_leader(response: MemberResponse) -> bool:
 
 
 def _record_response(world: World, record: ClientRecord, response: MemberResponse) -> None:
-    world.clients.record_response(record.request_id, response, world.now, world.step)
+    client_faults.deliver(world, Reply(record.request_id, response))

@@ -1,0 +1,19 @@
+"""What the client and the recipes need to know about a simulation, so that its runs repeat."""
+
+from __future__ import annotations
+
+from contextvars import ContextVar
+from random import Random, SystemRandom
+
+seeded_random: ContextVar[Random | None] = ContextVar("seeded_random", default=None)
+"""Set by `Cluster.run_program`."""
+
+
+def is_simulated() -> bool:
+    """Whether the program runs in simulated time, in which the machine's clocks mean nothing."""
+    return seeded_random.get() is not None
+
+
+def random_source() -> Random:
+    """Return the simulation's source of random numbers, or else the operating system's."""
+    return seeded_random.get() or SystemRandom()

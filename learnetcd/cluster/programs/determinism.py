@@ -1,0 +1,42 @@
+"""Determinism: removing the chance that trio and Python would add to a program's run."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterator, MutableSequence
+from contextlib import ExitStack, contextmanager
+from random import Random
+from threading import Lock
+from typing import Any
+
+from trio._core import _run as scheduler
+
+from learnetcd.client.simulation import seeded_random
+
+_lock = Lock()
+"""The settings below belong to the whole process, so threads take turns to run their programs."""
+
+
+class OldestFirst(Random):
+    """Replaces the random source with which trio orders the tasks that are ready together."""
+
+    def shuffle(self, tasks: MutableSequence[Any]) -> None:
+        """Reverse the tasks, since trio has sorted them by age and starts from the end."""
+        tasks.reverse()
+
+
+@contextmanager
+def deterministic(seed: str) -> Iterator[None]:
+    """Make a trio run in this block depend only on the seed."""
+    # trio has no public switch for this. pytest-trio and Hypothesis use the same two variables.
+    settings = {"_ALLOW_DETERMINISTIC_SCHEDULING": True, "_r": OldestFirst()}
+    with _lock, ExitStack() as restore:
+        for name, value in settings.items():
+            restore.callback(setattr, scheduler, name, getattr(scheduler, name))
+            setattr(scheduler, name, value)
+        restore.callback(seeded_random.reset, seeded_random.set(Random(seed)))
+        # Collecting an abandoned watch closes it, which would add a step at an arbitrary time.
+        if gc.isenabled():
+            restore.callback(gc.enable)
+            gc.disable()
+        yield
