@@ -14,7 +14,7 @@ from learnetcd.core.tracing.elections import BecameLeader
 from learnetcd.figures import svg
 from learnetcd.recipes.demo import command
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.demo_runner import DemoRunner
+from learnetcd.recipes.demo.link import Link
 from learnetcd.session.session import Session
 from learnetcd.simulator import recording
 from learnetcd.simulator.disks.disk import ValueDisk
@@ -90,14 +90,15 @@ def test_live_by_reaches_set_rules_of_a_subclass(election: recording.Recording):
 def test_play_at_takes_credentials_by_name_and_by_position(monkeypatch: pytest.MonkeyPatch):
     used = []
 
-    def runner(urls, transport, nursery, **options):
-        used.append(transport.__self__)
-        return DemoRunner(urls, transport, nursery, **options)
+    def link(urls, access):
+        used.append(access)
+        return Link(urls, access)
 
     async def perform(runner, naive):
+        runner.program("a")
         return "played"
 
-    monkeypatch.setattr(command, "DemoRunner", runner)
+    monkeypatch.setattr(command, "Link", link)
     monkeypatch.setattr(command, "DEMOS", {"empty": SimpleNamespace(run=perform)})
     alice, args = Credentials(username="alice"), Namespace(name="empty", naive=False, fault=None)
     play = partial(command.play_at, args, ["http://127.0.0.1:1"])

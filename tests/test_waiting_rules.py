@@ -14,7 +14,7 @@ CLOCK_FUNCTIONS = {"time.sleep", "time.monotonic", "time.perf_counter", "asyncio
 EXEMPT = {"waiting.py", "late_runs.py", "warm.py", "oracle/timing.py"}
 """The last is a measurement, not a test. The two before it stop a server's clock."""
 
-VIRTUAL_TIME = re.compile(r"\b(MockClock|SimulatedTransport|run_on_simulated_cluster)\b")
+VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b")
 """In a file that uses one of these, `trio.sleep` takes no real time."""
 VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/")
 

@@ -436,11 +436,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "suggest_fault(play)": "demo",
         "what_breaks_it": "suggest_fault",
     },
-    "learnetcd.recipes.demo.demo_runner": {
-        "BodyOnTheWay": "DelayedBody",
-        "Stage": "DemoRunner",
-        "Way": "Link",
-    },
+    "learnetcd.recipes.demo.demo_runner": {"Stage": "DemoRunner"},
     "learnetcd.recipes.demo.demos": {
         "DemoResult.__init__(kept)": "held",
         "DemoResult.__init__(promise)": "guarantee",
@@ -454,7 +450,6 @@ RENAMED: dict[str, dict[str, str]] = {
         "Verdict": "DemoResult",
     },
     "learnetcd.recipes.demo.external_cluster": {"Beside": "Monitor"},
-    "learnetcd.recipes.demo.simulated_cluster": {"Notices": "WatchBody"},
     "learnetcd.recipes.demo.simulated_demo": {
         "Rehearsal": "SimulatedDemo",
         "outcomes": "outcome_table",

@@ -13,14 +13,14 @@ from learnetcd.client import (
 )
 from learnetcd.client.v3 import Client
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 
 @pytest.fixture(params=[False, True], ids=["v2", "v3"])
 def make_client(request):
     """Makes a client for a simulated cluster."""
     access = Access(use_v3=request.param)
-    return lambda cluster: access.client(cluster.urls, SimulatedTransport(cluster))
+    return lambda cluster: access.client(urls_of(cluster), new_transport(cluster))
 
 
 def test_conditional_writes_check_their_conditions(make_client):
@@ -53,7 +53,7 @@ def test_conditional_writes_check_their_conditions(make_client):
             with pytest.raises(KeyNotFoundError):
                 await request
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_directory_contains_only_its_own_files(make_client):
@@ -72,7 +72,7 @@ def test_directory_contains_only_its_own_files(make_client):
         assert (await anext(changes)).is_removal
         assert (await client.files("/jobs", quorum=True))[0] == []
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_refresh_sets_a_new_ttl(make_client):
@@ -89,19 +89,19 @@ def test_refresh_sets_a_new_ttl(make_client):
         await trio.sleep(4)
         assert (await client.files("/"))[0] == []
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_mirror_reads_again_after_a_compaction():
     async def program(cluster, nursery):
-        client = Access(use_v3=True).client(cluster.urls, SimulatedTransport(cluster))
+        client = Access(use_v3=True).client(urls_of(cluster), new_transport(cluster))
         mirror = await Mirror.of(client, "/x")
         last = [await client.set("/x/1", text) for text in "ab"][-1]
-        await Client(cluster.urls, SimulatedTransport(cluster)).compact(last.etcd_index)
+        await Client(urls_of(cluster), new_transport(cluster)).compact(last.etcd_index)
         with pytest.raises(HistoryCompactedError):
             await anext(client.watch("/x", after=mirror.etcd_index))
         nursery.start_soon(mirror.follow)
         await trio.sleep(1)
         assert mirror.values() == ["b"]
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)

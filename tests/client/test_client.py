@@ -19,16 +19,15 @@ from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.net.http_client import HttpClient, NotConnectedError
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
 from learnetcd.recipes.lock import locked
 from learnetcd.server.options.raft_config import TIMEOUT_MS
 from learnetcd.server.options.settings import Settings
-from learnetcd.simulator.decisions import Crash, Pause, Resume
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 from tests.processes import OURS, Process
 
 
 def client_of(cluster) -> Client:
-    return Client(cluster.urls, SimulatedTransport(cluster))
+    return Client(urls_of(cluster), new_transport(cluster))
 
 
 async def check_every_operation(etcd: Client) -> None:
@@ -63,7 +62,7 @@ def test_every_operation_over_a_simulated_cluster():
     async def program(cluster, nursery):
         await check_every_operation(client_of(cluster))
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_every_operation_over_sockets(tmp_path):
@@ -82,53 +81,54 @@ def test_every_operation_over_sockets(tmp_path):
 def test_write_skips_a_crashed_member():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
-        cluster.decide(Crash(1, 0))
+        cluster["S1"].crash()
         await trio.sleep(5)
         start = trio.current_time()
         await etcd.set("/x", "1")
         assert trio.current_time() - start < 0.5
         assert (await etcd.get("/x")).node.value == "1"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_read_is_retried_after_no_response():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
         await etcd.set("/x", "1")
-        cluster.decide(Pause(1))
+        cluster["S1"].pause()
         assert (await etcd.get("/x", quorum=True)).node.value == "1"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_delivered_write_is_never_retried():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, other_client = Client(cluster.urls, transport), client_of(cluster)
-        transport.responses_lost_from.add(1)
+        transport = new_transport(cluster)
+        etcd, other_client = Client(urls_of(cluster), transport), client_of(cluster)
+        cluster.cut("S1", transport.name, one_way=True)
         with pytest.raises(OutcomeUnknownError):
             await etcd.append("/q", "once")
         assert len((await other_client.get("/q")).node.nodes) == 1
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_lost_response_to_create_or_delete_is_an_unknown_outcome():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, other_client = Client(cluster.urls, transport), client_of(cluster)
-        transport.responses_lost_from.add(1)
+        transport = new_transport(cluster)
+        etcd, other_client = Client(urls_of(cluster), transport), client_of(cluster)
+        cluster.cut("S1", transport.name, one_way=True)
         with pytest.raises(OutcomeUnknownError):
             await etcd.create("/x", "1")
         assert (await other_client.get("/x")).node.value == "1"
-        transport.responses_lost_from = {2}
+        cluster.heal(transport.name)
+        cluster.cut("S2", transport.name, one_way=True)
         with pytest.raises(OutcomeUnknownError):
             await etcd.delete("/x")
         with pytest.raises(KeyNotFoundError):
             await other_client.get("/x")
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_handshake_timeout_counts_as_not_connected():
@@ -174,7 +174,7 @@ def test_key_is_normalized_to_avoid_a_redirect():
         with trio.fail_after(1):
             assert (await anext(etcd.watch("//a//c", after=0))).node.value == "1"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 class NonEtcdServer:
@@ -231,61 +231,61 @@ def test_after_a_cancelled_request_the_next_one_goes_to_another_member():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
         await etcd.set("/x", "1")
-        cluster.decide(Pause(1))
+        cluster["S1"].pause()
         with pytest.raises(trio.TooSlowError), trio.fail_after(1):
             await etcd.set("/x", "2")
         await trio.sleep(5)  # if it was the leader, there is another one now
         with trio.fail_after(1):
             await etcd.set("/x", "3")
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_concurrent_failures_move_to_the_next_member_only_once():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls[:2], SimulatedTransport(cluster))
-        cluster.decide(Crash(1, 0))
+        etcd = Client(urls_of(cluster)[:2], new_transport(cluster))
+        cluster["S1"].crash()
         await trio.sleep(5)
         for _ in range(2):
             nursery.start_soon(etcd.set, "/x", "1")
         await trio.sleep(1)
-        assert etcd._members.current == cluster.urls[1]
+        assert etcd._members.current == urls_of(cluster)[1]
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_read_waits_for_an_election():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
-        cluster.decide(Crash(cluster.leader, 0))
+        cluster.leader.crash()
         await etcd.get("/", quorum=True)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_client_times_out_when_all_members_are_down():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
         for member in cluster.members:
-            cluster.decide(Crash(member, 0))
-        with pytest.raises(ClusterUnreachableError, match="connection refused by http://S3"):
+            member.crash()
+        with pytest.raises(ClusterUnreachableError, match="http://S3: connection refused"):
             await etcd.set("/x", "1")
         with pytest.raises(ClusterUnreachableError):
             await etcd.get("/x")
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_write_outcome_is_unknown_when_a_majority_is_paused():
     async def program(cluster, nursery):
         etcd = client_of(cluster)
-        cluster.decide(Pause(2))
-        cluster.decide(Pause(3))
+        cluster["S2"].pause()
+        cluster["S3"].pause()
         with pytest.raises(OutcomeUnknownError, match="timed out"):
             await etcd.set("/x", "1")
-        cluster.decide(Resume(2))
-        cluster.decide(Resume(3))
+        cluster["S2"].resume()
+        cluster["S3"].resume()
         await trio.sleep(5)
         await etcd.set("/y", "1")
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)

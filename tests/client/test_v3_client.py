@@ -15,16 +15,15 @@ from trio.testing import MockClock
 import learnetcd
 from learnetcd.client import ClientError, Mirror, NotEtcdError, OutcomeUnknownError
 from learnetcd.client.v3 import Client, Files, Key, LeaseNotFoundError, get, put
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
-from learnetcd.simulator.decisions import Cut, Heal, Pause
 from tests.client.faults import heal_all, inject_random_fault
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 from tests.client.test_client import NonEtcdServer
 from tests.client.v3_scenarios import SCENARIOS
 from tests.processes import OURS, Process
 
 
 def client_of(cluster) -> Client:
-    return Client(cluster.urls, SimulatedTransport(cluster))
+    return Client(urls_of(cluster), new_transport(cluster))
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)
@@ -32,7 +31,7 @@ def test_v3_scenario_over_a_simulated_cluster(scenario):
     async def program(cluster, nursery):
         await scenario(client_of(cluster))
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_keep_alive_keeps_a_key_for_longer_than_the_ttl():
@@ -47,20 +46,20 @@ def test_keep_alive_keeps_a_key_for_longer_than_the_ttl():
         with pytest.raises(LeaseNotFoundError, match="the lease does not exist"):
             await lease.keep_alive()
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_keep_alive_renews_at_once_and_fails_one_ttl_after_its_last_renewal():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd = Client(cluster.urls, transport)
+        transport = new_transport(cluster)
+        etcd = Client(urls_of(cluster), transport)
         lease = await etcd.grant(6)
         await etcd.put("/here", "me", lease=lease)
         await trio.sleep(5)
 
         async def cut_off():
             await trio.sleep(3)
-            transport.unreachable.update(cluster.members)
+            cluster.isolate(transport.name)
 
         nursery.start_soon(cut_off)
         began = trio.current_time()
@@ -68,7 +67,7 @@ def test_keep_alive_renews_at_once_and_fails_one_ttl_after_its_last_renewal():
             await etcd.lease(lease.id, 600).keep_alive()  # the cluster's TTL counts
         assert trio.current_time() - began == pytest.approx(2 + 6, abs=0.5)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_mirror_applies_whole_transactions_and_removes_only_deleted_keys():
@@ -84,7 +83,7 @@ def test_a_mirror_applies_whole_transactions_and_removes_only_deleted_keys():
         await mirror.changed()
         assert sorted(mirror.files) == children
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @pytest.mark.parametrize(
@@ -106,22 +105,23 @@ def test_a_transaction_that_cannot_mean_what_it_says_is_an_error(arguments):
         with pytest.raises(TypeError, match=r"truth value|expected|must be compared"):
             await client_of(cluster).txn(**arguments())
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_the_exceptions_of_cluster_catch_those_of_the_client():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd = Client(cluster.urls, transport)
+        transport = new_transport(cluster)
+        etcd = Client(urls_of(cluster), transport)
         with pytest.raises(learnetcd.RequestRejectedError):
             await etcd.put("/x", "1", lease=7)
         lease = await etcd.grant(60)
-        transport.responses_lost_from.add(1)
-        transport.unreachable.update((2, 3))
+        cluster.cut("S1", transport.name, one_way=True)
+        cluster.cut(transport.name, "S2")
+        cluster.cut(transport.name, "S3")
         with pytest.raises(learnetcd.OutcomeUnknownError):  # although the last attempt is refused
             await lease.revoke()
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_v3_scenarios_over_sockets(tmp_path):
@@ -143,52 +143,54 @@ def test_v3_scenarios_over_sockets(tmp_path):
 
 def test_reads_fail_over_but_writes_only_if_undelivered():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, other_client = Client(cluster.urls, transport), client_of(cluster)
-        transport.responses_lost_from.add(1)
+        transport = new_transport(cluster)
+        etcd, other_client = Client(urls_of(cluster), transport), client_of(cluster)
+        cluster.cut("S1", transport.name, one_way=True)
         with pytest.raises(OutcomeUnknownError):
             await etcd.put("/x", "once")
         assert (await other_client.get("/x")).pair.version == 1
-        transport.responses_lost_from = {2}
+        cluster.heal(transport.name)
+        cluster.cut("S2", transport.name, one_way=True)
         assert (await etcd.get("/x")).value == "once"
-        transport.responses_lost_from = {3}
+        cluster.heal(transport.name)
+        cluster.cut("S3", transport.name, one_way=True)
         assert (await etcd.txn(then=[get("/x")])).results[0].value == "once"
-        transport.responses_lost_from.clear()
-        transport.unreachable.add(3)
+        cluster.heal(transport.name)
+        cluster.cut(transport.name, "S3")
         await etcd.put("/x", "twice")
         assert (await other_client.get("/x")).pair.version == 2
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_watch_fails_over_from_a_partitioned_or_paused_member():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, writer = Client(cluster.urls, transport), Client(cluster.urls[1:], transport)
+        transport = new_transport(cluster)
+        etcd, writer = Client(urls_of(cluster), transport), Client(urls_of(cluster)[1:], transport)
         changes = etcd.watch("/x", after=(await etcd.get("/x")).revision)
         nursery.start_soon(writer.put, "/x", "0")
         assert (await anext(changes)).pair.value == "0"
-        cluster.decide(Cut(((1, 2), (1, 3), (2, 1), (3, 1))))
+        cluster.isolate("S1")
         nursery.start_soon(writer.put, "/x", "1")
         with trio.fail_after(30):
             assert (await anext(changes)).pair.value == "1"
-        cluster.decide(Heal())
+        cluster.heal()
         await trio.sleep(5)
-        cluster.decide(Pause(2))  # the watch is there now
+        cluster["S2"].pause()  # the watch is there now
         await trio.sleep(5)
-        nursery.start_soon(Client(cluster.urls[2:], transport).put, "/x", "2")
+        nursery.start_soon(Client(urls_of(cluster)[2:], transport).put, "/x", "2")
         with trio.fail_after(30):
             assert (await anext(changes)).pair.value == "2"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @settings(max_examples=settings.default.max_examples // 10)
 @given(seed=st.integers(0, 2**32))
 def test_no_change_is_missed_or_duplicated_under_random_faults(seed):
     async def program(cluster, nursery):
-        rng, transport = Random(seed), SimulatedTransport(cluster)
-        reader, writer = Client(cluster.urls, transport), client_of(cluster)
+        rng, transport = Random(seed), new_transport(cluster)
+        reader, writer = Client(urls_of(cluster), transport), client_of(cluster)
         revisions: list[int] = []
 
         async def collect(changes):
@@ -203,12 +205,12 @@ def test_no_change_is_missed_or_duplicated_under_random_faults(seed):
                 if rng.random() < 0.2:
                     await writer.delete(f"/x/{rng.randrange(5)}")
             await trio.sleep(rng.random())
-        await heal_all(cluster, transport)
+        await heal_all(cluster)
         last = await writer.put("/x/last", "")
         await trio.sleep(15)
         assert revisions == list(range(2, last.revision + 1))
 
-    run_on_simulated_cluster(program, seed=seed)
+    run_on_cluster(program, seed=seed)
 
 
 def test_non_etcd_server_is_reported_immediately():

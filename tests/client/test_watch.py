@@ -10,13 +10,12 @@ from hypothesis import strategies as st
 from learnetcd.client import Client, ClientError, HistoryCompactedError, Mirror
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.client.watch import POLL_TIMEOUT_S
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
-from learnetcd.simulator.decisions import Cut
 from tests.client.faults import heal_all, inject_random_fault
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 
 def client_of(cluster) -> Client:
-    return Client(cluster.urls, SimulatedTransport(cluster))
+    return Client(urls_of(cluster), new_transport(cluster))
 
 
 def test_watch_delivers_changes_made_between_polls():
@@ -28,7 +27,7 @@ def test_watch_delivers_changes_made_between_polls():
         changes = etcd.watch("/x", after=after)
         assert [(await anext(changes)).node.name for _ in range(5)] == list("01234")
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_watch_of_an_idle_key_does_not_lag_behind_writes_to_other_keys():
@@ -49,28 +48,28 @@ def test_watch_of_an_idle_key_does_not_lag_behind_writes_to_other_keys():
         await trio.sleep(1)
         assert values == ["at last"]
 
-    run_on_simulated_cluster(program, members=(1,))
+    run_on_cluster(program, size=1)
 
 
 def test_watch_fails_over_from_a_partitioned_member():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, writer = Client(cluster.urls, transport), Client(cluster.urls[1:], transport)
+        transport = new_transport(cluster)
+        etcd, writer = Client(urls_of(cluster), transport), Client(urls_of(cluster)[1:], transport)
         changes = etcd.watch("/x", after=await etcd.now())
-        cluster.decide(Cut(((1, 2), (1, 3), (2, 1), (3, 1))))
+        cluster.isolate("S1")
         nursery.start_soon(writer.set, "/x", "news")
         with trio.fail_after(POLL_TIMEOUT_S + 1):
             assert (await anext(changes)).node.value == "news"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_cancelled_watch_poll_fails_over_to_the_next_member():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, writer = Client(cluster.urls, transport), Client(cluster.urls[1:], transport)
+        transport = new_transport(cluster)
+        etcd, writer = Client(urls_of(cluster), transport), Client(urls_of(cluster)[1:], transport)
         changes = etcd.watch("/x", after=await etcd.now())
-        cluster.decide(Cut(((1, 2), (1, 3), (2, 1), (3, 1))))
+        cluster.isolate("S1")
         nursery.start_soon(writer.set, "/x", "news")
         with trio.move_on_after(1) as limit:
             await anext(changes)
@@ -78,24 +77,24 @@ def test_cancelled_watch_poll_fails_over_to_the_next_member():
         with trio.fail_after(1):
             assert (await anext(changes)).node.value == "news"
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_lagging_mirror_resyncs_with_a_quorum_read():
     """The member that was cut off would say again what it said before."""
 
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        etcd, writer = Client(cluster.urls, transport), Client(cluster.urls[1:], transport)
+        transport = new_transport(cluster)
+        etcd, writer = Client(urls_of(cluster), transport), Client(urls_of(cluster)[1:], transport)
         mirror = await Mirror.of(etcd, "/x")
-        cluster.decide(Cut(((1, 2), (1, 3), (2, 1), (3, 1))))
+        cluster.isolate("S1")
         for number in range(1002):
             await writer.set("/x", str(number))
         nursery.start_soon(mirror.follow)
         await trio.sleep(POLL_TIMEOUT_S + RESPONSE_TIMEOUT_S + 1)
         assert mirror.values() == ["1001"]
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_watch_from_a_compacted_index_raises():
@@ -106,15 +105,15 @@ def test_watch_from_a_compacted_index_raises():
         with pytest.raises(HistoryCompactedError):
             await anext(etcd.watch("/busy", after=1))
 
-    run_on_simulated_cluster(program, members=(1,))
+    run_on_cluster(program, size=1)
 
 
 @settings(max_examples=settings.default.max_examples // 10)
 @given(seed=st.integers(0, 2**32))
 def test_no_change_is_missed_or_duplicated_under_random_faults(seed):
     async def program(cluster, nursery):
-        rng, transport = Random(seed), SimulatedTransport(cluster)
-        reader, writer = Client(cluster.urls, transport), client_of(cluster)
+        rng, transport = Random(seed), new_transport(cluster)
+        reader, writer = Client(urls_of(cluster), transport), client_of(cluster)
         indexes: list[int] = []
         mirror = await Mirror.of(reader, "/x")
         nursery.start_soon(mirror.follow)
@@ -133,11 +132,11 @@ def test_no_change_is_missed_or_duplicated_under_random_faults(seed):
             except ClientError:
                 pass  # whether it happened is what the others will see
             await trio.sleep(rng.random())
-        await heal_all(cluster, transport)
+        await heal_all(cluster)
         last = await writer.set("/x/last", "")
         await trio.sleep(3)
         assert indexes == list(range(1, last.node.modified_index + 1))
         tree = await writer.get("/x", recursive=True, quorum=True)
         assert mirror.files == {file.key: file for file in tree.node.files()}
 
-    run_on_simulated_cluster(program, seed=seed)
+    run_on_cluster(program, seed=seed)

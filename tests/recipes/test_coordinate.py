@@ -4,7 +4,7 @@ import trio
 
 from learnetcd.client import Client
 from learnetcd.recipes.coordinate import wait_at_barrier
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 
 def test_a_barrier_blocks_until_all_arrive_in_every_round():
@@ -12,7 +12,7 @@ def test_a_barrier_blocks_until_all_arrive_in_every_round():
         arrivals: list[tuple[int, str]] = []
 
         async def work(name: str, seconds: float) -> None:
-            etcd = Client(cluster.urls, SimulatedTransport(cluster))
+            etcd = Client(urls_of(cluster), new_transport(cluster))
             for turn in range(4):
                 await trio.sleep(seconds)
                 arrivals.append((turn, name))
@@ -24,12 +24,12 @@ def test_a_barrier_blocks_until_all_arrive_in_every_round():
                 parties.start_soon(work, name, seconds)
         assert len(arrivals) == 12
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_restarted_program_counts_once_at_a_barrier():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
         for _ in range(2):
             with trio.move_on_after(1) as limit:
                 await wait_at_barrier(etcd, "start", "a", 2)
@@ -38,16 +38,16 @@ def test_a_restarted_program_counts_once_at_a_barrier():
         with trio.fail_after(1):
             await wait_at_barrier(etcd, "start", "b", 2)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_barrier_with_keys_from_an_earlier_version_still_blocks():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
         for name in "ab":
             await etcd.set(f"/barriers/start/{name}", "here")
         with trio.move_on_after(5) as limit:
             await wait_at_barrier(etcd, "start", "a", 2)
         assert limit.cancelled_caught
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)

@@ -5,10 +5,10 @@ from random import Random
 import pytest
 import trio
 
+from learnetcd import Member
 from learnetcd.client import Client, ClientError, v3
 from learnetcd.recipes import election, lock
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
-from learnetcd.simulator.decisions import Crash, Pause, Restart, Resume
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 CLIENTS = {
     "v2": Client,
@@ -18,7 +18,7 @@ CLIENTS = {
 
 
 def connect(cluster, api="v3", transport=None):
-    return CLIENTS[api](cluster.urls, transport or SimulatedTransport(cluster))
+    return CLIENTS[api](urls_of(cluster), transport or new_transport(cluster))
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_v3_lock_uses_etcds_key_layout_and_the_oldest_key_wins(recipe, value):
         assert turns == [f"{value} {name}" for name in "abc"]
         assert len(await etcd.get("db/", prefix=True)) == 0
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_waiter_leaves_when_cancelled_and_rejoins_when_its_lease_expires():
@@ -72,13 +72,13 @@ def test_a_waiter_leaves_when_cancelled_and_rejoins_when_its_lease_expires():
             waiter.cancel_scope.cancel()
         assert len(await etcd.get("db/", prefix=True)) == 1
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @pytest.mark.parametrize("api", CLIENTS)
 def test_a_response_that_comes_after_the_ttl_does_not_grant_the_lock(api):
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
+        transport = new_transport(cluster)
         real = transport.request
 
         async def late_once(url, method, path, *rest):
@@ -92,12 +92,12 @@ def test_a_response_that_comes_after_the_ttl_does_not_grant_the_lock(api):
         async with lock.locked(connect(cluster, api, transport), "db", "a") as held:
             assert held.is_valid
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_v2_refresh_that_a_frozen_member_proposes_late_does_not_shorten_the_lock():
     async def program(cluster, nursery):
-        transport, refreshes = SimulatedTransport(cluster), []
+        transport, refreshes = new_transport(cluster), []
         real = transport.request
 
         async def remember(url, method, path, headers, body):
@@ -116,7 +116,7 @@ def test_a_v2_refresh_that_a_frozen_member_proposes_late_does_not_shorten_the_lo
             assert held.is_valid
             assert (await connect(cluster, "v2").get(held.key)).node.value == held.value
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @pytest.mark.parametrize("api", CLIENTS)
@@ -126,7 +126,7 @@ def test_lock_holders_never_overlap_while_members_pause_and_restart(api, seed):
         rng, inside, turns = Random(seed), [], []
 
         async def take_turns(number):
-            client = connect(cluster, api, SimulatedTransport(cluster, 0.001 * number))
+            client = connect(cluster, api, new_transport(cluster, number))
             while True:
                 try:
                     async with lock.locked(client, "db", f"c{number}") as held:
@@ -140,13 +140,13 @@ def test_lock_holders_never_overlap_while_members_pause_and_restart(api, seed):
 
         for number in (1, 2, 3):
             nursery.start_soon(take_turns, number)
-        for fault, repair in [(Pause, Resume), (Crash, Restart)] * 2:
+        for fault, repair in [(Member.pause, Member.resume), (Member.crash, Member.restart)] * 2:
             await trio.sleep(rng.uniform(3, 6))
-            member = cluster.leader or 1
-            cluster.decide(fault(member))
+            member = cluster.leader or cluster["S1"]
+            fault(member)
             await trio.sleep(rng.uniform(2, 8))
-            cluster.decide(repair(member))
+            repair(member)
         assert len(turns) >= 4
         assert turns == sorted(set(turns))
 
-    run_on_simulated_cluster(program, seed=seed)
+    run_on_cluster(program, seed=seed)

@@ -4,10 +4,11 @@ import pytest
 import trio
 
 from learnetcd.client import OutcomeUnknownError, v3
+from learnetcd.cluster.programs.transport import SimulatedTransport
 from learnetcd.net.http_client import NoResponseError
 from learnetcd.recipes import coordinate, lock, queue
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 both_apis = pytest.mark.parametrize("use_v3", [False, True], ids=["v2", "v3"])
 
@@ -18,13 +19,17 @@ class LossyTransport(SimulatedTransport):
     countdown = 0
     disconnects = False
 
+    def __init__(self, cluster):
+        super().__init__(cluster._runner, cluster.client("lossy").name, (0, 0))
+        self.cluster = cluster
+
     async def request(self, *arguments):
         response = await super().request(*arguments)
         self.countdown -= 1
         if self.countdown != 0:
             return response
         if self.disconnects:
-            self.unreachable.update(self.cluster.members)
+            self.cluster.isolate(self.name)
         raise NoResponseError("the response was lost")
 
 
@@ -59,8 +64,8 @@ async def hand_over_lock(lossy, other, name):
 def test_a_recipe_survives_the_loss_of_each_response(scenario, use_v3):
     async def program(cluster, nursery):
         transport = LossyTransport(cluster)
-        lossy = Access(use_v3=use_v3).client(cluster.urls, transport)
-        other = Access(use_v3=use_v3).client(cluster.urls, SimulatedTransport(cluster))
+        lossy = Access(use_v3=use_v3).client(urls_of(cluster), transport)
+        other = Access(use_v3=use_v3).client(urls_of(cluster), new_transport(cluster))
         position = 0
         while transport.countdown <= 0:
             position += 1
@@ -69,33 +74,33 @@ def test_a_recipe_survives_the_loss_of_each_response(scenario, use_v3):
                 await scenario(lossy, other, f"run{position}")
         assert position > 2
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @both_apis
 def test_a_worker_that_cannot_check_its_note_reports_an_unknown_outcome(use_v3):
     async def program(cluster, nursery):
         transport = LossyTransport(cluster)
-        etcd = Access(use_v3=use_v3).client(cluster.urls, transport)
+        etcd = Access(use_v3=use_v3).client(urls_of(cluster), transport)
         job = await queue.put(etcd, "mail", "to ann")
         async with queue.claimed(etcd, "mail", "worker") as claimed:
             transport.countdown = 2 if use_v3 else 1  # v3 first gets a lease for the note
             transport.disconnects = True
             with pytest.raises(OutcomeUnknownError):
                 await claimed.mark_done()
-            transport.unreachable.clear()
+            cluster.heal(transport.name)
         assert not await queue.is_pending(etcd, job)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_holder_finds_out_that_its_key_was_deleted():
     async def program(cluster, nursery):
-        etcd = v3.Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = v3.Client(urls_of(cluster), new_transport(cluster))
         async with lock.locked(etcd, "db", "a") as first:
             await etcd.delete(first.key)
             async with lock.locked(etcd, "db", "b") as second:
                 await trio.sleep(lock.TTL_S / 2)
                 assert (first.is_valid, second.is_valid) == (False, True)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)

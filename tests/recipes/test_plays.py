@@ -4,6 +4,7 @@ Over a simulated cluster, in its time: the very plays that `learnetcd demo` perf
 """
 
 from contextlib import suppress
+from functools import partial
 from random import Random
 
 import pytest
@@ -12,83 +13,74 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from trio.testing import MockClock
 
+from learnetcd import Cluster, UserError
 from learnetcd.client import Client, Node, OutcomeUnknownError
 from learnetcd.recipes import lock
-from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program
 from learnetcd.recipes.demo.demos import DEMOS, TTL_S, DemoResult, check_queue_result
-from learnetcd.recipes.demo.simulated_cluster import (
-    SimulatedCluster,
-    SimulatedTransport,
-    run_on_simulated_cluster,
-)
+from learnetcd.recipes.demo.simulated_demo import SimulatedConnection
 from learnetcd.recipes.presence import Presence
-from learnetcd.simulator.decisions import (
-    Crash,
-    Cut,
-    Heal,
-    ImpossibleDecisionError,
-    Pause,
-    Restart,
-    Resume,
-)
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 FAULTS_S = 15
 RECOVERY_S = 15
 """A program may still wait for an answer that is lost; then a key must expire and a job be done."""
 
 
-APIS = {"v2": Access(), "v3": Access(use_v3=True)}
+APIS = ("v2", "v3")
 
 
 def run_demo(
     name: str, naive: bool, fault: str | None, seed: int = 7, inject_faults=None, api: str = "v2"
 ) -> DemoResult:
-    verdicts: list[DemoResult] = []
-
-    async def program(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
-        async def kill_leader() -> None:
+    async def program(cluster, nursery):
+        async def kill_leader():
             if cluster.leader is not None:
-                cluster.decide(Crash(cluster.leader, 0))
+                cluster.leader.crash()
+
+        def connect(name):
+            connection = SimulatedConnection(cluster, name)
+            if api == "v2":
+                connection.client = Client(urls_of(cluster), cluster.client(name)._transport)
+            return connection
 
         calm = trio.Event()
         runner = DemoRunner(
-            cluster.urls,
-            lambda: SimulatedTransport(cluster),
+            connect,
             nursery,
             log=lambda name, text: None,
             kill_leader=kill_leader,
             fault=fault,
             wait_for_recovery=calm.wait,
-            connect=APIS[api].client,
         )
         if inject_faults is None:
             calm.set()
         else:
             nursery.start_soon(inject_faults, cluster, Random(seed), calm)
-        verdicts.append(await DEMOS[name].run(runner, naive))
+        return await DEMOS[name].run(runner, naive)
 
-    run_on_simulated_cluster(program, seed=seed)
-    return verdicts[0]
+    members_fail = fault == "leader" or inject_faults is not None
+    return run_on_cluster(program, size=3 if members_fail else 1, seed=seed)
 
 
-async def inject_random_faults(cluster: SimulatedCluster, rng: Random, calm: trio.Event) -> None:
+async def inject_random_faults(cluster, rng: Random, calm: trio.Event) -> None:
     """One member after the other is cut off, paused or crashes, every second one a leader."""
     ends_at = trio.current_time() + FAULTS_S
     while trio.current_time() < ends_at:
         await trio.sleep(rng.uniform(0.5, 6))
-        victim = rng.choice([*cluster.members, *[cluster.leader or 1] * len(cluster.members)])
-        others = [member for member in cluster.members if member != victim]
-        links = tuple(link for other in others for link in ((victim, other), (other, victim)))
-        cut, pause = (Cut(links), Heal()), (Pause(victim), Resume(victim))
-        begin, end = rng.choice([cut, pause, (Crash(victim), Restart(victim))])
-        with suppress(ImpossibleDecisionError):  # the play itself has killed it
-            cluster.decide(begin)
+        victim = rng.choice([*cluster, *[cluster.leader or cluster["S1"]] * len(cluster)])
+        cut = (partial(cluster.isolate, victim), partial(cluster.heal, *cluster))
+        begin, end = rng.choice(
+            [cut, (victim.pause, victim.resume), (victim.crash, victim.restart)]
+        )
+        with suppress(UserError):  # the demo itself has killed it
+            begin()
         await trio.sleep(rng.uniform(0.1, 2 * TTL_S))
-        with suppress(ImpossibleDecisionError):
-            cluster.decide(end)
-    for member in set(cluster.members) - set(cluster.world.alive_ids):
-        cluster.decide(Restart(member))
+        with suppress(UserError):
+            end()
+    for member in cluster:
+        if member.crashed:
+            member.restart()
     await trio.sleep(RECOVERY_S)
     calm.set()
 
@@ -111,25 +103,25 @@ def test_a_naive_recipe_breaks_under_exactly_the_listed_faults(name, fault, api)
 
 
 def test_presence_survives_an_unresponsive_member():
-    async def program(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
+    async def program(cluster, nursery: trio.Nursery) -> None:
         mute = next(member for member in cluster.members if member != cluster.leader)
-        urls = [cluster.urls[mute - 1], *cluster.urls[: mute - 1], *cluster.urls[mute:]]
-        presence = Presence(Client(urls, SimulatedTransport(cluster)), "/here", "me", 4)
+        urls = sorted(urls_of(cluster), key=lambda url: url != f"http://{mute}")
+        presence = Presence(Client(urls, new_transport(cluster)), "/here", "me", 4)
         await presence.create()
         nursery.start_soon(presence.keep_alive)
         await trio.sleep(2)
-        cluster.decide(Pause(mute))
+        mute.pause()
         for _ in range(80):
             await trio.sleep(0.1)
             assert presence._renewal.seconds_left > 0.5
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_restarted_owner_takes_over_its_key_and_keeps_it_alive():
-    async def program(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
+    async def program(cluster, nursery: trio.Nursery) -> None:
         before, again = (
-            Presence(Client(cluster.urls, SimulatedTransport(cluster)), "/here", "me", 4)
+            Presence(Client(urls_of(cluster), new_transport(cluster)), "/here", "me", 4)
             for _ in range(2)
         )
         await before.create()
@@ -138,19 +130,19 @@ def test_a_restarted_owner_takes_over_its_key_and_keeps_it_alive():
         assert again.index == before.index
         await trio.sleep(3)
         assert again.is_valid
-        assert (await Client(cluster.urls, SimulatedTransport(cluster)).get("/here")).node.value
+        assert (await Client(urls_of(cluster), new_transport(cluster)).get("/here")).node.value
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @pytest.mark.parametrize("name", ["discovery", "queue"])
 def test_a_program_recovers_after_a_long_cluster_outage(name):
-    async def blackout(cluster: SimulatedCluster, _: Random, calm: trio.Event) -> None:
+    async def blackout(cluster, _: Random, calm: trio.Event) -> None:
         for member in cluster.members:
-            cluster.decide(Pause(member))
+            member.pause()
         await trio.sleep(30)
         for member in cluster.members:
-            cluster.decide(Resume(member))
+            member.resume()
         await trio.sleep(RECOVERY_S)
         calm.set()
 
@@ -172,8 +164,7 @@ def test_a_restarting_program_logs_the_reason():
                 nursery.cancel_scope.cancel()
 
             runner = DemoRunner(
-                ["http://S1"],
-                lambda: SimulatedTransport(None),
+                partial(SimulatedConnection, Cluster(1)),
                 nursery,
                 log=lambda name, text: messages.append(text),
                 kill_leader=trio.lowlevel.checkpoint,
@@ -199,13 +190,13 @@ def test_queue_verdict_distinguishes_pending_jobs_from_lost_ones():
 def test_two_clients_with_the_same_name_do_not_share_a_lock():
     """Or one that was started again beside its former self, which was only paused."""
 
-    async def program(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
+    async def program(cluster, nursery: trio.Nursery) -> None:
         fences: list[int] = []
         is_held = False
 
         async def hold() -> None:
             nonlocal is_held
-            client = Client(cluster.urls, SimulatedTransport(cluster))
+            client = Client(urls_of(cluster), new_transport(cluster))
             async with lock.locked(client, "db", "me", TTL_S) as held:
                 assert not is_held
                 is_held = True
@@ -218,7 +209,7 @@ def test_two_clients_with_the_same_name_do_not_share_a_lock():
             both.start_soon(hold)
         assert len(set(fences)) == 2
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 @settings(max_examples=7)

@@ -8,11 +8,11 @@ import trio
 
 from learnetcd.client import Client, KeyExistsError
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
+from learnetcd.client.simulation import seeded_random
 from learnetcd.client.watch import POLL_TIMEOUT_S
 from learnetcd.recipes import coordinate, discovery, election, lock, queue
-from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
 from learnetcd.recipes.presence import Presence
-from learnetcd.simulator.decisions import Cut
+from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 RECIPES = {
     "lock": lambda etcd: lock.locked(etcd, "db", "me"),
@@ -36,7 +36,7 @@ RECIPES = {
 )
 def test_the_callers_exception_propagates_unchanged(name, error):
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
         await queue.put(etcd, "mail", "to ann")
 
         async def work() -> None:
@@ -49,33 +49,33 @@ def test_the_callers_exception_propagates_unchanged(name, error):
         assert raised.value is error
         assert error.__context__ is None
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_an_exception_in_a_condition_propagates_unchanged():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
         with pytest.raises(ZeroDivisionError):
             await coordinate.wait_until(etcd, "/x", lambda mirror: 1 / len(mirror.files) > 0)
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_cancellation_while_holding_a_lock_raises_nothing_else():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
         with trio.move_on_after(3) as limit:
             async with lock.locked(etcd, "db", "me"):
                 await trio.sleep_forever()
         assert limit.cancelled_caught
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_an_exception_during_cancellation_propagates_unchanged():
     async def program(cluster, nursery):
         async def work() -> None:
-            etcd = Client(cluster.urls, SimulatedTransport(cluster))
+            etcd = Client(urls_of(cluster), new_transport(cluster))
             with trio.move_on_after(3):
                 async with lock.locked(etcd, "db", "me"):
                     try:
@@ -87,12 +87,12 @@ def test_an_exception_during_cancellation_propagates_unchanged():
             with pytest.raises(KeyError, match="too late"):
                 await work()
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_presence_whose_key_is_taken_raises_from_the_block():
     async def program(cluster, nursery):
-        etcd = Client(cluster.urls, SimulatedTransport(cluster))
+        etcd = Client(urls_of(cluster), new_transport(cluster))
 
         async def work() -> None:
             async with discovery.registered(etcd, "web", "a", "10.0.0.1:80"):
@@ -102,13 +102,16 @@ def test_a_presence_whose_key_is_taken_raises_from_the_block():
         with pytest.raises(KeyExistsError):
             await work()
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_a_waiter_on_a_partitioned_member_still_gets_the_lock():
     async def program(cluster, nursery):
-        transport = SimulatedTransport(cluster)
-        waiting, holding = Client(cluster.urls, transport), Client(cluster.urls[1:], transport)
+        transport = new_transport(cluster)
+        waiting, holding = (
+            Client(urls_of(cluster), transport),
+            Client(urls_of(cluster)[1:], transport),
+        )
         async with lock.locked(holding, "db", "a"):
             is_held = trio.Event()
 
@@ -119,12 +122,12 @@ def test_a_waiter_on_a_partitioned_member_still_gets_the_lock():
 
             nursery.start_soon(wait)
             await trio.sleep(1)
-            cluster.decide(Cut(((1, 2), (1, 3), (2, 1), (3, 1))))
+            cluster.isolate("S1")
             await trio.sleep(5)
         with trio.fail_after(POLL_TIMEOUT_S + RESPONSE_TIMEOUT_S):
             await is_held.wait()
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)
 
 
 def test_presence_is_uncertain_after_a_system_suspend(monkeypatch):
@@ -132,11 +135,12 @@ def test_presence_is_uncertain_after_a_system_suspend(monkeypatch):
     running_clock = {"linux": "CLOCK_BOOTTIME", "darwin": "CLOCK_MONOTONIC"}[sys.platform]
 
     async def program(cluster, nursery):
-        presence = Presence(Client(cluster.urls, SimulatedTransport(cluster)), "/here", "me", 6)
+        seeded_random.set(None)  # so that the machine's clocks count
+        presence = Presence(Client(urls_of(cluster), new_transport(cluster)), "/here", "me", 6)
         await presence.create()
         assert presence.is_valid
         clock, ahead = time.clock_gettime, {getattr(time, running_clock): 7}
         monkeypatch.setattr(time, "clock_gettime", lambda which: clock(which) + ahead.get(which, 0))
         assert not presence.is_valid
 
-    run_on_simulated_cluster(program)
+    run_on_cluster(program)

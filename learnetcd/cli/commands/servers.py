@@ -97,6 +97,9 @@ def add_demo_options(parser: ArgumentParser) -> None:
         help="killed, paused or cut (affects a client), or leader (kills the cluster's leader)",
     )
     parser.add_argument(
+        "--save", metavar="FILE", help="use a simulated cluster and v3, and save a recording"
+    )
+    parser.add_argument(
         "--v3",
         action="store_true",
         help="use the v3 API's leases and transactions (default: the v2 API)",
@@ -185,6 +188,7 @@ the recipe keeps it. Exits with status 1 if the guarantee was violated.
   learnetcd demo lock --fault paused               the same with a fencing token
   learnetcd demo queue --fault leader              no job is lost when the cluster's leader dies
   learnetcd demo lock --v3 --fault paused          with the v3 API
+  learnetcd demo election --fault cut --save FILE  simulate it, to watch it in the TUI
   learnetcd demo discovery --endpoint http://127.0.0.1:2379
   learnetcd demo lock --endpoint https://127.0.0.1:2379 --ca-file pki/ca.pem -u alice
 """,

@@ -19,12 +19,13 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import signal
 import subprocess
 import tempfile
 from argparse import Namespace
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import ExitStack, asynccontextmanager, suppress
+from contextlib import ExitStack, asynccontextmanager, closing, suppress
 from pathlib import Path
 
 import trio
@@ -39,6 +40,8 @@ from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, Demo, DemoResult
 from learnetcd.recipes.demo.external_cluster import run_on_external_cluster
+from learnetcd.recipes.demo.link import Link
+from learnetcd.recipes.demo.simulated_demo import simulate_demo
 from learnetcd.server.local.local_cluster import Terminal, wait_until_responding
 from learnetcd.server.local.local_member import (
     LocalMember,
@@ -72,6 +75,8 @@ def run(args: Namespace) -> int:
     elif given := [name for name in credentials.FLAGS if getattr(args, name)]:
         name = given[0].replace("_", "-")
         raise UserError(f"--{name} requires --endpoint URL.")
+    if getattr(args, "save", None):  # programs that build their own `args` may not set it
+        return simulate_and_save(args)
     verdict = trio.run(run_until_signal, args)
     if isinstance(verdict, signal.Signals):
         exit_with_signal(verdict)
@@ -80,6 +85,17 @@ def run(args: Namespace) -> int:
     if args.naive and args.fault not in demo.breaks_naive:
         print(suggest_fault(demo, args.fault))
     return 0 if verdict.held else 1
+
+
+def simulate_and_save(args: Namespace) -> int:
+    """Run a demo on a simulated cluster, and save it for the stage."""
+    if args.against:
+        raise UserError("--save simulates a cluster, so it cannot be used with --endpoint.")
+    demo = simulate_demo(args.name, args.fault, naive=args.naive)
+    demo.cluster.save(args.save)
+    print(demo)
+    print(f"Watch it: learnetcd tui --recording {shlex.quote(args.save)}")
+    return 0 if demo.result.held else 1
 
 
 def suggest_fault(demo: Demo, fault: str | None) -> str:
@@ -144,17 +160,18 @@ async def run_demo_on_cluster(
         access = Access(access)
     terminal = Terminal(NAMES)
     with ExitStack() as cleanup:
+
+        def connect(_name: str) -> Link:
+            return cleanup.enter_context(closing(Link(urls, access)))
+
         async with trio.open_nursery() as nursery:
             runner = DemoRunner(
-                urls,
-                access.transport,
+                connect,
                 nursery,
                 log=terminal.print_line,
                 kill_leader=kill_leader or no_leader_to_kill,
                 fault=args.fault,
-                connect=access.client,
             )
-            cleanup.callback(runner.close)
             verdict = await DEMOS[args.name].run(runner, args.naive)
             nursery.cancel_scope.cancel()
     return verdict

@@ -14,104 +14,47 @@ Requests that the demo itself depends on are retried until they get a response (
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import asynccontextmanager
-from dataclasses import dataclass
-from typing import TypeAlias, TypeVar
+from collections.abc import Awaitable, Callable
+from typing import Protocol, TypeVar
 
 import trio
 
 from learnetcd.client import (
     AnyClient,
-    Client,
     ClientError,
     ClusterUnreachableError,
     OutcomeUnknownError,
 )
-from learnetcd.client.failover import Body, Transport
 from learnetcd.errors import unwrap_exception_group
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import NoResponseError, NotConnectedError
 
 ResultT = TypeVar("ResultT")
-Connect: TypeAlias = Callable[[Sequence[str], Transport], AnyClient]
 FAULTS = ("killed", "paused", "cut", "leader")
 RETRY_DELAY_S = 0.1
 """The delay before restarting a program that gave up."""
 
 
-class Link:
-    """A program's connection to the cluster, which a fault can pause or cut."""
+class Connection(Protocol):
+    """A program's client, and its faults, on a real or a simulated cluster."""
 
-    def __init__(self, transport: Transport) -> None:
-        self.running = trio.Event()
-        """Set while the program is not paused."""
-        self.running.set()
-        self.is_cut = False
-        self._transport = transport
+    client: AnyClient
 
-    async def request(
-        self,
-        url: str,
-        method: str,
-        path: str,
-        headers: Mapping[str, str] | None = None,
-        body: bytes = b"",
-    ) -> HttpResponse:
-        """Send a request, unless the connection is cut."""
-        await self._before_send(url)
-        response = await self._transport.request(url, method, path, headers, body)
-        await self._after_receive()
-        return response
+    def pause(self) -> None:
+        """Send and receive nothing for now."""
 
-    @asynccontextmanager
-    async def stream(
-        self, url: str, path: str, headers: Mapping[str, str]
-    ) -> AsyncIterator[tuple[HttpResponse, Body]]:
-        """Send a long-running request, unless the connection is cut."""
-        await self._before_send(url)
-        async with self._transport.stream(url, path, headers) as (head, body):
-            yield head, DelayedBody(body, self._after_receive)
+    def resume(self) -> None:
+        """End a pause."""
 
-    async def start_request(
-        self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
-    ) -> tuple[HttpResponse, Body]:
-        """Like `stream`, but for any HTTP method. The caller must close the body."""
-        await self._before_send(url)
-        head, rest = await self._transport.start_request(url, method, path, headers, body)
-        return head, DelayedBody(rest, self._after_receive)
+    def cut(self) -> None:
+        """Cut the links to all members."""
 
-    async def _before_send(self, url: str) -> None:
-        await self.running.wait()
-        if self.is_cut:
-            raise NotConnectedError(f"cannot connect to {url}")
+    def heal(self) -> None:
+        """Restore those links."""
 
-    async def _after_receive(self) -> None:
-        await self.running.wait()
-        if self.is_cut:
-            raise NoResponseError("the connection was lost")
+    def crash(self) -> None:
+        """Send nothing ever again."""
 
-    def close(self) -> None:
-        """Close all connections."""
-        self._transport.close()
-
-
-@dataclass(frozen=True, slots=True)
-class DelayedBody:
-    """A response body that is held back while the program is paused."""
-
-    body: Body
-    after_receive: Callable[[], Awaitable[None]]
-
-    async def read_chunk(self) -> bytes:
-        """Return the next chunk, once the program is running."""
-        chunk = await self.body.read_chunk()
-        await self.after_receive()
-        return chunk
-
-    def close(self) -> None:
-        """Close the underlying body."""
-        self.body.close()
+    def record(self, text: str) -> None:
+        """Add what the program does to the run, if that is recorded."""
 
 
 class Program:
@@ -119,8 +62,11 @@ class Program:
 
     def __init__(self, name: str, runner: DemoRunner) -> None:
         self.name = name
-        self.link = Link(runner.transport())
-        self.client = runner.connect(runner.urls, self.link)
+        self.connection = runner.connect(name)
+        self.client = self.connection.client
+        self._running = trio.Event()
+        """Set while the program is not paused."""
+        self._running.set()
         self._runner = runner
         self._scope = trio.CancelScope()
 
@@ -143,24 +89,27 @@ class Program:
     async def simulate_work(self, seconds: float) -> None:
         """Simulate this many seconds of work, which takes longer if the program is paused."""
         await trio.sleep(seconds)
-        await self.link.running.wait()
+        await self._running.wait()
 
     def log(self, text: str) -> None:
         """Print a line with the name of the program."""
         self._runner.log(self.name, text)
+        self.connection.record(text)
 
     def kill(self) -> None:
         """Kill the program immediately. Its last requests never reach the cluster."""
-        self.link.is_cut = True
+        self.connection.crash()
         self._scope.cancel()
 
     def pause(self) -> None:
         """Pause the program."""
-        self.link.running = trio.Event()
+        self._running = trio.Event()
+        self.connection.pause()
 
     def resume(self) -> None:
         """Resume the program."""
-        self.link.running.set()
+        self._running.set()
+        self.connection.resume()
 
 
 async def retry(send: Callable[[], Awaitable[ResultT]]) -> ResultT:
@@ -183,41 +132,29 @@ class DemoRunner:
 
     def __init__(
         self,
-        urls: Sequence[str],
-        transport: Callable[[], Transport],
+        connect: Callable[[str], Connection],
         nursery: trio.Nursery,
         *,
         log: Callable[[str, str], None],
         kill_leader: Callable[[], Awaitable[None]],
         fault: str | None = None,
         wait_for_recovery: Callable[[], Awaitable[None]] = skip_waiting_for_faults,
-        connect: Connect = Client,
     ) -> None:
         """Prepare a demo on a cluster, with an optional fault.
 
-        `connect` creates the programs' clients for the selected API. `wait_for_recovery` is for
+        `connect` creates a program's connection, given its name. `wait_for_recovery` is for
         clusters that have their own faults, and returns once none has occurred for a while.
         """
-        self.urls = tuple(urls)
-        self.transport = transport
         self.connect = connect
         self.nursery = nursery
         self.log = log
         self.fault = fault
         self._wait_for_recovery = wait_for_recovery
         self._kill_leader = kill_leader
-        self._links: list[Link] = []
 
     def program(self, name: str) -> Program:
         """Add a program."""
-        program = Program(name, self)
-        self._links.append(program.link)
-        return program
-
-    def close(self) -> None:
-        """Close the connections of all programs."""
-        for link in self._links:
-            link.close()
+        return Program(name, self)
 
     async def run_for(self, seconds: float) -> None:
         """Let the programs run for some time."""
@@ -233,14 +170,14 @@ class DemoRunner:
         """Inject the fault that the user selected."""
         match self.fault:
             case "killed":
-                victim.log("is killed")
+                self.log(victim.name, "is killed")
                 victim.kill()
             case "paused":
-                victim.log("is paused in the middle of its work, without knowing it")
+                self.log(victim.name, "is paused in the middle of its work, without knowing it")
                 victim.pause()
             case "cut":
-                victim.log("is cut off from the cluster")
-                victim.link.is_cut = True
+                self.log(victim.name, "is cut off from the cluster")
+                victim.connection.cut()
             case "leader":
                 self.log("", "the cluster's leader is killed")
                 await self._kill_leader()
@@ -249,8 +186,8 @@ class DemoRunner:
         """Clear the fault, if it is temporary."""
         match self.fault:
             case "paused":
-                victim.log("resumes")
+                self.log(victim.name, "resumes")
                 victim.resume()
             case "cut":
-                victim.log("can reach the cluster again")
-                victim.link.is_cut = False
+                self.log(victim.name, "can reach the cluster again")
+                victim.connection.heal()

@@ -2,9 +2,9 @@
 
     print(simulate_demo("lock", "paused", naive=True))
 
-     0.0 s  a       acquires the lock with fencing token 1
+     0.0 s  a       acquires the lock with fencing token 2
      0.5 s  a       is paused in the middle of its work, without knowing it
-     4.0 s  b       acquires the lock with fencing token 3
+     4.0 s  b       acquires the lock with fencing token 4
      ...
     BROKEN: each program gets its turn, and none writes after a later lock holder. ...
 
@@ -14,24 +14,20 @@ the `leader` fault, it has three.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from itertools import count
+from dataclasses import dataclass, field
+from functools import partial
 
 import trio
 
+from learnetcd.client import AnyClient, v3
+from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import unknown_name_error
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, DemoResult
-from learnetcd.recipes.demo.simulated_cluster import (
-    SimulatedCluster,
-    SimulatedTransport,
-    run_on_simulated_cluster,
-)
-from learnetcd.simulator.decisions import Crash
+from learnetcd.simulator.decisions import Note
 
-DELAY_S = 0.00137
-"""The first program's message delay. The cluster works in whole milliseconds, and no small multiple
-of this delay is a whole millisecond, which avoids ties that trio would break at random."""
+DELAY_S = 0.001
+"""How long a message travels between a program and a member."""
 
 COLUMNS = {None: "no fault", "killed": "killed", "paused": "paused", "cut": "cut off"}
 """The faults of a program, with their headings."""
@@ -43,10 +39,31 @@ class SimulatedDemo:
 
     lines: tuple[str, ...]
     result: DemoResult
+    cluster: Cluster = field(default_factory=Cluster, compare=False)
+    """The run, which a notebook displays on the stage."""
 
     def __str__(self) -> str:
         """The lines, then the verdict."""
         return "\n".join([*self.lines, str(self.result)])
+
+
+class SimulatedConnection:
+    """A program's `Connection` to a `Cluster`."""
+
+    def __init__(self, cluster: Cluster, name: str) -> None:
+        etcd = cluster.client(name, latency_ms=round(DELAY_S * 1000))
+        self.client: AnyClient = v3.Files(etcd)
+        self.pause = etcd.pause
+        self.resume = etcd.resume
+        self.crash = etcd.crash
+        self.cut = partial(cluster.isolate, etcd)
+        self.heal = partial(cluster.heal, etcd)
+        self._cluster = cluster
+        self._name = name
+
+    def record(self, text: str) -> None:
+        """Add a caption, since the stage cannot see what a program does outside of etcd."""
+        self._cluster._runner.execute(Note(f"{self._name} {text}."))
 
 
 def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -> SimulatedDemo:
@@ -56,33 +73,30 @@ def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -
     if fault is not None and fault not in DEMOS[name].faults:
         raise unknown_name_error(f"{name} fault", fault, DEMOS[name].faults)
     lines: list[str] = []
-    results: list[DemoResult] = []
+    cluster = Cluster(3 if fault == "leader" else 1, seed=7, profile="etcd-3.3")
+    leader = cluster.wait_for_leader()
+    began_ms = cluster.now_ms
 
-    async def run_demo(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
-        began = trio.current_time()
-        delays_s = (number * DELAY_S for number in count(1))
+    def log(program: str, text: str) -> None:
+        if program:
+            lines.append(f"{(cluster.now_ms - began_ms) / 1000:4.1f} s  {program:7} {text}")
 
-        def log(program: str, text: str) -> None:
-            if program:
-                lines.append(f"{trio.current_time() - began:4.1f} s  {program:7} {text}")
+    async def kill_leader() -> None:
+        leader.crash()
 
-        async def kill_leader() -> None:
-            assert cluster.leader is not None, "no demo kills two"
-            cluster.decide(Crash(cluster.leader, kept=0))
+    async def run_demo() -> DemoResult:
+        async with trio.open_nursery() as nursery:
+            connect = partial(SimulatedConnection, cluster)
+            runner = DemoRunner(connect, nursery, log=log, kill_leader=kill_leader, fault=fault)
+            result = await DEMOS[name].run(runner, naive)
+            nursery.cancel_scope.cancel()
+        return result
 
-        runner = DemoRunner(
-            cluster.urls,
-            lambda: SimulatedTransport(cluster, next(delays_s)),
-            nursery,
-            log=log,
-            kill_leader=kill_leader,
-            fault=fault,
-        )
-        results.append(await DEMOS[name].run(runner, naive))
-
-    members = (1, 2, 3) if fault == "leader" else (1,)
-    run_on_simulated_cluster(run_demo, members=members)
-    return SimulatedDemo(tuple(lines), results[0])
+    result = cluster.run_program(run_demo)
+    cluster._runner.execute(
+        Note(f"The guarantee is {'kept' if result.held else 'broken'}: {result.observed}.")
+    )
+    return SimulatedDemo(tuple(lines), result, cluster)
 
 
 def outcome_table(*, naive: bool = False) -> str:
