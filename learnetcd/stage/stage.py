@@ -368,7 +368,10 @@ def _with_names_and_grids(beat: Beat, picture: str, timeline: Timeline) -> Beat:
 
 
 def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch:
-    other = next_picture(picture, outline.own_picture, has_requests=bool(outline.end.clients))
+    clients = outline.end.clients
+    other = next_picture(
+        picture, outline.own_picture, has_requests=bool(clients), has_programs=bool(clients.states)
+    )
     return PictureSwitch(other, LABELS[other])
 
 

@@ -40,6 +40,11 @@ ACTIONS: dict[type[Decision], str] = {
     decisions.HoldGate: "action",
     decisions.OpenGate: "action",
     decisions.SlowDisk: "action",
+    decisions.PauseClient: "action",
+    decisions.ResumeClient: "action",
+    decisions.CrashClient: "action",
+    decisions.CutClient: "action",
+    decisions.HealClient: "action",
     decisions.Note: "action",
     decisions.SaveBackup: "action",
     decisions.RestoreBackup: "action",
@@ -139,6 +144,8 @@ class Tracer:
     def __init__(self, world: World, *, shows_disks: bool) -> None:
         """Start from a copy of `world`. With `shows_disks`, a disk sync deserves a beat."""
         self._events: list[tuple[int, TraceEvent]] = []
+        self._open_requests: tuple[int, ...] = ()
+        """The requests that were open before the latest step."""
         self._shows_disks = shows_disks
         self.world = world.fork(tracer=lambda member, event: self._events.append((member, event)))
 
@@ -146,6 +153,7 @@ class Tracer:
         """Execute one decision."""
         world = self.world
         self._events = []
+        self._open_requests = world.clients.open_ids()
         packet = None
         if isinstance(decision, decisions.Deliver | decisions.Drop):
             packet = world.network.packets.get(decision.key)
@@ -207,7 +215,7 @@ class Tracer:
         return Cause(kind, member, event, self._caption_subject(member, event))
 
     def _is_routine(self, member: int, event: TraceEvent) -> bool:
-        if self._serves_only_the_load(event):
+        if self._serves_only_the_load(event) or self._misses_its_client(event):
             return True
         match event:
             case log.EntriesAccepted():
@@ -221,6 +229,14 @@ class Tracer:
                 return not self._shows_disks
             case _:
                 return False
+
+    def _misses_its_client(self, event: TraceEvent) -> bool:
+        """Whether an event sends something to a program's client, which does not receive it now."""
+        requests = self.world.clients
+        if not requests.states or KINDS[type(event)] not in ("response", "notify"):
+            return False
+        request_id = getattr(event, "request_id", 0)
+        return request_id not in self._open_requests or requests.is_blocked(request_id)
 
     def _serves_only_the_load(self, event: TraceEvent) -> bool:
         """Whether an event belongs to the steady writes of a `load`, and to no other client."""

@@ -7,6 +7,7 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks import disk_faults
 from learnetcd.simulator.world import World
+from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.phrases import Caption, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
@@ -52,6 +53,8 @@ def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -
         case decisions.FailDisk(member=member, fault=fault) if fault in DISK_FAULTS:
             reason = Reason("disk-fault", disk_faults.describe_fault(member, fault))
             return say(DISK_FAULTS[fault], reason, who=who)
+        case _ if isinstance(step.decision, decisions.ClientDecision):
+            return client_fault_caption([step])
         case _:
             return _command(step, who, client, span) or _network_action(step, span)
 

@@ -40,9 +40,9 @@ def source_of_beats(picture: str) -> str:
     return RAFT if picture == LOGS else picture
 
 
-def next_picture(picture: str, own: str, *, has_requests: bool) -> str:
+def next_picture(picture: str, own: str, *, has_requests: bool, has_programs: bool = False) -> str:
     """The picture that follows another, in a cycle that starts with the run's `own`."""
-    cycle = [own, RAFT]
+    cycle = [own, HISTORY.name, RAFT] if has_programs else [own, RAFT]
     if has_requests and own not in PICTURES:
         cycle.append(STORE.name)
     cycle = list(dict.fromkeys([*cycle, LOGS]))
@@ -59,6 +59,8 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
     """
     if has_objects(world):
         return KUBERNETES.name
+    if world.clients.states:  # the clients of a program
+        return STORE.name
     if is_scene or world.setup.api == V3:
         return RAFT
     requests = [record.request for record in world.clients.latest(RECENT_REQUESTS)]

@@ -17,6 +17,7 @@ from learnetcd.core.store.tree import find, walk_nodes
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.simulator import client_faults
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import client_line, request_text
 from learnetcd.simulator.world import World
@@ -43,6 +44,12 @@ RECENT_REQUESTS = 20
 def fit(text: str, length: int = TILE_LENGTH) -> str:
     """Return user text as one line of at most this length."""
     return shorten(printable(text[: length + 1]), length)
+
+
+def client_fault_notes(world: World, client: str) -> tuple[Text, ...]:
+    """A note such as `paused`, if a program's client has a fault."""
+    fault = client_faults.describe_fault(world, client)
+    return (Text(fault, "bad"),) if fault else ()
 
 
 def build_card(*lines: Text, ring: CountdownRing | None = None) -> Card:

@@ -17,12 +17,13 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
+from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
-from learnetcd.stage.pictures.contents import fit
+from learnetcd.stage.pictures.contents import client_fault_notes, fit
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.reasons.requests import LATE_WRITE
 from learnetcd.stage.sentence import Actor, Noun
@@ -173,14 +174,15 @@ def _value_id(change: Point, copy: int = 0) -> str:
 
 
 def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
+    faults = client_fault_notes(chart.situation.world, name)
     latest = lane[-1] if lane else chart.latest_calls.get(name)
     if latest is None:  # its requests, if any, are too old or are not for keys
         last_id = chart.situation.world.clients.last_id
         has_sent = any(id_ <= last_id and sender == name for id_, sender in chart.names.items())
         text = "requests not shown" if has_sent else "no request yet"
-        return Row(row, name, Card((Text(text, "muted"),), "muted"))
+        return Row(row, name, Card((Text(text, "muted"),), "muted"), notes=faults)
     card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
-    notes = _open_write_notes(chart, lane)
+    notes = (*faults, *_open_write_notes(chart, lane))
     evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
     if latest.is_read and (point := chart.point_of.get(latest)):  # the value that it had to return
         changes = chart.changes.get(latest.store_key, [])
@@ -255,6 +257,8 @@ def _source_of_read(chart: Chart, read: Call) -> Point | None:
 
 def describe(situation: BeatContext) -> Caption | None:
     """Report the beat's stale read if it has one, or else its latest request or response."""
+    if fault := client_fault_caption(situation.steps):
+        return fault
     chart = Chart(situation)
     start = situation.before.step + 1
     new = [call for call in chart.calls if _last_event_time(call) >= start]

@@ -102,7 +102,8 @@ def progress(world: World, member: int) -> Hashable:
     members = [world.member(alive) for alive in world.alive_ids]
     records = world.clients.latest(RECENT_REQUESTS)
     # A client's write is news when its response arrives, but an expiry has no response.
-    is_idle = not any(record.answer is None for record in records)
+    pending = (record.request_id for record in records if record.answer is None)
+    is_idle = all(map(world.clients.is_blocked, pending))
     outcomes = tuple((record.request_id, record.outcome, len(record.notices)) for record in records)
     if not is_idle or not members:
         return outcomes

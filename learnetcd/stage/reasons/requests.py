@@ -126,7 +126,7 @@ def request_reason(record: ClientRecord, world: World, steps: Sequence[Step]) ->
         return _path(record, world)._replace(topic="stale-read").given(facts)
     match record.outcome:
         case "pending":
-            return _path(record, world).given(_describe_obstacle(world, record.member))
+            return _path(record, world).given(_describe_delay(record, world))
         case "unknown":
             return _no_response(record, world)
         case "refused":
@@ -169,6 +169,13 @@ def _path(record: ClientRecord, world: World) -> Reason:
     return reason
 
 
+def _describe_delay(record: ClientRecord, world: World) -> str:
+    """Say what keeps a response from its client; "" if nothing does."""
+    if not world.clients.state_of(record.client).can_receive(record.member):
+        return f"Responses from {member_name(record.member)} do not reach {record.client}."
+    return _describe_obstacle(world, record.member)
+
+
 def _describe_obstacle(world: World, member: int) -> str:
     """Say what keeps a member from a leader's help; "" if nothing does."""
     if not world.alive(member):
@@ -197,7 +204,7 @@ def _describe_missing_commit(world: World) -> str:
 
 
 def _no_response(record: ClientRecord, world: World) -> Reason:
-    obstacle = _describe_obstacle(world, record.member)
+    obstacle = _describe_delay(record, world)
     if not is_read(record.request):
         actual = RequestOutcomes(world).describe(record)
         return UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")

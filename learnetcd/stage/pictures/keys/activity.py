@@ -8,6 +8,7 @@ from dataclasses import replace
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
+from learnetcd.stage.pictures.contents import client_fault_notes
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
 from learnetcd.stage.pictures.keys.clients import Client, Run
@@ -49,6 +50,7 @@ class ClientActivityDrawing:
         card = build_client_card(self._run, client)
         if card.tone == "bad":
             self._add_evidence_against_belief()
+        self._notes += client_fault_notes(self._run.situation.world, client.name)
         latest = self._notes[-MAX_NOTES:]
         notes = tuple(replace(note, text=shorten(note.text, NOTE_WIDTH)) for note in latest)
         evidence = tuple(self._evidence)
@@ -161,6 +163,8 @@ class ClientActivityDrawing:
         is_v2 = watch.message is None
         if is_v2 and watch.seen and watch.requested_revision:
             # A v2 stream that starts in the past gets one event, and then falls behind.
+            reached = beliefs.last_seen_revision(watch)
+        elif run.situation.world.clients.is_blocked(watch.record.request_id):
             reached = beliefs.last_seen_revision(watch)
         else:
             reached = revision_of(run.situation.world.member(member), run.store)

@@ -15,6 +15,7 @@ from learnetcd.core.wire.rpcpb.lease import (
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
@@ -55,6 +56,7 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
     kinds = {step.cause.kind for step in run.situation.steps if step.cause}
     if "violation" in kinds:
         return
+    yield client_fault_caption(run.situation.steps)
     if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
         latest = new[-1]
         if latest.record.outcome != "pending" or kinds.isdisjoint(RAFT_NEWS):
