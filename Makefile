@@ -193,6 +193,7 @@ format: $(VENV)/installed-dev
 # The stored pictures that people see on a code host: in the notebooks, and in the README.
 picture: $(VENV)/installed-dev
 	$(BIN)/python -m learnetcd_lessons.terminal.output
+	$(BIN)/python -m learnetcd_lessons.content.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
 	$(BIN)/python tests/tui/readme_picture.py

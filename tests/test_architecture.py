@@ -123,6 +123,7 @@ LAZY_IMPORTS = {
     ("learnetcd/__init__.py", "cluster"),  # for `from learnetcd import Cluster`
     ("learnetcd/__init__.py", "simulator"),  # and for the errors of `Cluster.from_logs`
     ("learnetcd/cluster/base.py", "widgets"),  # a cluster displays itself in a notebook
+    ("learnetcd/cluster/notebook.py", "widgets"),  # also when one of its requests fails
 }
 """Imports of a higher layer that happen only on first use."""
 

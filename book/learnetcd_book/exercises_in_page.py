@@ -57,7 +57,7 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
         case {"exercise": str(id_), "question": int(number), "letter": str(letter)}:
             ensure_exercise_file(id_)
             saver = WorkSaver(chapter_by_id(id_), LESSONS_FOLDER)
-            if warning := saver.save_answer(id_, number, letter):
+            if warning := saver.write_answer(id_, number, letter):
                 raise UserError(warning)
             return grade_and_record(id_)
         case {"exercise": str(id_), "wants": "check"}:

@@ -47,6 +47,7 @@ from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 from learnetcd_lessons.terminal.pages import played
 
 HERE = Path(__file__).parent
@@ -149,6 +150,7 @@ def build_v2(has_python: bool) -> Texts:
     texts = {}
     if has_python:
         texts[f"notebooks/{notebook.APPENDIX_FILE}"] = notebook.appendix_text()
+        texts[f"notebooks/{CONTENTS_FILE}"] = notebook.contents_text()
     return texts | {f"source/{v2_appendix.SLUG}.ipynb": appendix_page()}
 
 

@@ -31,6 +31,8 @@ def run_notebook(chapter, lessons_dir):
     pyplot.switch_backend("svg")
     with chdir(folder.chapter_dir(lessons_dir, chapter)):
         for number, code in enumerate(stored_code(chapter)):
+            if code.startswith("lesson.terminal("):  # `test_real_members.py` runs these
+                continue
             if cell := written.get(code):
                 result.outputs[cell] = run_written_cell(cell, names)
                 result.names = dict(names)

@@ -95,9 +95,12 @@ class Connection:
 
     def run(self) -> Run:
         """Heal the network, let everything settle, and return the whole run."""
+        run = Run(self._runner.world.setup, self._runner.decisions)
+        run.program_end_step = run.world.step
         self._release_delayed_write()
         self._execute("heal; run 3 s")
-        return Run(self._runner.world.setup, self._runner.decisions)
+        run.extend(self._runner.decisions[len(run.decisions) :])
+        return run
 
     def _write(self, verb: str, arguments: str) -> MemberResponse:
         """Send a write and wait for the response."""

@@ -33,6 +33,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, ClassVar
 
+from learnetcd import platforms
+
 if TYPE_CHECKING:
     from learnetcd.student_code import StudentCode
     from learnetcd_lessons.checks.own_member import MemberFailure
@@ -165,6 +167,17 @@ class LabStage(Code):
     """Whether it runs real processes instead of simulated tests."""
     has_own_file: bool = False
     """Whether it has a file, a stub and a solution of its own, like other `Code`."""
+
+
+def can_run_here(exercise: Exercise | None) -> bool:
+    """Whether this platform can check an exercise. Real servers and their files need Unix."""
+    match exercise:
+        case Commands() | Extension() | LabStage(starts_servers=True):
+            return platforms.IS_UNIX
+        case OwnMember(run_servers=run_servers) if run_servers is not None:
+            return platforms.IS_UNIX
+        case _:
+            return True
 
 
 def edits_raft(exercise: Exercise | None) -> bool:

@@ -158,8 +158,11 @@ def run_scenario(
         mistake = str(stop)
     except ApiError as error:
         mistake = f"your program did not handle {error}."
+    end_step = api.etcd.world.step
     api.etcd.execute("settle")
     mistake = mistake or check(api)
     if mistake:
-        return mistake, Run(SETUP, api.etcd.decisions)
+        run = Run(SETUP, api.etcd.decisions)
+        run.program_end_step = end_step
+        return mistake, run
     return "", None

@@ -94,6 +94,8 @@ class Run:
         """The scene whose commands produced the run, unless it was recorded."""
         self.start_step = 0
         """The step at which the learner took over. It is set before a goal is evaluated."""
+        self.program_end_step = 0
+        """The step at which a learner's client program returned its result, or was stopped."""
         self.stops = set[int]()
         """The places where the learner could have stopped, as numbers of decisions."""
         self._events: list[TimedEvent[TraceEvent]] = []

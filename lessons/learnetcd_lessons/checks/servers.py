@@ -37,6 +37,7 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile, TemporaryDirectory
 from typing import Any
 
+from learnetcd.errors import UserError
 from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import RecoveredState, recover
@@ -49,6 +50,8 @@ TIMEOUT_S = 40
 """How long to wait for the servers to agree. On an idle machine, they take three seconds."""
 NOT_READY = ("no leader", "not capable", "etcdserver: unhealthy cluster", "in sync with leader")
 """Excerpts of the errors that go away once the cluster is ready."""
+TIMED_OUT = ("did not respond within", "did not finish within", "timed out", "deadline exceeded")
+"""Excerpts of the errors that a busy machine can cause."""
 OFFLINE = (["backup"], ["restore"], ["snapshot", "restore"], ["snapshot", "status"])
 """The client commands that work on files, without a server."""
 MAX_OUTPUT_CHARS = 2_000
@@ -76,6 +79,10 @@ class _Result:
 
     error: str = ""
     output: str = ""
+
+
+class SetupError(UserError):
+    """One of the exercise's own commands has failed, which says nothing about the learner's."""
 
 
 class Servers:
@@ -190,7 +197,8 @@ class Servers:
         """Create the situation in which the learner starts."""
         for args in self._before:
             error = self._execute(args).error
-            assert not error, f"{shlex.join(args)}: {error}"
+            if error:
+                raise SetupError(f"The exercise's setup failed at `{shlex.join(args)}`: {error}")
         if self._corrupt_files is not None:
             self._corrupt_files(self.folder)
         if self._prepare is not None:

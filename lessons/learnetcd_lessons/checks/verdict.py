@@ -25,10 +25,25 @@ class ExerciseResult:
     """The output of the learner's code."""
     contrast: dict[str, str] | None = None
     """For code that differs from the reference in a run: `Divergence.contrast`."""
+    timed_out: bool = False
+    """Whether the check reached a time limit, as a correct solution can on a busy machine."""
+
+    @property
+    def status(self) -> str:
+        """The words with which the feedback begins."""
+        if self.timed_out:
+            return "No result"
+        return "Done" if self.passed else "Not yet"
 
     def to_dict(self) -> dict[str, Any]:
         """As a dictionary, for a file."""
         return asdict(self)
+
+
+def result_from_timeout(sentence: str, printed: str = "") -> ExerciseResult:
+    """The result of a check that was stopped before it could judge the solution."""
+    advice = "If this machine is just busy, check again."
+    return ExerciseResult(False, f"{sentence} {advice}", printed=printed, timed_out=True)
 
 
 def mismatch(call: str, result: object, expected: object) -> str:

@@ -1,10 +1,11 @@
 """The course: the learning paths through the chapters, and how long they take.
 
     PATHS["operator"].chapters()        chapters 1, 3 to 6, 10 to 14, 16, 19 and 20
-    estimate_minutes(chapter)           49
+    estimate_minutes(chapter)           95
 
-Each path lists the chapters that one kind of reader needs. Times are estimates, based on one
-minute per 200 words, run or quiz, plus several minutes per required exercise.
+Each path lists the chapters that one kind of reader needs. Times are estimates. Presenting a
+chapter takes one minute per 200 words or run. Studying it takes twice as long, plus the time for
+each quiz and required exercise.
 """
 
 from __future__ import annotations
@@ -25,15 +26,46 @@ from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, ids_of
 
 WORDS_PER_MINUTE = 200
 MINUTES: dict[type[Exercise], int] = {
-    Predict: 5,
-    MakeIt: 8,
-    BreakIt: 8,
-    Code: 10,
-    Commands: 10,
-    ClientProgram: 15,
-    Extension: 25,
+    Predict: 10,
+    MakeIt: 12,
+    BreakIt: 15,
+    Code: 20,
+    Commands: 15,
+    ClientProgram: 25,
+    Extension: 40,
 }
-"""Minutes per exercise, by kind. Other kinds take ten minutes, and a quiz takes one."""
+"""Minutes per exercise, by kind."""
+OTHER_EXERCISE_MINUTES = 15
+QUIZ_MINUTES = 2
+STUDY_FACTOR = 2
+"""Allows for thinking, and for trying what the text suggests."""
+
+
+@dataclass(frozen=True, slots=True)
+class CoursePart:
+    """Consecutive chapters on one subject."""
+
+    title: str
+    numbers: range
+    advice: str = ""
+
+
+PARTS = (
+    CoursePart("A first look", range(1, 3)),
+    CoursePart("Raft", range(3, 10)),
+    CoursePart("The store", range(10, 13)),
+    CoursePart("Clusters and their clients", range(13, 17)),
+    CoursePart(
+        "Your own Raft",
+        range(17, 19),
+        "Take chapter 17, which joins the functions that you have already written. Take 18 instead "
+        "if you want to write all of Raft from scratch, and allow a day or two more for its lab. "
+        "Later chapters need neither.",
+    ),
+    CoursePart("etcd in production", range(19, 22)),
+)
+ALTERNATIVES = {17: 18, 18: 17}
+"""A learner who has completed one of these chapters is not sent to the other."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,12 +100,7 @@ class CoursePath:
     @property
     def time(self) -> str:
         """How long it takes: `50 min`, `5.5 h`."""
-        total = self.story_minutes or sum(map(self.minutes, self.chapters()))
-        if total < 100:
-            nearest_ten = round(total, -1)
-            return f"{nearest_ten} min"
-        hours = round(total / 30) / 2  # to the nearest half
-        return f"{hours:g} h"
+        return format_minutes(self.story_minutes or sum(map(self.minutes, self.chapters())))
 
 
 EVENING = CoursePath(
@@ -119,4 +146,14 @@ def estimate_minutes(chapter: Chapter, with_exercises: bool = True) -> int:
     if not with_exercises:
         return reading
     required = (type(exercise) for exercise in chapter.exercises if not exercise.optional)
-    return reading + sum(MINUTES.get(kind, 10) for kind in required) + len(chapter.quizzes)
+    exercises = sum(MINUTES.get(kind, OTHER_EXERCISE_MINUTES) for kind in required)
+    return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * len(chapter.current_quizzes())
+
+
+def format_minutes(minutes: int) -> str:
+    """Round an estimate: `50 min`, `5.5 h`."""
+    if minutes < 105:
+        nearest_ten = round(minutes, -1)
+        return f"{nearest_ten} min"
+    hours = round(minutes / 30) / 2  # to the nearest half
+    return f"{hours:g} h"

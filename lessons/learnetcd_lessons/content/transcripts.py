@@ -3,6 +3,8 @@
 A block qualifies if the prompt can run all of its commands. It continues the chapter's earlier
 blocks for the same cluster, so those must qualify too. Blocks for the v2 API don't count, because
 that API has a store of its own.
+
+A notebook runs the other blocks on real members, and also every block for a cluster of three.
 """
 
 from __future__ import annotations
@@ -12,8 +14,9 @@ from functools import cache
 
 from learnetcd.prompt import can_run
 from learnetcd.prompt.terminals import INTERRUPT, RESUME, SUSPEND
-from learnetcd.transcript_format import ID, Step, parse_steps
+from learnetcd.transcript_format import COMMAND, ID, Step, parse_steps
 from learnetcd.widgets.transcript import Transcript
+from learnetcd_lessons.checks.exercise import OwnMember
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles
 
@@ -74,6 +77,25 @@ def _can_run_all(steps: list[Step]) -> bool:
     keys = (INTERRUPT, SUSPEND, RESUME)
     commands = [step.text for step in steps if step.kind == "command" and step.text not in keys]
     return all(step.kind != "comment" for step in steps) and can_run("\n".join(commands))
+
+
+def terminal_blocks(chapter: Chapter) -> list[TerminalPart]:
+    """The blocks that a notebook can run on real members, in reading order."""
+    if any(isinstance(exercise, OwnMember) for exercise in chapter.exercises):
+        return []  # their members run the reader's code, and the reader starts them
+    blocks = (part for part in chapter.body() if isinstance(part, TerminalPart))
+    return [block for block in blocks if block.server in MEMBERS and "v2" not in block.apis]
+
+
+def typed_lines(part: TerminalPart) -> str:
+    """A block without its output."""
+    lines: list[str] = []
+    is_continued = False
+    for line in part.text.splitlines():
+        if is_continued or COMMAND.match(line) or line.startswith(">"):
+            lines.append(line)
+            is_continued = line.endswith(" \\")
+    return "\n".join(lines)
 
 
 def id_lines(step: Step) -> tuple[str, ...]:

@@ -48,6 +48,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_or_none,
     tiny_edition_files,
 )
+from learnetcd_lessons.content.shipped_scenes import was_shipped
 from learnetcd_lessons.grading import answer_sheet
 
 PROGRESS_FILE = "learnetcd-lessons.json"
@@ -174,6 +175,22 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
                 write(target, text)
                 written.append(target.relative_to(folder).as_posix())
     return written
+
+
+def renew_scenes(folder: Path) -> int:
+    """Replace the unedited scene files of earlier versions, and return how many there were."""
+    renewed = 0
+    for chapter in chapters():
+        for name in chapter.scene_names():
+            path = chapter_dir(folder, chapter) / "scenes" / f"{name}.txt"
+            if not path.is_file():
+                continue
+            stored = path.read_bytes()
+            current = chapter.scene_text(name).encode()
+            if stored != current and was_shipped(stored):
+                write(path, current)
+                renewed += 1
+    return renewed
 
 
 @cache

@@ -24,8 +24,8 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
 )
-from learnetcd_lessons.checks.servers import Servers
-from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
+from learnetcd_lessons.checks.servers import TIMED_OUT, Servers, SetupError
+from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error, result_from_timeout
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
     MEMBER_FILE,
@@ -108,7 +108,12 @@ def grade_commands(exercise: Commands, path: Path) -> ExerciseResult:
         servers = Servers(text, exercise.before, exercise.corrupt_files, exercise.prepare)
     except UserError as error:
         return ExerciseResult(False, str(error))
-    with servers:
-        mistake = servers.error or exercise.check_servers(servers)
+    try:
+        with servers:
+            mistake = servers.error or exercise.check_servers(servers)
+    except SetupError as error:
+        return result_from_timeout(str(error))
+    if any(excerpt in mistake for excerpt in TIMED_OUT):
+        return result_from_timeout(mistake, servers.transcript)
     sentence = mistake or "The servers respond as expected."
     return ExerciseResult(not mistake, sentence, printed=servers.transcript)

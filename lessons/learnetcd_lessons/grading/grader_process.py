@@ -37,7 +37,7 @@ from learnetcd_lessons.checks import clients
 from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, LabStage, OwnMember
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_timeout
 from learnetcd_lessons.content.chapter import MEMBER_FILE, Chapter, chapters, exercise_by_id
 from learnetcd_lessons.grading.folder import open_in_tui_command
 
@@ -75,10 +75,10 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
         )
         if process.code == CPU_LIMIT_EXIT_CODE:
             stopped = f"{path.name} was stopped after {cpu_limit_s} s. Is there an infinite loop?"
-            return ExerciseResult(False, stopped, printed=process.printed[:MAX_OUTPUT_CHARS])
+            return result_from_timeout(stopped, process.printed[:MAX_OUTPUT_CHARS])
         if process.code is None:  # it timed out
             waited = f"{path.name} was stopped after {timeout_s} s. Is it waiting for something?"
-            return ExerciseResult(False, waited, printed=process.printed[:MAX_OUTPUT_CHARS])
+            return result_from_timeout(waited, process.printed[:MAX_OUTPUT_CHARS])
         if not out.is_file():
             # The reason, such as a traceback, is at the end of the output.
             ended_early = f"{path.name} exited before the check finished."
@@ -154,7 +154,8 @@ def grade_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
         return ExerciseResult(True, "Your program is correct in every fault scenario.")
     file = recording_path(exercise, path)
     run.save(file, exercise.title)
-    return ExerciseResult(False, f"{mistake}\n{open_in_tui_command(file)}")
+    watch = f"{open_in_tui_command(file)} --step {run.program_end_step}"
+    return ExerciseResult(False, f"{mistake}\n{watch}")
 
 
 def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:

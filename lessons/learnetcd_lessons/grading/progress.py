@@ -18,17 +18,20 @@ from types import NoneType
 from learnetcd.errors import UserError
 from learnetcd.platforms import lock_folder
 from learnetcd.text import read_text
+from learnetcd_lessons.checks.exercise import can_run_here
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     Chapter,
     all_ids,
+    chapter_by_number,
     chapters,
+    exercise_or_none,
     first_edition_ids,
     ids_of,
     is_optional,
     label_of,
 )
-from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.content.course import ALTERNATIVES, PATHS
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, path_of, write
 
 
@@ -118,6 +121,8 @@ class Progress:
 
     def add_result(self, id_: str, verdict: ExerciseResult) -> bool:
         """Add a result; returns whether it is the best so far."""
+        if verdict.timed_out:
+            return False
         state = self.for_exercise(id_)
         if not state.done:
             state.tries += 1
@@ -154,9 +159,18 @@ class Progress:
         """The next open exercise: after the given one, or else from the start."""
         ids = self.ids()
         start = ids.index(after) + 1 if after else 0
-        required = {id_ for chapter in chapters() for id_ in self.required_ids(chapter)}
+        needed = [chapter for chapter in chapters() if not self._has_done_alternative(chapter)]
+        required = {id_ for chapter in needed for id_ in self.required_ids(chapter)}
         pending = (id_ for id_ in ids[start:] + ids[:start] if not self.is_done_or_skipped(id_))
         return next((id_ for id_ in pending if id_ in required), None)
+
+    def _has_done_alternative(self, chapter: Chapter) -> bool:
+        """Whether another chapter has replaced this one, which the selected path does not list."""
+        is_on_path = self.path in PATHS and chapter.number in PATHS[self.path].numbers
+        if is_on_path or chapter.number not in ALTERNATIVES:
+            return False
+        ids = self.required_ids(chapter_by_number(ALTERNATIVES[chapter.number]))
+        return bool(ids) and all(self.by_id.get(id_, ExerciseProgress()).done for id_ in ids)
 
     def required_ids(self, chapter: Chapter) -> list[str]:
         """Return the IDs that complete a chapter.
@@ -164,6 +178,7 @@ class Progress:
         A chapter that was completed in the first edition stays complete when it gains exercises.
         """
         ids = [id_ for id_ in ids_of(chapter) if not is_optional(id_)]
+        ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
         if EDITION in self.later:  # the folder is newer than the first edition
             return ids
         earlier = first_edition_ids(chapter)

@@ -49,10 +49,10 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
 def check_prediction(exercise: Predict, number: int, answer: int, sheet: Path) -> str:
     """Return "" for a correct answer. Otherwise, save the run next to the sheet and explain it."""
     round_ = exercise.rounds[number - 1]
-    run, asked_at = answer_sheet.play_round(round_)
-    correct = answer_sheet.correct_option_index(round_, run.world)
+    correct = answer_sheet.correct_index(round_)
     if answer == correct:
         return ""
+    run, asked_at = answer_sheet.play_round(round_)
     decided_at = answer_sheet.deciding_step(round_.options[correct], run, asked_at)
     narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
     recording = sheet.with_name(f"{sheet.stem}.question-{number}{RECORDING_SUFFIX}")

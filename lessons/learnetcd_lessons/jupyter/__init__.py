@@ -1,6 +1,8 @@
 """Lessons in Jupyter: the generated notebooks, and the calls in their cells.
 
 Modules, in reading order: `rule_comparison`, `prediction`, `pictures`, `cell_output`,
-`cell_source`, `workspace`, `checker`, `cells`, `cards`, `host_form`, `notebook`, `notebook_file`,
-`dot_program`, `lab`.
+`cell_source`, `workspace`, `checker`, `prose`, `contents`, `progress_view`, `cells`, `cards`,
+`host_form`, `notebook`, `notebook_file`, `dot_program`, `programs`, `lab`.
+
+The package `real_members` runs the cells that start real processes.
 """

@@ -3,12 +3,14 @@
     lesson = Lesson(3, hooks=True)
     lesson.scene("split")                       the scene, to step through
     lesson.transcript(1)                        the commands of a transcript, ready at a prompt
+    lesson.terminal("etcdctl put x 1")          commands for real members
     lesson.source("learnetcd.core.raft.rules:GRANT_VOTE")
     lesson.quiz("split")                        a question with a button for each answer
     lesson.predict("next_leader")               questions on the stage; an answer plays the run
     lesson.form("hosts")                        a form for configurations
     split_vote = lesson.open("split_vote")      a cluster that ticks its goal when it is reached
     lesson.check("grant_vote", grant_vote)      a function of this notebook, put into a member
+    lesson.progress()                           what is done, and what is left
 
 `lesson.quiz("split", "B")` answers a question without using a button. In a learner's folder,
 answers and code are saved to the same files that the learner would otherwise edit, so the notebook
@@ -19,13 +21,15 @@ Interactive clusters and buttons require the `lab` extra; without it, pictures a
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
+from typing import TYPE_CHECKING
 
+from learnetcd import platforms
 from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import UserError
 from learnetcd.widgets.stage_page import render_page
@@ -37,11 +41,11 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import QUIZ
-from learnetcd_lessons.content.transcripts import transcripts
+from learnetcd_lessons.content.transcripts import terminal_blocks, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter import prediction, workspace
+from learnetcd_lessons.jupyter import contents, prediction, workspace
 from learnetcd_lessons.jupyter.cell_output import CellOutput, FailureOutput, Listing, WorkedVersion
 from learnetcd_lessons.jupyter.checker import Checker, cell_of
 from learnetcd_lessons.jupyter.dot_program import provide_dot
@@ -53,8 +57,12 @@ from learnetcd_lessons.jupyter.pictures import (
     picture_of_scene,
     show_cluster,
 )
+from learnetcd_lessons.jupyter.progress_view import ProgressView
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.pages import with_note
+
+if TYPE_CHECKING:
+    from learnetcd_lessons.jupyter.real_members.sessions import Sessions
 
 __all__ = [
     "CAPTION_WIDTH",
@@ -68,8 +76,11 @@ __all__ = [
     "picture_of",
     "picture_of_scene",
     "show_cluster",
+    "show_contents",
     "show_question",
 ]
+
+NO_REAL_MEMBERS = "Real members need learnetcd installed on Linux, macOS or WSL"
 
 
 class Lesson(Checker):
@@ -112,6 +123,36 @@ class Lesson(Checker):
         cluster.bridge.stage.prompt.offer_transcript(transcript)
         cluster.show()
         return cluster
+
+    def terminal(self, commands: str, *, block: int | None = None) -> None:
+        """Run shell commands next to real members, and print their output.
+
+        With `block`, the members are as the chapter leaves them before its terminal block with
+        that number. Otherwise, they are as the last such cell left them.
+        """
+        blocks = terminal_blocks(self.chapter)
+        if not isinstance(commands, str):
+            raise UserError('Pass the commands as a string: lesson.terminal("etcdctl get x")')
+        if block is not None and block not in range(1, len(blocks) + 1):
+            raise UserError(f"There is no block {block!r}: this chapter has {len(blocks)}.")
+        if not platforms.IS_UNIX and block is None:
+            print(f"{NO_REAL_MEMBERS}.")
+        elif block is None:
+            _print_lines(self._sessions.run(commands))
+        elif platforms.IS_UNIX:
+            _print_lines(self._sessions.run_block(block, commands))
+        else:
+            print(f"{NO_REAL_MEMBERS}, so this is stored output.\n\n{blocks[block - 1].text}")
+
+    @cached_property
+    def _sessions(self) -> Sessions:
+        from learnetcd_lessons.jupyter.real_members.sessions import Sessions  # it needs Unix
+
+        return Sessions(terminal_blocks(self.chapter))
+
+    def progress(self) -> ProgressView:
+        """What is done in this chapter, and what is left."""
+        return ProgressView(self.lessons_dir, partial(contents.checklist, self.chapter))
 
     def source(self, symbol: str) -> Listing | CellOutput:
         """Our own code, by its symbol; code that answers an exercise only after the exercise."""
@@ -202,7 +243,7 @@ class Lesson(Checker):
     def predict(self, name: str, number: int = 1, answer: str = "") -> object:
         """Ask an exercise's questions on the stage, or answer the question `number`.
 
-        The stage starts with `number`; by default, with the first question without a saved answer.
+        The stage starts with `number`; by default, with the first that lacks a correct answer.
         """
         exercise = self.chapter.exercise(name)
         assert isinstance(exercise, Predict), f"{name} asks for no prediction"
@@ -227,9 +268,12 @@ class Lesson(Checker):
             if question in numbers:
                 is_correct = letter == pages.correct_letter(id_, question)
                 given[question] = (letter, is_correct)
+        unanswered = [question for question in numbers if question not in given]
+        wrong = [question for question, (_, is_correct) in given.items() if not is_correct]
+        if not (unanswered or wrong):  # the sheet may have been filled in without being checked
+            self.saver.record_sheet(id_)
         if number == 1:  # the default
-            unanswered = set(numbers) - set(given)
-            number = min(unanswered, default=1)
+            number = min(unanswered or wrong, default=1)
         return widget(
             partial(prediction.question_data, exercise),
             partial(self.saver.save_answer, id_),
@@ -251,6 +295,16 @@ class Lesson(Checker):
         feedback = explanations.prediction_feedback(round_, index, right)
         session = pages.played(answer_sheet.question_to_scene(round_))
         return CellOutput(with_note(feedback, warning), picture_of(session))
+
+
+def show_contents(folder: str | Path | None = None) -> ProgressView:
+    """The chapters, with the learner's progress in each, and the next step."""
+    return ProgressView(workspace.find_folder(folder), contents.course_contents)
+
+
+def _print_lines(lines: Iterable[str]) -> None:
+    for line in lines:
+        print(line, flush=True)
 
 
 def show_question(

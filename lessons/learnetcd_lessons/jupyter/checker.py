@@ -19,6 +19,7 @@ from learnetcd_lessons.checks.exercise import (
     LabStage,
     MakeIt,
     OwnMember,
+    can_run_here,
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
@@ -41,6 +42,10 @@ from learnetcd_lessons.terminal.pages import WorkSaver, save_failure_warning, wi
 NO_FOLDER = (
     "This exercise combines your solutions from earlier chapters, which this notebook cannot see. "
     "Solve it on the chapter's web page, or open the notebooks with `learnetcd lab`."
+)
+NEEDS_UNIX = (
+    "This exercise needs learnetcd installed on Linux, macOS or WSL, "
+    "so here you can complete the chapter without it."
 )
 NO_LAB_FOLDER = (
     "In this lab you edit a file in your lessons folder, which this notebook cannot see. "
@@ -66,6 +71,8 @@ class Checker:
     def check(self, name: str, mine: object = None) -> CellOutput:
         """Judge the run of a cluster, or a function of this notebook."""
         exercise = self.chapter.exercise(name)
+        if not can_run_here(exercise):
+            return CellOutput(NEEDS_UNIX)
         match exercise:
             case MakeIt() | BreakIt():
                 return self._check_cluster(exercise, mine)
@@ -220,8 +227,7 @@ def _session_of(cluster: object) -> Session | None:
 
 def result_text(verdict: ExerciseResult, feedback: str) -> str:
     """Return the outcome of a check, the feedback, and what the learner's code printed."""
-    outcome = "Done" if verdict.passed else "Not yet"
-    text = f"{outcome}: {feedback}"
+    text = f"{verdict.status}: {feedback}"
     if verdict.printed.strip():
         text += f"\n\nOutput:\n{verdict.printed.rstrip()}"
     return text

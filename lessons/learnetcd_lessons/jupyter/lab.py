@@ -8,8 +8,8 @@ notebook is replaced only with `--update`, which keeps a copy of it.
 When run from a JupyterLab cell or terminal, for example on a school's JupyterHub, the command only
 writes the notebooks: `!learnetcd lab raft`.
 
-Left out: Jupyter configuration. The user's own settings apply, and running `jupyter lab` in that
-folder is equivalent.
+Left out: Jupyter configuration. The user's own settings apply. Running `jupyter lab` in that
+folder works too, but its terminals lack our `etcdctl` and `etcdutl`.
 """
 
 from __future__ import annotations
@@ -17,17 +17,22 @@ from __future__ import annotations
 import os
 import sys
 from argparse import Namespace
+from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 
+from learnetcd import platforms
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
 from learnetcd.platforms import hand_over, is_root, shell_command
 from learnetcd.text import count
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 from learnetcd_lessons.jupyter.dot_program import provide_dot
-from learnetcd_lessons.jupyter.notebook_file import NotebookFile, notebook_files
+from learnetcd_lessons.jupyter.notebook_file import NotebookFile, notebook_files, write_contents
+from learnetcd_lessons.jupyter.programs import search_path
 
 DEFAULT_FOLDER = "learnetcd-lessons"
 """The default name of a new folder."""
@@ -60,6 +65,10 @@ def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
     command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
     if is_root():  # usual in a container, but Jupyter refuses to run without this flag
         command.append("--allow-root")
+    if platforms.IS_UNIX and not sys.stdout.isatty():
+        # Jupyter would then start login shells, and some systems' profiles reset the PATH.
+        settings = {"shell_command": [os.environ.get("SHELL") or "sh"]}
+        command.append(f"--ServerApp.terminado_settings={settings!r}")
     if args.no_browser:
         command.append("--no-browser")
     if args.port is not None:
@@ -68,14 +77,18 @@ def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
 
 
 def first_notebook_url(lessons_dir: Path) -> str:
-    """Return the URL path at which JupyterLab opens the notebook of chapter 1."""
+    """Return the URL path of chapter 1, or of the contents for a learner who has begun."""
+    with suppress(UserError):
+        if Progress.read(lessons_dir).by_id:
+            return f"/lab/tree/{CONTENTS_FILE}"
     path = NotebookFile(lessons_dir, chapters()[0]).path
     return f"/lab/tree/{path.relative_to(lessons_dir).as_posix()}"
 
 
 def environment() -> dict[str, str]:
-    """The environment for kernels: cells can import learnetcd even if it is not installed."""
-    return os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
+    """The environment in which kernels find our packages, and terminals our commands."""
+    python_path = os.pathsep.join(filter(None, sys.path))
+    return os.environ | {"PYTHONPATH": python_path, "PATH": search_path()}
 
 
 def prepare_folder(name: str | None) -> Path:
@@ -86,12 +99,13 @@ def prepare_folder(name: str | None) -> Path:
 
 
 def create_folder(name: str | None) -> Path:
-    """Find or create the learner's folder, add any missing exercise files, and return it."""
+    """Find or create the learner's folder, add missing files and the contents, and return it."""
     try:
         lessons_dir = Path(name).resolve() if name else folder.find(Path())
     except UserError:
         lessons_dir = Path(DEFAULT_FOLDER).resolve()
     folder.start(lessons_dir)
+    write_contents(lessons_dir)
     return lessons_dir
 
 
@@ -108,6 +122,8 @@ def handle_outdated(lessons_dir: Path, *, update: bool) -> None:
         for file in outdated:
             copy = file.update()
             print(f"Updated {file.path.name}. Your earlier one is now {copy.name}.", flush=True)
+        if renewed := folder.renew_scenes(lessons_dir):
+            print(f"Updated {count(renewed, 'scene file')} that you had not edited.")
         print("The notebooks are up to date.")
     elif outdated:
         print(f"The course has a new version of {count(len(outdated), 'notebook')}.")

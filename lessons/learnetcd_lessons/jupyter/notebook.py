@@ -34,9 +34,17 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content import editor, lesson, v2_appendix, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
-from learnetcd_lessons.content.transcripts import transcript_number, transcripts
+from learnetcd_lessons.content.transcripts import (
+    terminal_blocks,
+    transcript_number,
+    transcripts,
+    typed_lines,
+)
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.jupyter import cells, prediction
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import cells, contents, prediction, prose
+from learnetcd_lessons.jupyter.contents import APPENDIX_FILE as APPENDIX_FILE
+from learnetcd_lessons.jupyter.contents import file_name as file_name
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
@@ -44,7 +52,6 @@ from learnetcd_lessons.terminal.output import Output, outputs
 Bundle = dict[str, str]
 """An output of a cell, by media type."""
 
-APPENDIX_FILE = f"{v2_appendix.SLUG}.ipynb"
 OPENING = (
     "# Run this cell first (Shift+Enter).\nfrom learnetcd_lessons.jupyter.cells import Lesson\n\n"
 )
@@ -58,9 +65,21 @@ CAPTIONS = {
     "predict": "Run this cell to make your prediction.",
     "form": "Run this cell to edit the configurations.",
     "editor": "Run this cell to edit the code.",
+    "progress": "Run this cell to see your progress.",
     "source": "Run this cell after solving the exercise.",
 }
 """The first line of such a cell, which is all that JupyterLab shows of it."""
+HIDDEN_SOURCE = {"jupyter": {"source_hidden": True}}
+SHOW_CONTENTS = """\
+# Run this cell to update your progress.
+from learnetcd_lessons.jupyter.cells import show_contents
+
+show_contents()
+"""
+UPDATE_BUTTON = (
+    "This was your progress when JupyterLab started. "
+    '<button data-commandlinker-command="notebook:run-all-cells">Keep it up to date</button>'
+)
 
 
 def main(argv: list[str]) -> int:
@@ -68,13 +87,18 @@ def main(argv: list[str]) -> int:
     for chapter in chapters():
         folder.write(Path(argv[0]) / file_name(chapter), notebook_text(chapter))
     folder.write(Path(argv[0]) / APPENDIX_FILE, appendix_text())
+    folder.write(Path(argv[0]) / contents.CONTENTS_FILE, contents_text())
+    folder.write(Path(argv[0]) / "README.md", contents.index_page())
     return 0
 
 
-def file_name(chapter: Chapter) -> str:
-    """Return the name of a chapter's notebook: `03_leader_election.ipynb`."""
-    words = re.findall(r"\w+", chapter.title.lower().replace("'", ""))
-    return f"{chapter.number:02}_{'_'.join(words)}.ipynb"
+def contents_text(progress: Progress | None = None) -> str:
+    """Return the notebook that lists the chapters, with the progress up to now."""
+    shown = [{"text/markdown": contents.course_contents(progress)}]
+    if progress is not None:
+        shown.insert(0, {"text/html": UPDATE_BUTTON})
+    cell = code_cell(SHOW_CONTENTS, *shown) | {"metadata": HIDDEN_SOURCE}
+    return serialize_notebook([markdown_cell(contents.introduction()), cell])
 
 
 def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str = "") -> str:
@@ -83,12 +107,14 @@ def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str =
     `next_folder` is the next chapter's subfolder, if that is not named by its slug.
     """
     all_cells = [*collapsed_cells(chapter)]
-    if chapter.appendix_text():
-        appendix_dir = "../" if in_folders else ""
-        all_cells.append(markdown_cell(v2_appendix.link(appendix_dir)))
     if after := chapter.next_chapter:
         prefix = f"../{next_folder or after.slug}/" if in_folders else ""
         all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
+    top = "../" if in_folders else ""
+    links = [f"[All chapters]({top}{contents.CONTENTS_FILE})"]
+    if chapter.appendix_text():
+        links.append(v2_appendix.link(top))
+    all_cells.append(markdown_cell(" · ".join(links)))
     return serialize_notebook(all_cells)
 
 
@@ -127,7 +153,7 @@ def collapse_cell(cell: dict[str, Any]) -> dict[str, Any]:
     if cell["cell_type"] != "code" or call is None or call[1] not in CAPTIONS:
         return cell
     source = [f"# {CAPTIONS[call[1]]}\n", call[0]]
-    return cell | {"source": source, "metadata": {"jupyter": {"source_hidden": True}}}
+    return cell | {"source": source, "metadata": HIDDEN_SOURCE}
 
 
 def serialize_notebook(cells: Iterable[dict[str, Any]]) -> str:
@@ -150,13 +176,15 @@ def chapter_cells(chapter: Chapter) -> Iterator[dict[str, Any]]:
         yield from part_cells(chapter, part)
         if index == 0:
             yield code_cell(f"{OPENING}lesson = Lesson({chapter.number}, hooks=True)")
+    yield markdown_cell("## Your progress")
+    yield code_cell("lesson.progress()", {"text/markdown": contents.checklist(chapter, None)})
 
 
 def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
     """Yield the cells for one part of a chapter's text."""
     match part:
         case lesson.Prose(text):
-            yield markdown_cell(lesson.strip_markup_roles(text))
+            yield markdown_cell(prose.for_notebook(text))
         case lesson.Cell():
             yield written_cell(part, outputs(chapter)[part])
         case lesson.Suggestion():
@@ -164,12 +192,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(part.prompt)
             yield code_cell(part.cell.code)
             yield markdown_cell(answer)
-        case lesson.TerminalPart(_, text) if part in transcripts(chapter):
-            printed = {"text/markdown": f"```console\n{text}\n```"}
-            yield code_cell(f"lesson.transcript({transcript_number(chapter, part)})", printed)
-        case lesson.TerminalPart(_, text):
-            label = f"*{part.label}*\n\n" if part.label else ""
-            yield markdown_cell(f"{label}```console\n{text}\n```")
+        case lesson.TerminalPart():
+            yield _terminal_cell(chapter, part)
         case lesson.EditorPart():
             yield code_cell("lesson.editor()", {"text/markdown": editor.edits_list()})
         case lesson.FormPart(name):
@@ -183,8 +207,10 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(cells.Listing(symbol).markdown)
         case lesson.ScenePart():
             yield from _scene_cells(chapter, part)
+        case lesson.StatementPart(text, name) if heading := prose.heading_of_scene(chapter, name):
+            yield markdown_cell(f"- {text} (See {prose.section_link(heading, heading)}.)")
         case lesson.StatementPart(text, name):
-            yield markdown_cell(text)
+            yield markdown_cell(f"- {text}")
             yield code_cell(f'lesson.scene("{name}")')
         case lesson.QuizPart(name):
             page = pages.quiz_page(chapter, chapter.quiz(name), pages.WorkSaver(chapter, None))
@@ -212,6 +238,19 @@ def written_cell(cell: lesson.Cell, output: Output) -> dict[str, Any]:
     return result
 
 
+def _terminal_cell(chapter: Chapter, part: lesson.TerminalPart) -> dict[str, Any]:
+    """Return a cell that runs a block at the simulated prompt or on real members, if it can."""
+    listing = f"```console\n{part.text}\n```"
+    if part in transcripts(chapter) and part.server == "alone":
+        call = f"lesson.transcript({transcript_number(chapter, part)})"
+        return code_cell(call, {"text/markdown": listing})
+    if part in (blocks := terminal_blocks(chapter)):
+        call = f'lesson.terminal(r"""\n{typed_lines(part)}\n""", block={blocks.index(part) + 1})'
+        return code_cell(call, {"text/plain": part.text})
+    label = f"*{part.label}*\n\n" if part.label else ""
+    return markdown_cell(label + listing)
+
+
 def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str, Any]]:
     """Yield a scene's claim and the cell that opens it. An incident shows only its summary."""
     scene = chapter.scene(part.scene)
@@ -229,11 +268,10 @@ def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str,
 
 def _task_cell(chapter: Chapter, exercise: Exercise) -> dict[str, Any]:
     """Return the cell with an exercise's heading and task."""
-    label = chapter.label_of(exercise)
-    title = messages.title_with_note(exercise)
-    task = exercise.task.strip()
+    heading = prose.exercise_heading(chapter, exercise)
+    task = prose.for_notebook(exercise.task.strip())
     hint = f'For a hint, run `lesson.hint("{exercise.name}")` in a new cell.'
-    return markdown_cell(f"### Exercise {label}: {title}\n\n{task}\n\n*{hint}*")
+    return markdown_cell(f"### {heading}\n\n{task}\n\n*{hint}*")
 
 
 def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, Any]]:

@@ -25,7 +25,9 @@ from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 
 EDITION_KEY = "learnetcd_edition"
 
@@ -101,6 +103,26 @@ def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
     files = [NotebookFile(lessons_dir, chapter) for chapter in chapters()]
     appendix = NotebookFile(lessons_dir, chapter=None)
     return [*files, appendix]
+
+
+def write_contents(lessons_dir: Path) -> None:
+    """Write the contents notebook with the current progress. An edited one is copied first."""
+    path = lessons_dir / CONTENTS_FILE
+    progress = None
+    with suppress(UserError):  # running its cell reports a corrupt progress file
+        progress = Progress.read(lessons_dir)
+    text = notebook.contents_text(progress)
+    if path.exists() and _sources(path.read_bytes()) != _sources(text):
+        folder.back_up(path, extension=".ipynb")
+    folder.write(path, serialize_and_sign(json.loads(text)))
+
+
+def _sources(text: str | bytes) -> str:
+    """Return what is written in a notebook's cells, or "" if it is corrupt."""
+    try:
+        return "".join("".join(cell["source"]) for cell in json.loads(text)["cells"])
+    except (ValueError, LookupError, TypeError):
+        return ""
 
 
 def insert_solutions(cells: list[dict[str, Any]], lessons_dir: Path, chapter: Chapter) -> None:

@@ -7,6 +7,7 @@
 
 A file that passes is replaced only by a cell that passes, and is copied first. The first check in a
 reopened notebook copies the file too, because the notebook may have been saved before the file was.
+So does a check that reaches its time limit, because that code may be correct.
 """
 
 from __future__ import annotations
@@ -148,11 +149,17 @@ def save_and_grade(
 
     is_saved = has_code(path, text)
     verdict = grade(path) if result.verdict is None else result.verdict
+    saved = _LastSave(folder.checksum(text), verdict.passed)
+    note = result.note
+    if verdict.timed_out and saved.checksum == last_save.checksum:
+        saved = last_save
+    if verdict.timed_out and is_saved and not saved.passed:
+        note = f"{note} This version is kept as {folder.back_up(path).name}.".strip()
     with progress.updating():
         progress.add_result(id_, verdict)
         if is_saved:
-            progress.cells[id_] = (folder.checksum(text), verdict.passed)
-    return verdict, result.note
+            progress.cells[id_] = saved
+    return verdict, note
 
 
 def _is_stub(id_: str, cell: str) -> bool:

@@ -160,7 +160,7 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
 
 def format_course_path(path: CoursePath, progress: Progress | None) -> str:
     """The chapters of a path, with the progress in each."""
-    lines = [f"The {path.name} path, {path.audience}, takes about {path.time}.", ""]
+    lines = [f"The {path.name} path, {path.audience}, takes an estimated {path.time}.", ""]
     if path.story_minutes:
         lines += [
             "It is one night on call, which you play in a browser: run `learnetcd site DIR`,",
@@ -212,8 +212,8 @@ def progress_note(state: ExerciseProgress) -> str:
 
 def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = None) -> str:
     """The result of a check."""
-    status = "Done" if verdict.passed else "Not yet"
-    heading = f"{status}: {label_of(id_)} {title_of(id_)}{optional_note(id_, lessons_dir)}"
+    title = title_of(id_) + optional_note(id_, lessons_dir)
+    heading = f"{verdict.status}: {label_of(id_)} {title}"
     lines = [heading, wrap_feedback(verdict.sentence)]
     if verdict.printed.strip():
         lines += ["", "Output:", verdict.printed.rstrip()]

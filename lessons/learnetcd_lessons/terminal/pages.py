@@ -43,6 +43,7 @@ from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import optional_note, part_text, relative_path
 from learnetcd_lessons.terminal.output import answer_with_output
@@ -76,6 +77,24 @@ class WorkSaver:
     """The warning that replaces saving if there is no folder."""
 
     def save_answer(self, id_: str, number: int, letter: str) -> str:
+        """Write an answer, and count it toward the progress. Return a warning if that failed."""
+        return self.write_answer(id_, number, letter) or self.record_sheet(id_)
+
+    def record_sheet(self, id_: str) -> str:
+        """Record a sheet's result, once it has every answer. Return a warning if that failed."""
+        if self.lessons_dir is None:
+            return self.no_folder
+        try:
+            progress = Progress.read(self.lessons_dir)
+            verdict = grade(self.lessons_dir, id_)
+            with progress.updating():  # saving also tells a notebook's checklist to refresh
+                if not verdict.unanswered:
+                    progress.add_result(id_, verdict)
+        except (OSError, UserError) as error:
+            return save_failure_warning(error)
+        return ""
+
+    def write_answer(self, id_: str, number: int, letter: str) -> str:
         """Write an answer to its sheet. Return a warning if it was not saved.
 
         A correct answer stays, so a learner can explore the other options or run an old cell again.

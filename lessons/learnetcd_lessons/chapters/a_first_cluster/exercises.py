@@ -82,7 +82,7 @@ FIRST_FAILOVER = MakeIt(
     task="""
 S1 is the leader. Write a key, crash S1, and then see whether the key is still there.
 
-Type commands such as `etcdctl put color red` and `crash S1`. To wait, type `sleep 1`. In a browser,
+Type commands such as `etcdctl put color red` and `crash S1`. To wait, type `sleep 1`. On screen,
 you can also click a member.
 """,
     hints=Hints(

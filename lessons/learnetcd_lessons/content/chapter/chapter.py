@@ -245,11 +245,17 @@ class Chapter:
 
     def exercise(self, name: str) -> Exercise:
         """An exercise by its name."""
-        return next(exercise for exercise in self.exercises if exercise.name == name)
+        for exercise in self.exercises:
+            if exercise.name == name:
+                return exercise
+        raise unknown_name_error("exercise", str(name), self.names())
 
     def quiz(self, name: str) -> Quiz:
         """A quiz by its name."""
-        return next(quiz for quiz in self.quizzes if quiz.name == name)
+        for quiz in self.quizzes:
+            if quiz.name == name:
+                return quiz
+        raise unknown_name_error("quiz", str(name), (quiz.name for quiz in self.quizzes))
 
     def is_retired(self, item: Exercise | Quiz) -> bool:
         """Whether an exercise or a quiz is kept only for learners who have already begun it."""

@@ -1,0 +1,247 @@
+"""The real members of a terminal session: m1, m2 and so on, in a temporary folder.
+
+Free ports stand in for the chapters' 2379, 2380 and so on. Several notebooks can therefore run at
+once, and a chapter's commands never reach another etcd on this machine.
+"""
+
+from __future__ import annotations
+
+import re
+import signal
+import subprocess
+import time
+import weakref
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from http.client import HTTPException
+from pathlib import Path
+from typing import Any
+
+from learnetcd.errors import UserError
+from learnetcd.server.local.local_member import LEARNETCD_SERVE, free_ports, localhost_url
+from learnetcd.server.local.temporary_folder import TemporaryFolder
+from learnetcd_lessons.checks.server_requests import fetch, post_v3
+from learnetcd_lessons.checks.servers import environment, last_log_line, stop_process
+
+PORTS = range(2379, 2397)
+"""A client port and a peer port for each of m1 to m9."""
+PORT = re.compile(r"(?<=:)\d+\b")
+KEYS = ("^C", "^\\", "^Z", "fg")
+START_TIMEOUT_S = 120
+RECOVERY_TIMEOUT_S = 15
+IDLE_TIMEOUT_S = 900
+WATCHDOG = f"trap '' HUP; while read -t {IDLE_TIMEOUT_S}; do :; done; kill -KILL 0"
+"""Kills its process group when its input ends or falls silent, so that no member is left behind.
+
+A kernel may be killed without warning, and it keeps running after its notebook is closed.
+"""
+ELECTION_LINE = re.compile(r" \| ((?:elected|lost|changed) leader.*)")
+MEMBER_ID = re.compile(r"(?<=leader: )\w+")
+
+
+class Members:
+    """One member as `learnetcd serve` starts it, or several as `learnetcd cluster` does."""
+
+    def __init__(self, size: int) -> None:
+        """Reserve the folder and the ports. `close` kills the members, and removes the folder."""
+        self.founders = [f"m{number}" for number in range(1, size + 1)]
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self._frozen = set[str]()
+        self._names: dict[str, str] = {}
+        """The founders' names, by their hexadecimal IDs."""
+        self._reported_lines: dict[str, int] = {}
+        self._ports = dict(zip(map(str, PORTS), map(str, free_ports(len(PORTS))), strict=True))
+        folder = TemporaryFolder()
+        self.folder = folder.path
+        self._watchdog = subprocess.Popen(
+            ["bash", "-c", WATCHDOG], stdin=subprocess.PIPE, bufsize=0, process_group=0
+        )
+        self.close = weakref.finalize(self, _clean_up, self._watchdog, self.processes, folder)
+
+    def start_all(self) -> None:
+        """Start the founding members, and make m1 the leader, as the chapters assume."""
+        for name in self.founders:
+            self._spawn(name, ())
+        if not _wait_until(self._make_m1_lead, START_TIMEOUT_S):
+            raise UserError(
+                f"The members did not start in {START_TIMEOUT_S} s. Run the cell again."
+            )
+        for name in self.founders:
+            member_id = int(self._status(name)["header"]["member_id"])
+            self._names[f"{member_id:x}"] = name
+        list(self.election_news())  # the first election is not part of the session
+
+    def keep_alive(self) -> bool:
+        """Postpone the idle timeout. Return False if it is too late."""
+        if self._watchdog.poll() is not None:
+            return False
+        assert self._watchdog.stdin is not None
+        self._watchdog.stdin.write(b"\n")
+        return True
+
+    # -- what a reader does in a member's terminal ------------------------------------------------
+
+    def start(self, name: str, flags: Sequence[str]) -> str:
+        """Start a member, and say what came of it."""
+        if self._is_alive(name):
+            return f"({name} is already running. To stop it: {name}$ ^C)"
+        self._spawn(name, flags)
+        _wait_until(lambda: not self._is_alive(name) or self._is_listening(name), START_TIMEOUT_S)
+        self._wait_for_recovery()
+        if self._is_alive(name):
+            return f"({name} is running)"
+        return f"{last_log_line(self._log_path(name))}\n({name} has exited)"
+
+    def press(self, name: str, key: str) -> str:
+        """Stop, kill, freeze or resume a member with one of `KEYS`, and say which it was."""
+        if not self._is_alive(name):
+            return f"({name} is not running. To start it: {name}$ learnetcd serve)"
+        process = self.processes[name]
+        self._frozen.discard(name)
+        if key == "^Z":
+            process.send_signal(signal.SIGSTOP)
+            self._frozen.add(name)
+            outcome = "is frozen"
+        elif key == "fg":
+            process.send_signal(signal.SIGCONT)
+            outcome = "has resumed"
+        elif key == "^C":
+            stop_process(process)
+            outcome = "has stopped"
+        else:
+            process.kill()
+            process.wait()
+            outcome = "was killed"
+        self._wait_for_recovery()
+        return f"({name} {outcome})"
+
+    def election_news(self) -> Iterator[str]:
+        """Yield what the members of a cluster have logged about elections since the last call."""
+        if len(self.founders) == 1:
+            return
+        for name in self.processes:
+            lines = ELECTION_LINE.findall(self._log_path(name).read_text("utf-8", "replace"))
+            for line in lines[self._reported_lines.get(name, 0) :]:
+                named = MEMBER_ID.sub(lambda id_: self._names.get(id_[0], id_[0]), line)
+                yield f"    {name}'s server log: {named}"
+            self._reported_lines[name] = len(lines)
+
+    # -- addresses --------------------------------------------------------------------------------
+
+    def with_real_ports(self, text: str) -> str:
+        """Replace the chapters' ports by those on which the members listen."""
+        return PORT.sub(lambda port: self._ports.get(port[0], port[0]), text)
+
+    def with_documented_ports(self, text: str) -> str:
+        """The inverse of `with_real_ports`."""
+        documented = {real: port for port, real in self._ports.items()}
+        return PORT.sub(lambda port: documented.get(port[0], port[0]), text)
+
+    def client_url(self, name: str) -> str:
+        """The URL at which a member really listens for clients."""
+        return self.with_real_ports(localhost_url(_client_port(name)))
+
+    def _peer_url(self, name: str) -> str:
+        return self.with_real_ports(localhost_url(_client_port(name) + 1))
+
+    # -- processes --------------------------------------------------------------------------------
+
+    def _spawn(self, name: str, typed_flags: Sequence[str]) -> None:
+        with self._log_path(name).open("ab") as log:
+            self.processes[name] = subprocess.Popen(
+                [*LEARNETCD_SERVE, *self._default_flags(name), *typed_flags],
+                cwd=self.folder,
+                env=environment(),
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                process_group=self._watchdog.pid,
+            )
+
+    def _default_flags(self, name: str) -> list[str]:
+        flags = [
+            f"--listen-client-urls={self.client_url(name)}",
+            f"--advertise-client-urls={self.client_url(name)}",
+            f"--listen-peer-urls={self._peer_url(name)}",
+        ]
+        if self.founders == [name]:  # its well-known ID comes from the default peer URL
+            return flags
+        peers = ",".join(f"{founder}={self._peer_url(founder)}" for founder in self.founders)
+        return [
+            *flags,
+            f"--name={name}",
+            f"--initial-advertise-peer-urls={self._peer_url(name)}",
+            f"--initial-cluster={peers}",
+        ]
+
+    def _log_path(self, name: str) -> Path:
+        return self.folder / f"{name}.log"
+
+    def _is_alive(self, name: str) -> bool:
+        return name in self.processes and self.processes[name].poll() is None
+
+    def _is_listening(self, name: str) -> bool:
+        with suppress(TimeoutError):  # without a quorum, it accepts a request but does not respond
+            fetch(f"{self.client_url(name)}/version", timeout_s=1)
+        return True
+
+    def _status(self, name: str) -> dict[str, Any]:
+        return post_v3(self.client_url(name), "maintenance/status")
+
+    def _make_m1_lead(self) -> bool:
+        for name in self.founders:
+            if not self._is_alive(name):
+                raise UserError(f"{name} could not start: {last_log_line(self._log_path(name))}")
+            if "not_decided" in fetch(f"{self.client_url(name)}/version"):
+                return False  # the cluster's version is an entry, which the chapters' indexes count
+        leader = self._agreed_leader(self.founders)
+        if leader and leader != "m1":
+            target = self._status("m1")["header"]["member_id"]
+            post_v3(self.client_url(leader), "maintenance/transfer-leadership", targetID=target)
+        return leader == "m1"
+
+    def _wait_for_recovery(self) -> None:
+        """Allow time for an election, as a person at a terminal does, if one can succeed."""
+
+        def has_settled() -> bool:
+            running = [name for name in self.processes if self._is_alive(name)]
+            awake = [name for name in running if name not in self._frozen]
+            return len(awake) <= len(self.processes) // 2 or bool(self._agreed_leader(awake))
+
+        _wait_until(has_settled, RECOVERY_TIMEOUT_S)
+
+    def _agreed_leader(self, names: Sequence[str]) -> str:
+        """Return the one of these members that all of them take for the leader, or ""."""
+        statuses = {name: self._status(name) for name in names}
+        leaders = {status.get("leader") for status in statuses.values()}
+        for name, status in statuses.items():
+            if "header" in status and leaders == {status["header"]["member_id"]}:
+                return name
+        return ""
+
+
+def _client_port(name: str) -> int:
+    number = int(name.removeprefix("m"))
+    return PORTS[2 * (number - 1)]
+
+
+def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:
+    """Poll a condition, which counts as false while a member does not respond."""
+    deadline = time.monotonic() + timeout_s
+    while time.monotonic() < deadline:
+        with suppress(OSError, HTTPException):
+            if condition():
+                return True
+        time.sleep(0.1)
+    return False
+
+
+def _clean_up(
+    watchdog: subprocess.Popen[bytes],
+    processes: dict[str, subprocess.Popen[bytes]],
+    folder: TemporaryFolder,
+) -> None:
+    for process in (*processes.values(), watchdog):
+        process.kill()
+        process.communicate()
+    folder.release_and_remove()
