@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import linecache
 import re
+from textwrap import fill
 from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
@@ -16,6 +17,9 @@ from learnetcd.cluster import leaders, notebook
 from learnetcd.cluster.runner import Runner
 from learnetcd.errors import RequestError, TimeLimitError
 from learnetcd.widgets.display import display_cluster
+
+WIDTH = 90
+"""Jupyter would break a longer line in the middle of a word."""
 
 
 class Failure(NamedTuple):
@@ -45,7 +49,7 @@ def _show_error(
     else:
         failure = _failed_call(error, frames)
     if failure:
-        lines = [failure.message, _last_line_in_cells(frames)]
+        lines = [fill(failure.message, WIDTH), _last_line_in_cells(frames)]
         error._render_traceback_ = lambda: lines  # type: ignore[attr-defined]  # IPython's protocol
     shell.showtraceback((error_class, error, traceback), tb_offset=tb_offset)
     if failure:

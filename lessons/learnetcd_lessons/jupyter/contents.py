@@ -24,6 +24,7 @@ from learnetcd_lessons.terminal import pages
 
 CONTENTS_FILE = "00_contents.ipynb"
 APPENDIX_FILE = f"{v2_appendix.SLUG}.ipynb"
+LINE_BREAK = "  \n"
 
 
 def file_name(chapter: Chapter) -> str:
@@ -53,9 +54,10 @@ def index_page() -> str:
 def course_contents(progress: Progress | None) -> str:
     """List the chapters by part, below the next step."""
     paragraphs = [_next_step(progress)] if progress else []
+    line_break = LINE_BREAK if progress else "\n"  # without ticks, the rows are a list
     for part in course.PARTS:
         rows = [_chapter_row(chapter_by_number(number), progress) for number in part.numbers]
-        paragraphs += [f"## {part.title}", part.advice, "\n".join(rows)]
+        paragraphs += [f"## {part.title}", part.advice, line_break.join(rows)]
     paragraphs.append(f"Optional: [{v2_appendix.TITLE}]({APPENDIX_FILE}).")
     return "\n\n".join(filter(None, paragraphs))
 
@@ -75,9 +77,9 @@ def _chapter_row(chapter: Chapter, progress: Progress | None) -> str:
     required = progress.required_ids(chapter)
     done = sum(progress.for_exercise(id_).done for id_ in required)
     if required and done == len(required):
-        return f"- ✓ {link} · complete"
+        return f"✓ {link} · complete"
     status = f"**{done} of {len(required)} done**" if done else time
-    return f"- ○ {link} · {status}"
+    return f"○ {link} · {status}"
 
 
 def _chapter_link(chapter: Chapter, progress: Progress | None) -> str:
@@ -114,16 +116,16 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
         if exercise:
             name = prose.section_link(name, prose.exercise_heading(chapter, exercise))
         if progress.for_exercise(id_).done:
-            rows.append(f"- ✓ {name}")
+            rows.append(f"✓ {name}")
         elif not can_run_here(exercise):
-            rows.append(f"- ○ {name} (not required, because it cannot run on this platform)")
+            rows.append(f"○ {name} (not required, because it cannot run on this platform)")
         elif id_ not in required:
-            rows.append(f"- ○ {name} (optional)")
+            rows.append(f"○ {name} (optional)")
         elif id_ not in left:
-            rows.append(f"- ○ {name} (skipped)")
+            rows.append(f"○ {name} (skipped)")
         else:
-            rows.append(f"- ○ {name}{_open_questions(id_, lessons_dir)}")
-    return "\n".join([f"**{headline}**", "", *rows])
+            rows.append(f"○ {name}{_open_questions(id_, lessons_dir)}")
+    return f"**{headline}**\n\n{LINE_BREAK.join(rows)}"
 
 
 def _name_of(id_: str) -> str:
