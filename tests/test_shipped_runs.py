@@ -19,7 +19,7 @@ from tests.lessons.test_chapter_scenes import SHOWN, problems
 from tests.sample_boards import texts_on
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
 from tests.stage.claims.frames import check_animations
-from tests.stage.claims.reasons import check_reasons
+from tests.stage.claims.reasons import check_reasons, unexplained_captions
 
 
 def build(name: str) -> list[Stage]:
@@ -49,6 +49,7 @@ def test_a_run_has_consistent_pictures(name: str):
         assert beats[-1].last == stage.session.view().length
         assert defects_of_run(stage) == []
         assert_listed_subjects_exist(stage, beats)
+        assert unexplained_captions(stage.session.history, beats) == []
         check_reasons(stage.session.history, beats)
         check_animations(stage.session.history.timeline, beats)
         assert elements(stage) - covered_elements() == set(), "add it to COVERING in shipped.py"

@@ -23,7 +23,7 @@ form that `learnetcd tui --narrate` accepts, or a scene command. A note (`#`) ho
 lecturer says before the next line. The other scene prefixes mark expected results that the class
 will see. The only new prefix is `-`, which marks a bullet point on the preceding card, or an option
 of a question together with the condition that makes it correct. A `why:` line explains the option
-above it.
+or the caption above it.
 
 As in a scene, `Ann: v3 put S1 x=1` names a client, and a `"` line ends a beat and gives it its
 caption. The lines of such a beat form one part. `picture:` and `question:` may follow `scene:`.
@@ -202,6 +202,8 @@ class ActionPart(ClusterPart):
     resume_step: int | None = None
     stop_step: int | None = None
     """Where a divided line ends, and where `until` first holds. The rehearsal finds both."""
+    why: str = ""
+    """The caption's explanation, if the stage is not to choose one."""
 
     @property
     def actions(self) -> tuple[ActionPart, ...]:
@@ -272,7 +274,7 @@ class _Parser:
         if keyword in HEADER_KEYWORDS:
             self.header[keyword] = read_header(keyword, value, begun=bool(self.parts))
         elif keyword == "why":
-            add_option_explanation(self.parts, value)
+            add_explanation(self.parts, value)
         elif keyword in SCENE_KEYWORDS:
             add_scene_setting(self.parts, keyword, value)
         elif symbol == scene_file.CAPTION:
@@ -407,13 +409,17 @@ def looks_like_condition(text: str) -> bool:
     return True
 
 
-def add_option_explanation(parts: list[Part], reason: str) -> None:
-    """Add an explanation to the preceding option."""
+def add_explanation(parts: list[Part], reason: str) -> None:
+    """Add an explanation to the preceding option or caption."""
     match parts[-1:]:
         case [QuestionPart(options=[*others, last]) as part] if reason and not last.explanation:
             parts[-1] = replace(part, options=(*others, replace(last, explanation=reason)))
+        case [ActionPart(why="") as action] if reason and action.caption:
+            parts[-1] = replace(action, why=reason)
         case _:
-            raise UserError("`why:` must follow an option, once, and contain a sentence.")
+            raise UserError(
+                "`why:` must follow an option or a caption, once, and contain a sentence."
+            )
 
 
 def add_expected_result(parts: list[Part], number: int, line: str) -> None:

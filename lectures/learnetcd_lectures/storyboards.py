@@ -80,7 +80,7 @@ class StoryboardWriter:
             captions = [caption for caption in in_scene if caption.first >= first]
         elif first <= last:
             labels = next((caption.labels for caption in in_scene if caption.last == last), ())
-            captions = [Caption(first, last, part.caption, labels=labels)]
+            captions = [Caption(first, last, part.caption, part.why, labels=labels)]
         else:
             raise UserError(
                 "the caption below this line has nothing to describe, because the cluster does not "

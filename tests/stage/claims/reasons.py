@@ -52,6 +52,12 @@ def check_reasons(history, beats, expect=assert_claim):
         expect(f"premise {claim.test.__name__}", is_true, beat.last, beat.caption, beat.why)
 
 
+def unexplained_captions(history, beats):
+    """The written captions without a reason. Give each a `#` note, or `why:` in a lecture."""
+    written = {(one.last, one.text) for one in history.storyboard.captions}
+    return [beat.caption for beat in beats if (beat.last, beat.caption) in written and not beat.why]
+
+
 def has_its_cause(now, *names):
     return any(map(now.has, names))
 

@@ -14,7 +14,7 @@ from tests.lectures.helpers import rehearsed_lecture
 from tests.stage.claims.audit import Audit, FalseClaimError
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.frames import check_animations
-from tests.stage.claims.reasons import check_reasons
+from tests.stage.claims.reasons import check_reasons, unexplained_captions
 from tests.stage.claims.search import audit_run
 
 
@@ -32,6 +32,7 @@ def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
 def test_a_lecture_has_true_reasons_and_frames(name):
     for run in rehearsed_lecture(name).runs:
         beats = Stage(run).beats()
+        assert unexplained_captions(run.history, beats) == []
         check_reasons(run.history, beats)
         check_animations(run.history.timeline, beats)
 
