@@ -73,6 +73,23 @@ def current_members(world: World) -> tuple[int, ...]:
     return newest.raft.configuration.members
 
 
+def remaining_ids(world: World) -> list[int]:
+    """The members that have been started, except those that have exited after their removal."""
+    gone = world.removed_ids.difference(world.alive_ids)
+    if gone and world.alive_ids:
+        gone = gone.difference(current_members(world))  # it may have been added again
+    return [member for member in world.member_ids if member not in gone]
+
+
+def displayed_role(world: World, member: int) -> str:
+    """Like `role_name`, but "learner" for a learner, even one that has not yet heard of that."""
+    role = role_name(world, member)
+    if role != "follower":
+        return role
+    newest = max(running_members(world), key=lambda running: running.applied_index)
+    return "learner" if newest.raft.configuration.is_learner(member) else role
+
+
 def raft_of(world: World, member: int) -> Raft:
     """A member's Raft core; `UserError` if the member is down."""
     if member not in world.member_ids:

@@ -13,10 +13,10 @@ from learnetcd.stage.animation.journeys import as_heartbeat_reply, journeys_in, 
 from learnetcd.stage.animation.waypoints import with_waypoints
 from learnetcd.stage.captions import BeatText
 from learnetcd.stage.frames import (
+    annotate_client,
     client_from_record,
     frame_from_world,
     latest_clients,
-    mark_if_stale,
     message_id,
 )
 from learnetcd.stage.memory import BeatPart
@@ -77,7 +77,7 @@ def _frame_after(span: Span, before: Frame) -> Frame:
     frame = frame_from_world(span.after, diverged_at=before.diverges_at)
     if answered := [client_from_record(record) for _, record in responses_in(span)]:
         others = [client for client in frame.clients if client.id != answered[-1].id]
-        latest = mark_if_stale(answered[-1], span.after)
+        latest = annotate_client(answered[-1], span.after)
         frame = replace(frame, clients=latest_clients([*others, latest]))
     return _with_routine_acks(frame, span.after)
 

@@ -60,6 +60,6 @@ def member_phrase(world: World, member: int) -> str:
     name = member_name(member)
     if not world.alive(member):
         return name
-    if world_queries.raft_of(world, member).configuration.is_learner(member):
-        return f"the learner {name}"
-    return f"the {world_queries.role_name(world, member)} {name}"
+    if member not in world_queries.current_members(world):
+        return name
+    return f"the {world_queries.displayed_role(world, member)} {name}"

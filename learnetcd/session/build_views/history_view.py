@@ -9,6 +9,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.session.run_tree import History
 from learnetcd.session.views import ClusterView, InvariantView, RuleView
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.disk_faults import FAULT_LABELS
 from learnetcd.simulator.network import describe_cut
 from learnetcd.simulator.world import World
@@ -83,7 +84,7 @@ def rule_views(history: History) -> tuple[RuleView, ...]:
 def describe_faulty_disks(world: World) -> tuple[str, ...]:
     """A few words for each fault of a disk: `S1's disk lies`."""
     faults = []
-    for member in world.member_ids:
+    for member in world_queries.remaining_ids(world):
         machine = world.machine(member)
         if machine.disk_fault in FAULT_LABELS:
             faults.append(f"{member_name(member)}'s {FAULT_LABELS[machine.disk_fault]}")

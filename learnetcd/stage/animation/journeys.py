@@ -18,6 +18,7 @@ from learnetcd.stage.frames import (
     message_from_packet,
     message_id,
 )
+from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.frames.messages import message_kind
 from learnetcd.stage.labels import clip, short_text
 from learnetcd.stage.model import CLIENT, Client, Fate, Frame, Message
@@ -103,7 +104,9 @@ def as_heartbeat_reply(message: Message) -> Message:
 def _client_journeys(span: Span) -> Iterator[Journey]:
     for step in span.steps:
         if isinstance(step.decision, Submit):
-            client = client_from_record(span.after.clients[step.decision.request_id])
+            record = span.after.clients[step.decision.request_id]
+            request = request_summary(record, span.after)
+            client = replace(client_from_record(record), request=request)
             yield Journey(client_message(client, "request"), ended_in=step.number)
     for number, record in responses_in(span):
         response = client_message(client_from_record(record), "response")

@@ -8,8 +8,10 @@ from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks import disk_faults
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.clients import client_fault_caption
+from learnetcd.stage.captions.machines import machine_caption
 from learnetcd.stage.captions.phrases import Caption, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
+from learnetcd.stage.frames.cluster import connected_components
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import (
     NO_REASON,
@@ -25,13 +27,6 @@ from learnetcd.stage.sentence import Actor, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
 
-DISK_FAULTS = {
-    disk_faults.FULL: "{who:'s} disk is full, so its next write will fail.",
-    disk_faults.TORN: "{who} will lose power in the middle of its next write.",
-    disk_faults.LYING: "{who:'s} disk now reports fsyncs without saving anything.",
-    disk_faults.FLIPPED: "A byte in {who:'s} WAL is corrupt.",
-}
-
 
 def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Caption | None:
     """The caption of any action except a request; None if the trace's sentence will do."""
@@ -43,20 +38,21 @@ def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -
         case decisions.StartMember():
             return say("{who} starts with an empty disk.", disks.EMPTY_DISK, who=who)
         case decisions.Pause() if _loses_quorum(span):
-            template = "{who} is paused. No majority is left, so no new write can commit."
+            template = "{who} is paused. No majority is left" + _consequence(span.after)
             return say(template, _no_quorum(span.after), who=who)
         case decisions.Pause():
             return say("{who} is paused, but its clock keeps running.", faults.PAUSE, who=who)
         case decisions.Resume():
             template = "{who} resumes, unaware of what happened in the meantime."
             return say(template, faults.PAUSE, who=who)
-        case decisions.FailDisk(member=member, fault=fault) if fault in DISK_FAULTS:
-            reason = Reason("disk-fault", disk_faults.describe_fault(member, fault))
-            return say(DISK_FAULTS[fault], reason, who=who)
         case _ if isinstance(step.decision, decisions.ClientDecision):
             return client_fault_caption([step])
         case _:
-            return _command(step, who, client, span) or _network_action(step, span)
+            return (
+                _command(step, who, client, span)
+                or _network_action(step, span)
+                or machine_caption(step, who, span)
+            )
 
 
 def failed_write_caption(who: CaptionSubject, span: Span) -> Caption:
@@ -65,7 +61,7 @@ def failed_write_caption(who: CaptionSubject, span: Span) -> Caption:
     reason = disks.failed_write(span.before, who.members[0])
     if _loses_quorum(span):
         template += " No majority is left."
-        reason = faults.NO_QUORUM.given(reason.facts, faults.describe_best_reach(span.after))
+        reason = _no_quorum(span.after).given(reason.facts)
     return say(template, reason, who=who, label=f"{who.name} stops")
 
 
@@ -74,7 +70,7 @@ def lost_quorum_caption(span: Span) -> Caption | None:
     for step in span.steps:
         has_exited = isinstance(step.decision, decisions.Crash) and step.decision.is_removed
         if (has_exited or step.has(ConfigurationChanged)) and _loses_quorum(span):
-            sentence = "With the new membership, no majority is left, so no new write can commit."
+            sentence = "With the new membership, no majority is left" + _consequence(span.after)
             return Caption(sentence, _no_quorum(span.after))
         if step.has(disk_faults.MemberStopped) and _loses_quorum(span):
             return failed_write_caption(
@@ -103,7 +99,7 @@ def _command(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Capt
 def _network_action(step: Step, span: Span) -> Caption | None:
     match step.decision:
         case decisions.Cut() if _loses_quorum(span):
-            sentence = "This partition leaves no side with a majority, so no new write can commit."
+            sentence = "This partition leaves no side with a majority" + _consequence(span.after)
             return Caption(sentence, _no_quorum(span.after), label="partition")
         case decisions.Cut():
             reason = faults.PARTITION.given(membership.describe_learners(span.after))
@@ -120,6 +116,8 @@ def _network_action(step: Step, span: Span) -> Caption | None:
         case decisions.Release(receiver=receiver):
             template = "The delayed message continues to {receiver}."
             return say(template, faults.UNRELIABLE, receiver=CaptionSubject(receiver))
+        case decisions.LoseNext():
+            return Caption(step.sentence, faults.LOST_LATER)
         case decisions.Duplicate(sender=sender):
             template = "The network duplicates a message from {sender}."
             return say(template, faults.UNRELIABLE, sender=CaptionSubject(sender))
@@ -135,7 +133,7 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
         template = "{who} exits, because it has been removed from the cluster."
         reason = membership.EXIT
     elif _loses_quorum(span):
-        template = "{who} {verb}. No majority is left, so no new write can commit."
+        template = "{who} {verb}. No majority is left" + _consequence(span.after)
         reason = _no_quorum(span.after)
     elif disks.is_lying(span.before, crash.member):
         template = "{who} {verb}, and loses whatever its disk only pretended to save."
@@ -164,7 +162,15 @@ def _restart(member: int, world: World) -> Caption:
 
 
 def _no_quorum(world: World) -> Reason:
-    return faults.NO_QUORUM.given(faults.describe_best_reach(world))
+    reach = faults.describe_best_reach(world)
+    return faults.NO_QUORUM.given(reach, membership.describe_pending_change(world))
+
+
+def _consequence(world: World) -> str:
+    """The end of a sentence about a lost majority, which other voters might bring back."""
+    if membership.describe_pending_change(world):
+        return " for now."
+    return ", so no new write can commit."
 
 
 def _loses_quorum(span: Span) -> bool:
@@ -172,18 +178,23 @@ def _loses_quorum(span: Span) -> bool:
 
 
 def _describe_partition(world: World) -> str:
-    groups = frame_from_world(world).groups
+    members = world_queries.remaining_ids(world)
+    cuts = {link for link in world.cuts if set(link) <= set(members)}
+    if not cuts:
+        return "No link between the remaining members is down."
+    drawn = [link for link in frame_from_world(world).links if {link.a, link.b} <= set(members)]
+    groups = connected_components(members, drawn)
     if len(groups) == 2:
         small, large = sorted(groups, key=len)
         template = "A network partition separates {small} from {large}."
         return compose(template, small=CaptionSubject(*small), large=CaptionSubject(*large))
     if groups:
         return f"A network partition splits the cluster into {len(groups)} groups."
-    links = {frozenset(link) for link in world.cuts}
+    links = {frozenset(link) for link in cuts}
     if len(links) != 1:
         return f"{len(links)} links are down."
-    sender, receiver = min(world.cuts)
-    if (receiver, sender) in world.cuts:
+    sender, receiver = min(cuts)
+    if (receiver, sender) in cuts:
         return compose("The link between {ends} is down.", ends=CaptionSubject(sender, receiver))
     template = "Messages from {sender} no longer reach {receiver}."
     return compose(template, sender=CaptionSubject(sender), receiver=CaptionSubject(receiver))

@@ -13,7 +13,11 @@ from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import elections as reasons
-from learnetcd.stage.reasons.faults import describe_reach, describe_silence
+from learnetcd.stage.reasons.faults import (
+    describe_missing_majority,
+    describe_reach,
+    describe_silence,
+)
 from learnetcd.stage.reasons.membership import LEADER_REMOVED, joint
 from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.sentence import Noun, compose
@@ -66,7 +70,7 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
     if isinstance(step.decision, decisions.Campaign):
         reason = reasons.FORCED_TIMEOUT.given(describe_reach(span.before, member))
     elif world_queries.role_name(span.before, member) == "candidate":
-        reason = reasons.RETRY.given(describe_reach(span.before, member))
+        reason = reasons.RETRY.given(describe_missing_majority(span.before, member))
     if not isinstance(step.decision, decisions.FireTimer | decisions.Campaign):
         template = "{who} {who:start} term {term} and {who:request} votes."
         reason = reasons.PRE_VOTE
@@ -104,17 +108,18 @@ def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span)
     voter = world_queries.member_of(span.causes[0].decision)
     reason = reasons.vote_granted(voter, event.verdict.facts, world)
     if event.pre_vote:
-        template = "{who} would vote for {candidate}."
+        template = "{who} would vote for {candidate} in term {term}."
         reason = reasons.PRE_VOTE
     elif role == "leader":
-        template = "{who} {who:vote} for {candidate} too, but the election is already decided."
+        template = "{who} {who:vote} for {candidate} too, but term {term} is already decided."
         reason = reasons.LATE_VOTE
     elif role == "down" and event.candidate in world.member_ids:
-        template = "{who} {who:vote} for {candidate}, unaware that it is down."
+        template = "{who} {who:vote} for {candidate} in term {term}, unaware that it is down."
     else:
-        template = "{who} {who:vote} for {candidate}."
+        template = "{who} {who:vote} for {candidate} in term {term}."
     reason = bypassed_rule("vote", span.causes, span.after) or reason
-    return say(template, reason, who=who, candidate=CaptionSubject(event.candidate))
+    candidate = CaptionSubject(event.candidate)
+    return say(template, reason, who=who, candidate=candidate, term=event.term)
 
 
 def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
@@ -134,9 +139,10 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
     who = CaptionSubject(*voters)
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     they = "they" if who.is_plural else "it"
+    term = event.verdict.facts.current_term
     log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
     reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=_is_behind(event))
-    return say(template, reason, who=who, whom=whom, they=they, log=log)
+    return say(template, reason, who=who, whom=whom, they=they, log=log, term=term)
 
 
 def _is_behind(event: elections.VoteRefused) -> bool:
@@ -148,7 +154,7 @@ def _rejection_template(event: elections.VoteRefused) -> str:
     if _is_behind(event):
         return "{who} {who:reject} {whom}: the candidate's {log} is behind."
     if facts.vote:
-        return "{who} {who:reject} {whom}: {they} {who:have} already voted in this term."
+        return "{who} {who:reject} {whom}: {they} {who:have} already voted in term {term}."
     if facts.leader:
         return "{who} {who:reject} {whom}: {they} {who:have} a leader."
     return "{who} {who:reject} {whom}."  # by a student's rule

@@ -15,7 +15,10 @@ from learnetcd.stage.frames import message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
 from learnetcd.stage.sentence import Noun, compose
-from learnetcd.stage.spans import Span
+from learnetcd.stage.spans import Span, awaits_expiry
+
+LONG_COUNTDOWN_MS = 5_000
+"""A wait of this length for an expiry is about that expiry, and not about the heartbeats."""
 
 MESSAGE_NOUNS = {
     "vote-request": "vote request",
@@ -32,6 +35,8 @@ def idle_caption(span: Span) -> Caption:
     """The caption of a beat without a cause."""
     if refusal := _refused_campaign(span):
         return refusal
+    if span.after.now - span.before.now >= LONG_COUNTDOWN_MS and awaits_expiry(span.after):
+        return Caption("Time passes, and nothing has expired yet.", leases.countdown(span.after))
     if heartbeats := _describe_heartbeats(span):
         return Caption(heartbeats, elections.HEARTBEAT)
     arrivals = [step.packet for step in span.steps if step.packet]
@@ -132,7 +137,7 @@ def _describe_message(packet: Packet, world: World) -> str:
         case []:
             return "AppendEntries"
         case [entry]:
-            return f"copy of {describe_entry(entry)}"
+            return f"copy of {describe_entry(entry, world)}"
         case entries:
             return f"copy of {len(entries)} entries"
 

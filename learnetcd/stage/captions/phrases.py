@@ -6,7 +6,10 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.raft.entry import Entry
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.session.build_views.request_outcomes import entry_request_id
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames import message_id
@@ -17,6 +20,8 @@ from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.stage.subjects import entry_ids
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
+
+MAX_NUMBERED_REQUESTS = 100
 
 OPERATION_NOUNS = {
     r"txn": "the transaction",
@@ -88,14 +93,18 @@ def _describe_index(world: World, member: int, index: int) -> str:
     log = world.member(member).raft.log
     if not log.first_index <= index <= log.last_index:
         return f"entry {index}"
-    noun = describe_entry(log.entry(index))
+    noun = describe_entry(log.entry(index), world)
     is_generic = noun in OPERATION_NOUNS.values()
-    if is_generic and index > log.first_index and describe_entry(log.entry(index - 1)) == noun:
-        return f"entry {index}"  # "the transaction" would be taken for the one before it
+    if (
+        is_generic
+        and index > log.first_index
+        and describe_entry(log.entry(index - 1), world) == noun
+    ):
+        return f"entry {index}"  # "the deletion" would be taken for the one before it
     return noun
 
 
-def describe_entry(entry: Entry) -> str:
+def describe_entry(entry: Entry, world: World) -> str:
     """An entry in a sentence: `x=1`, `the no-op`, `the transaction`."""
     if not isinstance(entry.payload, bytes):
         return "the membership change"
@@ -105,12 +114,27 @@ def describe_entry(entry: Entry) -> str:
     if match := OBJECT_WRITE.fullmatch(text):
         verb = match[1]
         return text.replace(verb, OBJECT_VERBS[verb].noun, 1)
-    return describe_operation(text)
+    return describe_operation(text, entry_request_id(entry), world)
 
 
-def describe_operation(text: str) -> str:
+def describe_operation(text: str, request_id: int, world: World) -> str:
     """Fit the short text of a request or an entry into a sentence."""
+    if text == "txn":
+        return name_transaction(request_id, world)
     for pattern, noun in OPERATION_NOUNS.items():
         if re.fullmatch(pattern, text):
             return noun
     return clip(text)
+
+
+def name_transaction(request_id: int, world: World) -> str:
+    """`the transaction`, or `transaction 2` once a short run has more than one."""
+    ids = []
+    if len(world.clients) <= MAX_NUMBERED_REQUESTS:
+        for record in world.clients.latest(MAX_NUMBERED_REQUESTS):
+            match record.request:
+                case V3Request(TxnRequest()):
+                    ids.append(record.request_id)
+    if len(ids) < 2 or request_id not in ids:
+        return OPERATION_NOUNS["txn"]
+    return f"transaction {ids.index(request_id) + 1}"

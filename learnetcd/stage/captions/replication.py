@@ -120,7 +120,8 @@ def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: Worl
     template = "{who} {who:receive} {entries}, in memory only so far."
     if any(durable):
         template = "{who} {who:receive} {entries}."
-    return say(template, reasons.RECEIVED, who=who, entries=entries)
+    reason = reasons.RECEIVED.given(disks.describe_slow_disks(world, who.members))
+    return say(template, reason, who=who, entries=entries)
 
 
 def _is_learner(world: World, leader: int, member: int) -> bool:

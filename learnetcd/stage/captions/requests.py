@@ -6,7 +6,6 @@ from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.tracing import (
     TraceEvent,
     clients,
-    member_name,
     membership,
     replication,
 )
@@ -27,6 +26,7 @@ from learnetcd.simulator.server import removals, routing
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import OPERATION_NOUNS, Caption, describe_operation, say
 from learnetcd.stage.frames import client_from_record
+from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.labels import clip, short_request
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import Reason, disks, requests
@@ -57,7 +57,7 @@ def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
             case replication.ProposalDropped() if record.outcome == "pending":
                 template = SENDS + ", which has to drop it."
                 reason = Reason("request", f"It cannot accept the write, because {event.reason}.")
-    request = _request_noun(record, client, span.before)
+    request = _request_noun(record, client, span.after)
     return say(
         template,
         reason,
@@ -66,7 +66,7 @@ def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
         member=CaptionSubject(record.member),
         leader=CaptionSubject(_forwarded_to(step)),
         response=clip(describe_response(record), max_words=7, length=50),
-        label=clip(short_request(client_from_record(record).request)),
+        label=clip(short_request(request_summary(record, span.after))),
     )
 
 
@@ -97,7 +97,7 @@ def response_caption(
         reason,
         member=member,
         client=client,
-        request=_request_noun(record, client, span.before),
+        request=_request_noun(record, client, span.after),
         response=clip(response, max_words=8, length=50),
     )
 
@@ -108,15 +108,16 @@ def _response_template(record: ClientRecord, response: str) -> str:
         if answer.refused:
             return "{member} rejects {request}: {response}."
         if isinstance(answer.response, TxnResponse) and _is_plain_transaction(record):
-            return "{member} executes {client:'s} transaction, and {response}."
+            return "{member} executes {request} for {client}, and {response}."
     if response == "OK":
         return "{member} applies {request} and responds to {client}: OK."
     return "{member} responds to {request}: {response}."
 
 
-def describe_request(record: ClientRecord) -> str:
+def describe_request(record: ClientRecord, world: World) -> str:
     """A request in words that fit into a sentence: `put x=1`, `the renewal`."""
-    return describe_operation(short_request(client_from_record(record).request))
+    text = short_request(request_summary(record, world))
+    return describe_operation(text, record.request_id, world)
 
 
 def describe_response(record: ClientRecord) -> str:
@@ -176,7 +177,7 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
 
 def _timeout_template(record: ClientRecord, world: World) -> str:
     subject = "The request {request}"
-    if describe_request(record) in OPERATION_NOUNS.values():
+    if describe_request(record, world) in OPERATION_NOUNS.values() or _is_plain_transaction(record):
         subject = "The request for {request}"
     if is_read(record.request):
         return subject + " times out without a result."
@@ -215,9 +216,4 @@ def _forwarded_to(step: Step) -> int:
 
 
 def _request_noun(record: ClientRecord, client: Actor, world: World) -> Noun:
-    words = describe_request(record)
-    if world.alive(record.member):
-        for learner in world.member(record.member).raft.configuration.learners:
-            if words == f"add {member_name(learner)}":  # Raft promotes by adding it as a voter
-                words = f"promote {member_name(learner)}"
-    return Noun(words, "plain", client.elements)
+    return Noun(describe_request(record, world), "plain", client.elements)

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import violations
 from learnetcd.stage.captions.actions import (
     action_caption,
     failed_write_caption,
@@ -20,6 +21,7 @@ from learnetcd.stage.captions.replication import overwrite_caption, replication_
 from learnetcd.stage.captions.requests import request_caption, response_caption
 from learnetcd.stage.captions.store import store_caption
 from learnetcd.stage.frames import frame_from_world
+from learnetcd.stage.frames.violations import describe_consequence, violation_text
 from learnetcd.stage.model import MAX_CAPTION_WORDS, Frame
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason
@@ -110,7 +112,7 @@ def _caption(
     step = span.causes[0]
     world = span.after
     if cause.kind == "violation":
-        return Caption(f"{frame_from_world(world).violation}.", violation(span), label="unsafe")
+        return _violation_caption(span)
     if stalled := lost_quorum_caption(span):
         return stalled
     if cause.kind == "lost":
@@ -136,6 +138,18 @@ def _caption(
     if caption:
         return caption
     return _in_full(event_sentence(cause.event, who.members[0]))
+
+
+def _violation_caption(span: Span) -> Caption:
+    """One step can violate several invariants. The caption and its reason name the same one."""
+    new = violations(span.after)[len(violations(span.before)) :]
+    found = new[-1]
+    sentence = describe_consequence(found)
+    for candidate in new:
+        if candidate.name == "state machine safety":
+            found = candidate
+            sentence = violation_text(found, frame_from_world(span.after))
+    return Caption(f"{sentence}.", violation(found, span), label="unsafe")
 
 
 def _in_full(sentence: str) -> Caption:

@@ -6,11 +6,11 @@ Modules, in reading order: `cluster`, `members`, `messages`, `clients`, `violati
 from learnetcd.stage.frames.clients import (
     CLIENT_STATES,
     MAX_CLIENTS,
+    annotate_client,
     client_from_record,
     client_from_view,
     client_records,
     latest_clients,
-    mark_if_stale,
 )
 from learnetcd.stage.frames.cluster import (
     MAX_ENTRIES,
@@ -38,13 +38,13 @@ __all__ = [
     "MESSAGE_LABELS",
     "ONLY_IF",
     "VIOLATIONS",
+    "annotate_client",
     "client_from_record",
     "client_from_view",
     "client_records",
     "frame_from_view",
     "frame_from_world",
     "latest_clients",
-    "mark_if_stale",
     "message_from_packet",
     "message_id",
     "violation_text",

@@ -9,7 +9,14 @@ from dataclasses import replace
 from learnetcd.core.kubernetes.keys import RESOURCES, parse_key
 from learnetcd.core.kubernetes.writes import object_name_from_key, parse_write
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import ClusterRequest, KeyRequest, Method, V3MemberResponse
+from learnetcd.core.member.request import (
+    ClusterRequest,
+    KeyRequest,
+    MembershipRequest,
+    Method,
+    V3MemberResponse,
+)
+from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionResponse,
     RangeRequest,
@@ -25,6 +32,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import is_single_key_read, request_text
 from learnetcd.simulator.log_tables import history
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.labels import short_text
 from learnetcd.stage.model import Client, ClientState
 
@@ -49,7 +57,7 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
         done = [record for record in reversed(records) if record.outcome == "done"]
         records.append(max(done, key=lambda record: record.answered_in))
     clients = latest_clients([client_from_record(record) for record in records])
-    return tuple(mark_if_stale(client, world) for client in clients)
+    return tuple(annotate_client(client, world) for client in clients)
 
 
 def client_records(world: World) -> list[ClientRecord]:
@@ -101,9 +109,35 @@ def _short_response(record: ClientRecord, object_read: str) -> str:
     return result_text(record)
 
 
-def mark_if_stale(client: Client, world: World) -> Client:
-    """Return the client, with the state "stale" if its read has missed a change."""
-    if missed_change(world, world.clients[client.id]):
+def request_summary(record: ClientRecord, world: World) -> str:
+    """The text of a request. Raft promotes a learner by adding it again, but users say promote."""
+    text = client_from_record(record).request
+    if not re.fullmatch(r"add S\d", text):
+        return text
+    name = text.removeprefix("add ")
+    if _was_learner(name, record, world):
+        return f"promote {name}"
+    return text
+
+
+def _was_learner(name: str, record: ClientRecord, world: World) -> bool:
+    """Whether a member was a learner when a request was sent."""
+    for earlier in reversed(world.clients.latest(_RECENT_REQUESTS)):
+        is_change = isinstance(earlier.request, MembershipRequest) and earlier.outcome == "done"
+        if is_change and earlier.request_id < record.request_id:
+            text = request_text(earlier.request)
+            if name in text:
+                return text.endswith(" learner")
+    configurations = [member.raft.configuration for member in running_members(world)]
+    return any(name in map(member_name, one.learners) for one in configurations)
+
+
+def annotate_client(client: Client, world: World) -> Client:
+    """Add what only the world shows: that a request is a promotion, or that a read is stale."""
+    record = world.clients[client.id]
+    if isinstance(record.request, MembershipRequest):
+        return replace(client, request=request_summary(record, world))
+    if missed_change(world, record):
         return replace(client, state="stale")
     return client
 

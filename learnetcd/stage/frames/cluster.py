@@ -95,7 +95,7 @@ def _build_frame(
         now_ms=0,
         members=tuple(build_member(member, first, last, diverges_at) for member in members),
         links=links,
-        groups=_connected_components(ids, links),
+        groups=connected_components(ids, links),
         messages=(),
         clients=(),
         meters=tuple(meters),
@@ -122,7 +122,7 @@ def _first_conflict(a: MemberView, b: MemberView) -> int:
     return first + bisect_left(range(first, last), True, key=differ)
 
 
-def _connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:
+def connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:
     """The connected components of the network, if there is more than one."""
     group_of = {member: frozenset([member]) for member in ids}
     for link in links:

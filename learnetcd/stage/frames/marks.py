@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from learnetcd.core.tracing import member_name
 from learnetcd.session.build_views.history_view import describe_faulty_disks
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 from learnetcd.stage.model import Frame
 
@@ -28,12 +29,13 @@ def without_rule_marks(frame: Frame) -> Frame:
 
 def _disabled_rules(world: World) -> list[str]:
     names_by_rule: dict[str, list[str]] = {}
-    for member in world.member_ids:
+    members = world_queries.remaining_ids(world)
+    for member in members:
         for rule in world.config(member).rules.broken:
             names_by_rule.setdefault(rule, []).append(member_name(member))
     marks = []
     for rule, names in sorted(names_by_rule.items()):
-        marks.append(RULE_OFF + rule + _where(names, len(world.member_ids)))
+        marks.append(RULE_OFF + rule + _where(names, len(members)))
     return marks
 
 

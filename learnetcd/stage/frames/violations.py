@@ -28,6 +28,7 @@ VIOLATIONS = {
     "durable log": "{member} lost an entry that it had saved",
     "memory matches disk": "{member} relies on an entry that is not on its disk",
     "same content": "Two different writes were given {subject}",
+    "possible states": "{member} stopped, because it found an impossible state",
     "complete watches": "A watcher missed a change or received a wrong one",
 }
 """The consequence of a violated invariant, by its name. `subject` is a term, entry or revision."""
@@ -47,8 +48,11 @@ violation's own sentence matches this pattern."""
 
 def violation_text(violation: Violation, frame: Frame) -> str:
     """The consequence of a violated invariant. Conflicting commits are the plainest one."""
-    if conflict := _describe_conflicting_commits(frame):
-        return conflict
+    return _describe_conflicting_commits(frame) or describe_consequence(violation)
+
+
+def describe_consequence(violation: Violation) -> str:
+    """The consequence of this violation, whatever else has gone wrong in the run."""
     if violation.name == "steady vote" and violation.sentence.endswith("no vote"):
         return f"{member_name(violation.member)} forgot its vote"
     pattern = ONLY_IF.get(violation.name)

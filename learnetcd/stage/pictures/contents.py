@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from learnetcd.core.member import namespace
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.core.member.request import KeyRequest, MembershipRequest, WatchRequest
 from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry
@@ -23,6 +23,7 @@ from learnetcd.simulator.formatting import client_line, request_text
 from learnetcd.simulator.world import World
 from learnetcd.stage import labels
 from learnetcd.stage.board import Card, CountdownRing, Row, Text
+from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.text import count, printable, shorten
 
@@ -165,12 +166,14 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
 def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> Row:
     """The card of a request. Its ID has the client's name, so that no other client inherits it."""
     name = situation.client_names.get(record.request_id, "")
-    card = build_card(Text(request_label(record), style="code"), status)
+    card = build_card(Text(request_label(record, situation.world), style="code"), status)
     return Row(f"client {name}".strip(), name or "client", card)
 
 
-def request_label(record: ClientRecord) -> str:
+def request_label(record: ClientRecord, world: World) -> str:
     """A request without its options: `put x=1`."""
+    if isinstance(record.request, MembershipRequest):
+        return fit(request_summary(record, world), LINE_LENGTH)
     return fit(labels.short_request(request_text(record.request)), LINE_LENGTH)
 
 

@@ -116,7 +116,9 @@ class DiskDrawing:
     def _add_memory_row(self, name: str, note: Text | None) -> None:
         state = "crashed"
         if self.member is not None:
-            state = f"{world_queries.role_name(self.world, self.id)}, term {self.member.raft.term}"
+            state = (
+                f"{world_queries.displayed_role(self.world, self.id)}, term {self.member.raft.term}"
+            )
         group = f"{self.name}'s memory ({state})"
         last = self.member.raft.log.last_index if self.member and note else 0
         evidence = (f"{name} prefix", f"{name} {last}")

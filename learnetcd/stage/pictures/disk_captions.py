@@ -91,6 +91,7 @@ def _describe_progress(
         entries = _entries(old.last_index + 1, new.last_index, "entry")
         template = "{member} writes {entries} to its WAL. A crash could still undo that."
         reason = disks.lying_disk(member) if disks.is_lying(situation.world, member) else disks.SYNC
+        reason = reason.given(disks.describe_slow_disks(situation.world, [member]))
         return say(template, reason, member=name, entries=entries)
     return None
 

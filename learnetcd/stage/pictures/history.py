@@ -267,7 +267,9 @@ def describe(situation: BeatContext) -> Caption | None:
         call = misfits[-1] if misfits else new[-1]
         trouble = wording.describe_fault_during_call(situation, call)
         point = chart.point_of.get(call)
-        sentence = wording.build_call_caption(chart.actor(call), call, point, trouble)
+        sentence = wording.build_call_caption(
+            chart.actor(call), call, point, trouble, situation.world
+        )
         return situation.request_caption(sentence, call.record)
     known = {call.id for call in recent_calls(situation.before) if call.applied_at}
     for call in chart.calls:

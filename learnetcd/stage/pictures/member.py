@@ -107,7 +107,7 @@ class RequestPath:
         return sorted(others, key=lambda member: member != self.leader)[:MAX_PEERS]
 
     def _trace_request(self, record: ClientRecord) -> None:
-        request = describe_request(record)
+        request = describe_request(record, self.world)
         if record.is_connection_refused:
             self.caption = f"{self.name} is down, so the connection for {request} is refused."
             return
@@ -157,7 +157,7 @@ class RequestPath:
 
     def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:
         appended = self._add_append(received)
-        write = Noun(describe_entry(entry), "entry", (appended,))
+        write = Noun(describe_entry(entry, self.world), "entry", (appended,))
         template = "{leader} appends {write} to its log and replicates it."
         self.caption = compose(template, leader=member_name(self.leader), write=write)
         self.reason = replication.APPEND
@@ -200,7 +200,7 @@ class RequestPath:
         is_leader = self.leader == self.id
         leader_row = RAFT if is_leader else member_name(self.leader)
         stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
-        write = Noun(describe_entry(entry), "committed", (stage,))
+        write = Noun(describe_entry(entry, self.world), "committed", (stage,))
         self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
         self.reason = replication.COMMIT
         if GroundTruth(self.world).risk:
@@ -217,7 +217,8 @@ class RequestPath:
     def _explain_missing_commit(self, entry: Entry, write: Noun) -> None:
         """Say what has become of an entry that this member has not committed."""
         world = self.world
-        saved = sum(_is_on_disk(world, member, entry) for member in world.member_ids)
+        members = world_queries.remaining_ids(world)
+        saved = sum(_is_on_disk(world, member, entry) for member in members)
         status = GroundTruth(world).status(entry, self.id)
         if status is EntryStatus.COMMITTED:
             self.notes[RAFT] = Text(f"committed; {self.name} is unaware", "active")
@@ -239,7 +240,7 @@ class RequestPath:
             self.caption = compose(template, write=write)
             self.reason = replication.OVERWRITE
         else:
-            copies = f"on {saved} of {len(world.member_ids)} disks"
+            copies = f"on {saved} of {len(members)} disks"
             self.notes[RAFT] = Text(f"not committed: {copies}", "active")
             if status is EntryStatus.RULED_OUT:
                 self.caption = compose("A committed entry conflicts with {write}.", write=write)
@@ -412,7 +413,7 @@ def _client_status(world: World, record: ClientRecord) -> Text:
 
 
 def _part_rows(path: RequestPath) -> list[Row]:
-    group = f"inside {path.name} ({world_queries.role_name(path.world, path.id)})"
+    group = f"inside {path.name} ({world_queries.displayed_role(path.world, path.id)})"
     notes = _part_notes(path)
     return [Row(part, part, group=group, notes=as_notes(notes.get(part))) for part in PARTS]
 
@@ -451,7 +452,8 @@ def _peer_row(path: RequestPath, peer: int) -> Row:
     name = member_name(peer)
     label = f"{name} (leader)" if world_queries.role_name(world, peer) == "leader" else name
     if not world.alive(peer):
-        return Row(name, label, Card((Text("crashed", "bad"),), "bad"))
+        state = "crashed" if peer in world_queries.remaining_ids(world) else "removed"
+        return Row(name, label, Card((Text(state, "bad"),), "bad"))
     lines = [contents.store_line(world.member(peer))]
     if {(path.id, peer), (peer, path.id)} & world.cuts:
         lines.append(Text(f"cut off from {path.name}", "bad"))

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import member_name
-from learnetcd.simulator.disks.disk_faults import FULL, LYING
+from collections.abc import Iterable
+
+from learnetcd.core.tracing import join_member_names, member_name
+from learnetcd.simulator.disks.disk_faults import FULL, LYING, SOUND
 from learnetcd.simulator.world import World
 from learnetcd.stage.pictures.wal import read_wal
 from learnetcd.stage.reasons.reason import Reason
@@ -40,6 +42,29 @@ EMPTY_DISK = Reason(
     "existing member that starts with one has lost votes and entries on which the others rely.",
     "Thesis §3.8",
 )
+SPEED = Reason(
+    "disk-fault",
+    "Votes and acknowledgments wait for fsync, so elections and commits are only as fast as the "
+    "disks of a majority.",
+    "Raft §5.6",
+    states=("sync-before-reply",),
+)
+DATA_LOST = Reason(
+    "disk-fault",
+    "The data directory holds a member's votes and entries, on which the others rely. The safe "
+    "repair is to remove that member, and then add a new one.",
+    "Thesis §3.8",
+)
+BACKUP = Reason(
+    "backup",
+    "A backup is a copy of one member's store. A cluster that is restored from it has none of the "
+    "later writes.",
+)
+FORCED_CLUSTER = Reason(
+    "membership",
+    "Forcing a new cluster bypasses the majority. Any committed write that this member lacks is "
+    "lost.",
+)
 FILE_SIZE = Reason(
     "database",
     "Each write adds a record to the database file. Compaction removes old records, but only "
@@ -74,3 +99,24 @@ def failed_write(world: World, member: int) -> Reason:
         return TORN.given(f"{name} has lost power while writing to its WAL.")
     rule = "A member must save each vote and entry, so etcd stops when it cannot write its WAL."
     return Reason("crash", rule).given(f"{name}'s disk is full.")
+
+
+def repaired(world: World, member: int) -> Reason:
+    """What it does to repair the fault that a member's disk has in a world."""
+    name = member_name(member)
+    if world.machine(member).disk_fault == SOUND:
+        return Reason("disk-fault", f"{name}'s disk had no such fault, so nothing changes.")
+    reason = Reason("disk-fault", f"From now on, {name}'s writes reach its disk.")
+    if world.alive(member):
+        return reason
+    return reason.given(f"{name} is down until it is restarted.")
+
+
+def describe_slow_disks(world: World, members: Iterable[int]) -> str:
+    """Say how long the slowest of these members' disks takes; "" if none has been slowed down."""
+    durations = {member: min(world.machine(member).disk_ms) for member in members}
+    longest_ms = max(durations.values(), default=0)
+    if longest_ms <= max(world.setup.disk_ms):
+        return ""
+    slowest = [member for member in durations if durations[member] == longest_ms]
+    return f"An fsync takes {longest_ms:,} ms on {join_member_names(slowest)}."

@@ -6,6 +6,7 @@ from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
+from learnetcd.stage.reasons.disks import describe_slow_disks
 from learnetcd.stage.reasons.reason import Reason
 
 CRASH = Reason(
@@ -41,6 +42,17 @@ CLIENT_CUT = Reason(
     "A client cannot tell a broken link from a slow member. What was sent in the meantime arrives "
     "once the link heals, unless the client has given up.",
 )
+SKEW = Reason(
+    "clock",
+    "Each member measures time by its own clock. That decides when its election timer fires and, "
+    "while it leads, when it sends heartbeats and expires leases.",
+    "Raft §5.6",
+)
+GATE = Reason(
+    "gate",
+    "A closed gate holds back one kind of a member's work, as an overloaded machine might. That "
+    "work continues when the gate opens.",
+)
 PARTITION = Reason(
     "partition",
     "Messages across a broken link are lost. To win an election or commit an entry, a member must "
@@ -58,6 +70,9 @@ LOST = Reason(
     "The sender does not learn of a lost message. Raft recovers by retrying: a leader keeps "
     "sending, and a candidate times out and starts another election.",
     "Raft §5.1, §5.5",
+)
+LOST_LATER = Reason(
+    "lost", "A network may lose any message, without telling its sender.", "Raft §5.1"
 )
 LOST_COPY = Reason(
     "lost-copy",
@@ -134,6 +149,20 @@ def describe_reach(world: World, member: int) -> str:
                 f"and a majority is {needed} of {len(voters)}."
             )
     return ""
+
+
+def describe_missing_majority(world: World, member: int) -> str:
+    """Say what keeps a majority from responding to a member soon; "" if nothing does."""
+    if not world.alive(member):
+        return ""
+    if reach := describe_reach(world, member):
+        return reach
+    voters = [one for one in world_queries.reachable_voters(world, member) if world.alive(one)]
+    fast = [voter for voter in voters if not describe_slow_disks(world, [voter])]
+    needed = majority(len(world.member(member).raft.configuration.voters))
+    if member in fast and len(fast) >= needed:
+        return ""
+    return describe_slow_disks(world, voters)
 
 
 def describe_best_reach(world: World) -> str:

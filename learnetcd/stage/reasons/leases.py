@@ -57,6 +57,12 @@ def attached(key: str, lease: int) -> Reason:
     return Reason("write", _KEY_DELETION, LESSOR).given(facts)
 
 
+def detached(key: str, lease: int) -> Reason:
+    """What a put without a lease does to a key that had one."""
+    facts = f"The put names no lease, so it detaches {key} from lease {lease_label(lease)}."
+    return Reason("write", "The key now stays when that lease ends.", LESSOR).given(facts)
+
+
 def missing(lease: int) -> Reason:
     """Why a request cannot use a lease."""
     facts = f"Lease {lease_label(lease)} has expired, was revoked, or was never granted."

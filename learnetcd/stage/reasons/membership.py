@@ -63,6 +63,17 @@ def describe_learners(world: World) -> str:
     return " ".join(f"{member_name(one)} is a learner, so it does not count." for one in learners)
 
 
+def describe_pending_change(world: World) -> str:
+    """Say that a running member has a change in its log that it has not applied, or return ""."""
+    for member in world.alive_ids:
+        log = world.member(member).raft.log
+        first = max(log.first_index, log.applied_index + 1)
+        for index in range(first, log.last_index + 1):
+            if not isinstance(log.entry(index).payload, bytes):
+                return f"Entry {index} may still change which voters {member_name(member)} counts."
+    return ""
+
+
 def describe_voters(world: World, member: int) -> str:
     """Say what a majority is, as far as a member knows."""
     if not world.alive(member):

@@ -8,7 +8,7 @@ from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
-from learnetcd.stage.reasons.disks import is_saved, lying_disk
+from learnetcd.stage.reasons.disks import describe_slow_disks, is_saved, lying_disk
 from learnetcd.stage.reasons.reason import Reason
 
 APPEND = Reason(
@@ -115,7 +115,9 @@ def uncommitted(world: World, leader: int, index: int) -> Reason:
     facts = collect_commit_facts(world.member(leader).raft, index)
     if len(facts.copies) >= facts.needed:  # but not in both halves of a joint configuration
         return TOO_FEW_COPIES
-    return TOO_FEW_COPIES.given(describe_count(facts))
+    reachable = world_queries.reachable_voters(world, leader)
+    awaited = [voter for voter in reachable if voter not in facts.copies]
+    return TOO_FEW_COPIES.given(describe_count(facts), describe_slow_disks(world, awaited))
 
 
 def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:

@@ -27,7 +27,7 @@ from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
-from learnetcd.stage.reasons import faults, leases, membership, store
+from learnetcd.stage.reasons import disks, faults, leases, membership, store
 from learnetcd.stage.reasons.reason import NO_REASON, Reason
 from learnetcd.stage.steps import Step
 
@@ -173,7 +173,17 @@ def _describe_delay(record: ClientRecord, world: World) -> str:
     """Say what keeps a response from its client; "" if nothing does."""
     if not world.clients.state_of(record.client).can_receive(record.member):
         return f"Responses from {member_name(record.member)} do not reach {record.client}."
-    return _describe_obstacle(world, record.member)
+    if obstacle := _describe_obstacle(world, record.member):
+        return obstacle
+    match request_kind(record.request):
+        case "read" | "lease":
+            return _describe_missing_commit(world)
+        case "write" | "membership" | "quorum-read":
+            leader = world.member(record.member).raft.leader
+            own_disk = disks.describe_slow_disks(world, [record.member])
+            return faults.describe_missing_majority(world, leader) or own_disk
+        case _:
+            return ""
 
 
 def _describe_obstacle(world: World, member: int) -> str:
@@ -198,9 +208,10 @@ def _describe_missing_commit(world: World) -> str:
     if not leader:
         return ""
     raft = world.member(leader).raft
-    if raft.log.term_at(raft.log.commit_index) == raft.term:
+    has_committed = raft.log.term_at(raft.log.commit_index) == raft.term
+    if has_committed or "own-entry-before-read" in raft.config.rules.broken:
         return ""
-    return f"{member_name(leader)} serves no reads until it commits an entry of term {raft.term}."
+    return f"The leader {member_name(leader)} first has to commit an entry of term {raft.term}."
 
 
 def _no_response(record: ClientRecord, world: World) -> Reason:
@@ -208,7 +219,7 @@ def _no_response(record: ClientRecord, world: World) -> Reason:
     if not is_read(record.request):
         actual = RequestOutcomes(world).describe(record)
         return UNKNOWN_WRITE.given(obstacle, f"Actual outcome: {actual}.")
-    return UNKNOWN_READ.given(obstacle or _describe_missing_commit(world))
+    return UNKNOWN_READ.given(obstacle)
 
 
 def _rejection(record: ClientRecord, world: World) -> Reason:
@@ -233,7 +244,7 @@ def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason
     if isinstance(request, MembershipRequest):
         return membership.changed(world, record.member)
     if isinstance(request, V3Request) and (
-        reason := store.v3_result(record, request.message, steps)
+        reason := store.v3_result(record, request.message, world, steps)
     ):
         return reason
     if is_read(request):

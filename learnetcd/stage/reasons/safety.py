@@ -16,8 +16,10 @@ from learnetcd.core.tracing import (
     replication,
 )
 from learnetcd.session.ground_truth import GroundTruth
-from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import StartMember
+from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.world import World
+from learnetcd.stage.reasons.disks import EMPTY_DISK
 from learnetcd.stage.reasons.reason import Reason, describe_disabled_rule, join_sentences
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
@@ -80,13 +82,20 @@ def rule_switched(name: str, *, is_on: bool) -> Reason:
     return Reason("rule", f"Without the rule, {consequence}")
 
 
-def violation(span: Span) -> Reason:
+def violation(found: Violation, span: Span) -> Reason:
     """What the invariant checker has found, and what made that possible."""
-    found = world_queries.violations(span.after)[-1]
+    facts = str(found)
+    if not facts.endswith("?"):
+        facts += "."
     for topic in GUARDED:
         if bypass := bypassed_rule(topic, span.causes, span.after):
-            return bypass._replace(topic="violation").given(f"{found}.")
-    return Reason("violation", _culprit(span.after, found.name), "Raft Figure 3").given(f"{found}.")
+            return bypass._replace(topic="violation").given(facts)
+    if isinstance(span.causes[0].decision, StartMember):
+        return EMPTY_DISK._replace(topic="violation").given(facts)
+    culprit = _culprit(span.after, found.name)
+    if not culprit and found.sentence.startswith("tocommit"):
+        culprit = "The leader counts on entries that this member acknowledged, but no longer has."
+    return Reason("violation", culprit, "Raft Figure 3").given(facts)
 
 
 def lost_commit(world: World) -> Reason:

@@ -15,6 +15,7 @@ from learnetcd.core.wire.rpcpb import kv, lease
 from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.session.explain.v3_causes import EARLY_REJECTION_REASONS, is_missing_lease
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.world import World
 from learnetcd.stage.reasons import leases
 from learnetcd.stage.reasons.reason import Reason
 from learnetcd.stage.steps import Step
@@ -48,7 +49,9 @@ V2_REJECTIONS = {
 }
 
 
-def v3_result(record: ClientRecord, request: Message, steps: Iterable[Step]) -> Reason | None:
+def v3_result(
+    record: ClientRecord, request: Message, world: World, steps: Iterable[Step]
+) -> Reason | None:
     """The reason for a successful response; None if the store has nothing particular to add."""
     response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
     header = getattr(response, "header", None)
@@ -56,6 +59,10 @@ def v3_result(record: ClientRecord, request: Message, steps: Iterable[Step]) -> 
     match request, response:
         case kv.PutRequest() as put, _ if put.lease:
             return leases.attached(format_bytes(put.key), put.lease)
+        case kv.PutRequest(key=key, ignore_lease=False), _ if old := _lease_at(
+            world, record.member, key, revision - 1
+        ):
+            return leases.detached(format_bytes(key), old)
         case kv.PutRequest(key=key), _:
             return WRITE.given(f"The put of {format_bytes(key)} has created revision {revision}.")
         case _, kv.DeleteRangeResponse(deleted=deleted):
@@ -69,6 +76,14 @@ def v3_result(record: ClientRecord, request: Message, steps: Iterable[Step]) -> 
             return compacted(compaction.revision)
         case _:
             return _lease_result(request, response)
+
+
+def _lease_at(world: World, member: int, key: bytes, revision: int) -> int:
+    """The lease that a key had at a revision, as far as a member still knows; otherwise 0."""
+    if not world.alive(member):
+        return 0
+    version = world.member(member).v3.store.keys.get(key, revision)
+    return version.lease if version else 0
 
 
 def _lease_result(request: Message, response: Message | None) -> Reason | None:

@@ -155,7 +155,7 @@ class Audit:
                 self.expect(kind, record.has_on_disk(member, entry), beat.caption)
         if beat.topic == "lost-copy":
             self.check_lost_copies(beat)
-        elif beat.topic == "no-quorum":
+        elif beat.topic == "no-quorum" and "may still change" not in beat.why:
             future = record.fork()
             probes = [future.write(member) for member in record.world.alive_ids]
             future.run(2_500)

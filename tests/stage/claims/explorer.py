@@ -61,6 +61,7 @@ class Explorer(Reader):
         self._act(
             "v3 put {at} k=a lease:7",
             "v3 put {at} k=b lease:8",
+            "v3 put {at} k=c",
             "v3 lease {at} keep-alive 7",
             "v3 lease {at} timetolive 7",
             "v3 lease {at} revoke 7",
@@ -84,7 +85,9 @@ class Explorer(Reader):
         )
 
     def fail_disk(self):
-        fault = self.random.choice(("full", "torn", "lying", "lying", "flipped"))
+        fault = self.random.choice(
+            ("full", "torn", "lying", "lying", "flipped", "sound", "slow 300")
+        )
         self._act("disk {at} " + fault)
 
     def disable_rule(self):

@@ -121,6 +121,11 @@ def has_voted(now, voter, whom, term):
     return raft and (raft.vote, raft.term) == (candidate, term)
 
 
+@premise("<member> (?:would )?votes? for <member> in term <number>")
+def grants_vote(now, voter, candidate, term):
+    return now.has("VoteGranted", voter, candidate=candidate, term=term)
+
+
 @premise("<members> rejected <member>")
 def have_rejected(now, voters, candidate):
     return all(now.had("VoteCounted", candidate, voter=one, granted=False) for one in voters)
@@ -131,7 +136,7 @@ def is_elected_by(now, leader, voters):
     return now.has("BecameLeader", leader, voters=tuple(voters))
 
 
-@premise("<member> serves no reads until it commits an entry of term <number>")
+@premise("<member> first has to commit an entry of term <number>")
 def has_not_committed(now, leader, term):
     raft = now.raft(leader)
     return raft and raft.term == term != raft.log.term_at(raft.log.commit_index)
@@ -190,6 +195,11 @@ def disk_lies(now, member):
     return member in now.liars
 
 
+@premise("An fsync takes <word> ms on <members>")
+def disks_are_slow(now, duration, members):
+    return all(f"{min(now.world.machine(one).disk_ms):,}" == duration for one in members)
+
+
 @premise("<member>'s disk is full")
 def disk_is_full(now, member):
     return now.disk_fault(member) == "full"
@@ -233,6 +243,14 @@ def is_learner(now, member):
 def hears_from_a_voter(now, leader):
     voters = now.raft(leader).configuration.voters if now.raft(leader) else ()
     return any(now.has("MatchAdvanced", leader, member=voter) for voter in voters)
+
+
+@premise("Entry <number> may still change which voters <member> counts")
+def has_unapplied_change(now, index, member):
+    raft = now.raft(member)
+    if not raft or not raft.log.applied_index < index <= raft.log.last_index:
+        return False
+    return type(raft.log.entry(index).payload).__name__ == "ConfigChange"
 
 
 @premise("For <member>, a majority is <number> of <members>")
@@ -289,6 +307,13 @@ def has_ttl(now, lease, ttl):
 def is_attached(now, key, lease):
     puts = now.responses("PutResponse")
     return (key.encode(), lease) in [(put.key, put.lease) for put, _ in puts]
+
+
+@premise("detaches <word> from lease <lease>")
+def is_detached(now, key, lease):
+    histories = [store.keys.history(key.encode()) for store in _stores(now)]
+    had_it = any(record.kv.lease == lease for history in histories for record in history)
+    return had_it and is_attached(now, key, 0)
 
 
 @premise("Lease <lease> has expired, was revoked, or was never granted")

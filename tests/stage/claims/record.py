@@ -134,6 +134,8 @@ class Record:
         for member in self.world.member_ids:
             if self.world.machine(member).disk_fault != "sound":
                 self.decide(decisions.FailDisk(member, "sound"))
+            if self.world.machine(member).disk_ms != self.world.setup.disk_ms:
+                self.decide(decisions.SlowDisk(member, *self.world.setup.disk_ms))
             if not self.world.alive(member):
                 self.decide(decisions.Restart(member))
             elif self.world.paused(member):

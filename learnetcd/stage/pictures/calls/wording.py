@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Method, ReadKind
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
@@ -40,7 +42,7 @@ def call_text(call: Call) -> str:
 def describe_member_fault(world: World, member: int) -> str:
     """What is wrong with a member, if anything: `cut off, deposed`."""
     if not world.alive(member):
-        return "down"
+        return "down" if member in world_queries.remaining_ids(world) else "removed"
     troubles = []
     leader = GroundTruth(world).leader
     if world.paused(member):
@@ -91,11 +93,16 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
     return Card((Text(request), source), tone)
 
 
-def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: str) -> str:
+def build_call_caption(
+    client: Actor, call: Call, point: Point | None, trouble: str, world: World
+) -> str:
     """Say what has just happened to a call."""
     bar = (f"call {call.id}",)
     member = f"S{call.record.member}"
-    words = call_text(call) if call.request else describe_request(call.record)
+    words = call_text(call) if call.request else describe_request(call.record, world)
+    match call.record.request:
+        case V3Request(TxnRequest(compare=comparisons)) if comparisons and call.request:
+            words = f"conditional {words}"
     request = Noun(words, "entry", bar)
     if call.is_pending:
         template = "{client} {client:send} {request} to {member}, and {client:wait}."

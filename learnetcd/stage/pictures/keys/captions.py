@@ -204,8 +204,13 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
         case LeaseTimeToLiveResponse(ID=lease, grantedTTL=0), _:
             template = "{who} {who:learn} that there is no lease {lease}."
             return compose(template, who=who, lease=lease_label(lease))
+        case LeaseTimeToLiveResponse(ID=lease, TTL=ttl), _:
+            template = "{who} {who:learn} that lease {lease} has {duration} left."
+            return compose(
+                template, who=who, lease=lease_label(lease), duration=count(ttl, "second")
+            )
         case _, LeaseRevokeRequest(ID=lease):
-            template = "{who} {who:revoke} lease {lease}, which deletes its keys."
+            template = "{who} {who:revoke} lease {lease}, which deletes any keys attached to it."
             return compose(template, who=who, lease=lease_label(lease))
         case _, CompactionRequest(revision=revision):
             template = (
