@@ -8,13 +8,11 @@ never raises an exception: an action that can't be performed leaves an explanati
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import nullcontext, suppress
-from dataclasses import replace
-from functools import cache, partial
 from typing import TYPE_CHECKING
 
-from learnetcd.controller import explanations, speed
+from learnetcd.controller import display, explanations, playback, speed
 from learnetcd.controller.acts import (
     commands,
     faults,
@@ -26,26 +24,23 @@ from learnetcd.controller.acts import (
     stepping,
     what_if,
 )
-from learnetcd.controller.arguments import is_delivery_of, member_name_replacer
+from learnetcd.controller.arguments import is_delivery_of
 from learnetcd.controller.on_call import OnCall
 from learnetcd.controller.score import Score
 from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import (
     ClusterMode,
     PredictionCard,
-    Source,
     ViewState,
 )
 from learnetcd.errors import UserError
 from learnetcd.session.explain.subjects import Explanation
-from learnetcd.session.free_run import RunOutcome
 from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, Narration, PacketView
+from learnetcd.session.views import ClusterView, PacketView
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage import Stage
-from learnetcd.stage.code import code_of_sentence
 from learnetcd.text import count
 
 if TYPE_CHECKING:
@@ -76,18 +71,6 @@ CLUSTER_ACTIONS = {
 """The actions that would affect real members."""
 
 NEW_BRANCH = "Started a new branch: z undoes, B compares."
-
-MAX_SPEED_FRAME_MS = 10_000
-"""The cluster time that passes per frame at the highest speed."""
-
-GOAL_FRAME_MS = 500
-"""The cluster time that passes per frame while real members run until a condition holds."""
-
-NARRATION_STEPS = 60
-"""How many steps the story covers before the current step or the selected sentence."""
-
-SPACE_TIME_STEPS = 60
-"""The maximum number of steps in the space-time diagram."""
 
 
 class Controller:
@@ -125,6 +108,7 @@ class Controller:
         self.notice: str
         self.was_rejected = False
         """Whether the last action was rejected; `notice` gives the reason."""
+        self._rejection = ""
 
         # Playback
         self.is_interactive = False
@@ -281,7 +265,8 @@ class Controller:
             with as_user:
                 ACTIONS[action](self, text)
         except (UserError, OSError) as error:
-            self.notice = _describe_rejection(error, text)
+            self._rejection = _describe_rejection(error, text)
+            self.notice = self._rejection
             self.was_rejected = True
             return
         if self.session is session:
@@ -291,6 +276,11 @@ class Controller:
             prediction.show_next_question(self)
         self._reselect_if_member_is_gone()
         self.refresh_explanation()
+
+    @property
+    def is_showing_rejection(self) -> bool:
+        """Whether `notice` still says why the last action was rejected."""
+        return self.was_rejected and self.notice == self._rejection
 
     def warn_if_simulated_past(self, action: str) -> bool:
         """Warn once that the simulated past won't affect real members; return True if warned."""
@@ -329,144 +319,15 @@ class Controller:
         if self.member not in member_ids:
             self.member = member_ids[0]
 
-    # -- display -----------------------------------------------------------------------------------
+    # -- display and playback ----------------------------------------------------------------------
 
     def view_state(self) -> ViewState:
         """Return the cluster and the user's selections, ready for any user interface to draw."""
-        session = self.session
-        view = self.session.view()
-        narration = self.narration(self._first_narrated_step(view.step), view.step)
-        choices = session.choices()
-        self.cursor = max(0, min(self.cursor, len(choices) - 1))  # the list may have shrunk
-        return ViewState(
-            view=view,
-            choices=choices,
-            narration=narration,
-            since=self.since,
-            landmarks=session.landmarks(),
-            invariants=session.invariants(),
-            branches=session.branches(),
-            explanation=self.explanation,
-            source=self._source_of(narration),
-            card=self.card,
-            watched=self.format_watch_expression(),
-            cluster_mode=self.cluster_mode,
-            member=self.member,
-            selected=self.selected,
-            cursor=self.cursor,
-            running=self.running,
-            space_time=self.space_time,
-            speed=str(self.pace),
-            loading_progress=self.loading_progress,
-            example_commands=session.invitation,
-            notice=self.notice,
-        )
-
-    def _first_narrated_step(self, current_step: int) -> int:
-        """Start the story early enough to include the selected sentence."""
-        earliest = current_step
-        if self.selected is not None and self.selected.kind == "event":
-            earliest = min(earliest, self.selected.index)
-        return max(1, earliest - NARRATION_STEPS)
-
-    def format_watch_expression(self) -> str:
-        """Format the watched expression and its value: `S1.term > 3 = False`."""
-        if not self.expression:
-            return ""
-        try:
-            value = self.session.full().evaluate(self.expression)
-        except UserError:
-            value = "undefined"
-        return f"{self.expression} = {value}"
-
-    def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """Return the story for a range of steps, using the members' configured names."""
-        rename = member_name_replacer(self.session.view().members)
-        sentences = []
-        for sentence in self.session.narration(first_step, last_step):
-            text = rename(sentence.text)
-            if text == sentence.text:
-                sentences.append(sentence)
-            else:
-                sentences.append(replace(sentence, text=text))
-        return tuple(sentences)
-
-    def _source_of(self, narration: Sequence[Narration]) -> Source | None:
-        """The code of the selected sentence, or else of the latest one that has any."""
-        sentences = [sentence for sentence in narration if sentence.source]
-        if not sentences:
-            return None
-        sentence = sentences[-1]
-        for candidate in sentences:
-            if self.selected and candidate.event_id == self.selected.event:
-                sentence = candidate
-        # Finding the code replays a step, so do it only on demand, and only once.
-        code = cache(partial(code_of_sentence, self.session, sentence))
-        return Source(sentence.source, code, sentence.step, sentence.citation)
-
-    def space_time(self) -> tuple[str, ...]:
-        """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
-        from learnetcd.figures.exports import ExportRequest, export  # lazy: not needed to start
-
-        step = self.session.view().step
-        if step == 0 or not isinstance(self.session, Session):
-            return ()
-        first = max(1, step - SPACE_TIME_STEPS)
-        diagram = export(self.session, ExportRequest("text", "space-time", first, step))
-        _title, *rows = diagram.splitlines()
-        return tuple(row for row in rows if row.strip())
-
-    # -- playback ----------------------------------------------------------------------------------
+        return display.build_view_state(self)
 
     def pass_time(self, seconds: float) -> None:
         """Run the cluster for `seconds` of wall-clock time."""
-        if self.goal:
-            self.run_toward_goal()
-            return
-        before = self.session.view()
-        if self.pace.is_unlimited:
-            cluster_ms = MAX_SPEED_FRAME_MS
-        else:
-            cluster_ms = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
-        if cluster_ms > 0:
-            try:
-                self.session.advance(cluster_ms)
-            except UserError as error:  # a real member may fail
-                self.pause()
-                self.notice = str(error)
-                return
-            self.highlight_new_sentences(before)
-        if self.predictions_enabled:
-            prediction.show_next_question(self)
-        if not self.session.choices():
-            self.pause()
-            self.notice = "Nothing can happen, because all members are down."
-
-    def idle_ms(self, view: ClusterView) -> int:
-        """Return the time until the next event, or 0 while a message is in flight."""
-        choices = () if view.packets else self.session.choices()
-        return choices[0].in_ms if choices else 0
-
-    def run_toward_goal(self) -> None:
-        """Run for one frame toward the `goal` condition."""
-        before = self.session.view()
-        try:
-            outcome = self.run_until(self.goal, min(GOAL_FRAME_MS, self.goal_left_ms))
-        except UserError as error:  # a real member may fail
-            self.pause()
-            self.notice = str(error)
-            return
-        self.highlight_new_sentences(before)
-        self.goal_left_ms -= GOAL_FRAME_MS
-        if outcome.came_true or self.goal_left_ms <= 0 or not self.session.choices():
-            self.pause()
-            self.notice = outcome.sentence
-
-    def run_until(self, goal: str, limit_ms: int) -> RunOutcome:
-        """Run until a condition holds, or an event such as `VoteRejected` occurs."""
-        from learnetcd.cluster import breakpoints  # lazy: the events would delay every start
-
-        return breakpoints.run_until(self.session.full(), goal, limit_ms)
+        playback.pass_time(self, seconds)
 
     def pause(self) -> None:
         """Pause the run and move the cursor back to the first choice."""

@@ -7,7 +7,7 @@ import pytest
 from learnetcd.controller.acts.commands import is_command
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.menu import menu_items
-from learnetcd.controller.menu.cluster import TWO_CHANGES_ITEM
+from learnetcd.controller.menu.cluster import QUOTA_ITEM, TWO_CHANGES_ITEM
 from learnetcd.controller.menu.search import find_items
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
@@ -32,7 +32,11 @@ def run(controller, *commands):
 
 def offered(controller):
     items = menu_items(controller)
-    return [item.command for item in items if not item.key and item != TWO_CHANGES_ITEM]
+    return [
+        item.command
+        for item in items
+        if not item.key and item not in (QUOTA_ITEM, TWO_CHANGES_ITEM)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -123,3 +127,9 @@ def test_a_bad_command_changes_nothing(command):
     controller.do("more", command)
     assert controller.was_rejected
     assert controller.session.digest() == digest
+
+
+def test_a_learner_is_called_one_before_it_has_received_the_log():
+    controller = with_leader()
+    run(controller, "learner S4", "isolate S4", "run 100 ms")
+    assert find_items("crash S4", menu_items(controller))[0].text == "crash the learner S4"

@@ -48,6 +48,10 @@ def test_a_distant_expiry_takes_several_presses_that_can_each_be_undone():
     assert stage.back().beat.last == first.beat.last
 
 
+def test_a_skip_that_ends_before_the_expiry_says_how_much_time_is_left():
+    assert "lease 1 expires within" in stage_after("raft", "lease grant 40").next().beat.why
+
+
 def test_next_stops_at_each_expiry():
     stage = stage_after("store", "lease grant 3", "lease grant 6")
     stage.next()

@@ -14,6 +14,7 @@ from tests.stage.claims.record import Record
 from tests.stage.test_captions import WRITTEN, play
 
 LEASED = "v3 lease S1 grant 2 id:7; v3 put S1 k=1 lease:7"
+CREATE = "v3 txn S1 if version(k)=0 then put k=1"
 LYING = "disk S1 lying; partition 12|3; put S1 x=1; run 100 ms"
 LEARNER = "change S1 +S4 learner; start S4; run 500 ms; partition 14|23; put S1 x=1"
 S3_BEHIND = "partition 12|3; put S1 x=2; run 100 ms; crash S1; heal"
@@ -31,6 +32,8 @@ def find(stage, words):
         ("v3 txn S1 if version(x)=0 then put x=1", "comparison fails", "the version of x is 1"),
         ("v3 compact S1 2; settle; v3 get S1 x revision:1", "compact", "before revision 2"),
         ("crash S1; put S1 x=1", "is down", "connection was refused"),
+        ("disk S2 full; crash S2; disk S2 sound", "works again", "until it is restarted"),
+        ("skew S2 500", "clock", "its own clock"),
     ],
 )
 def test_a_response_has_the_reason_for_its_result(picture, script, caption, reason):
@@ -48,6 +51,10 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         (LEARNER, "a learner does not count", "a majority is 2 of S1, S2 and S3"),
         ("crash S3; change S1 +S4", "no majority is left", "a majority is 3 of 4"),
         (f"{LEARNER}; heal; run 500 ms; change S1 +S4", "applies promote S4", "is 3 of S1"),
+        (f"{LEASED}; v3 put S1 k=2", "applies put k=2", "detaches k from lease 7"),
+        (f"{CREATE}; {CREATE}", "executes transaction 2", "A comparison fails"),
+        ("crash S2; disk S3 slow 400; put S1 x=1", "sends put x=1", "400 ms on S3"),
+        ("lose disk S2; start S2; run 200 ms", "impossible state", "no longer has"),
         ("transfer S1 S2", "take over", "TimeoutNow"),
         (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
         (f"{LEARNER}; settle; time out S4", "does not start", "voter"),
@@ -103,7 +110,35 @@ def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_name
 
 
 def test_a_written_caption_that_names_no_event_has_no_reason():
-    assert find(Stage.open("reordered-acks"), "arrives last").why == ""
+    stage = Stage.open("reordered-acks")
+    history = stage.session.history
+    captions = tuple(replace(caption, why="") for caption in history.storyboard.captions)
+    history.storyboard = replace(history.storyboard, captions=captions)
+    assert find(stage, "arrives last").why == ""
+
+
+def test_a_removed_member_is_in_no_partition_and_has_no_mark():
+    stage = play(f"{WRITTEN}; disk S3 lying; change S1 -S3; run 3 s; partition 12|3")
+    beat = stage.view().beat
+    assert "S3" not in beat.caption
+    assert beat.after.marks == ()
+
+
+def test_a_promotion_has_that_name_on_its_card():
+    stage = play(f"{WRITTEN}; change S1 +S4 learner; start S4; settle; change S1 +S4; settle")
+    assert stage.view().beat.after.clients[-1].request == "promote S4"
+    assert "promote S4" in stage.show("member").beat.board.description
+
+
+def test_a_violation_is_captioned_as_itself_after_commits_have_conflicted():
+    stage = Stage.open("figure-8")
+    stage.seek(len(stage.view().stops) - 1)
+    for command in ("rule vote-memory off", "crash S2", "restart S2"):
+        stage.session.act(command)
+    beat = stage.view().beat
+    assert "committed different entries" in beat.after.violation
+    assert "vote" in beat.caption
+    assert "vote" in beat.why
 
 
 def test_a_pre_candidate_is_ignored_by_a_member_that_hears_the_leader():

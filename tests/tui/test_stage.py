@@ -19,6 +19,7 @@ from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.geometry import member_boxes
 from learnetcd_tui.stage.network import draw_network
+from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.screen import TEXT_ROWS
 from learnetcd_tui.stage.state import StageState, duration_s
 from learnetcd_tui.theme import style_of
@@ -406,3 +407,32 @@ def test_the_scrubber_tells_a_rewound_crash_from_one_that_has_happened(switch: s
     assert " S2 crashes" in labels
     labels = press(on_stage(), f"{crash} left {switch}").splitlines()[-2]
     assert "(S2 crashes)" in labels
+
+
+def in_menu(text):
+    return ["slash", *("space" if letter == " " else letter for letter in text), "enter"]
+
+
+def test_a_long_command_from_the_menu_replays_its_main_beats():
+    session = Session(new_cluster())
+    player = Player(Controller(session))
+    player.run_command("run 4000 ms")
+    kinds = [player.state().view.beat.kind]
+    while player.tick(60):
+        kinds.append(player.state().view.beat.kind)
+    assert kinds.index("timeout") < kinds.index("elected")
+    assert player.state().view.beat.last == session.view().step
+    assert "←" in player.controller.notice
+
+
+def test_why_after_a_rejected_command_is_about_that_command():
+    app = on_stage()
+    text = play(app, "right", *in_menu("restart S1"), "question_mark")
+    assert "Nothing happened. S1" in text
+    assert not state_of(app).shows_why
+
+
+def test_a_search_for_the_quota_opens_its_incident():
+    app = on_stage()
+    play(app, *in_menu("quota"))
+    assert app.controller.on_call

@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from string import ascii_uppercase
 
+from learnetcd.controller import display
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
 from learnetcd.controller.lists import LISTS
@@ -119,7 +120,7 @@ def print_changes(controller: Controller, before: ClusterView, emit: Callable[[s
     """Print the sentences for the new steps, the state lines, and the controller's notice."""
     view = controller.session.view()
     if view.step > before.step and view.branch == before.branch:
-        for narration in controller.narration(before.step + 1, view.step):
+        for narration in display.narrate(controller, before.step + 1, view.step):
             emit(with_citation(narration))
         print_state(controller, emit)
     elif (view.step, view.branch) != (before.step, before.branch):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from learnetcd.controller import playback
 from learnetcd.controller.arguments import parse_number
 from learnetcd.errors import UserError
 from learnetcd.simulator.step_sizes import StepSize
@@ -92,10 +93,10 @@ def until(controller: Controller, text: str) -> None:
     controller.pause()
     session = controller.session.full()
     if not (controller.is_interactive and session.is_live):
-        controller.notice = controller.run_until(text, MAX_WAIT_MS).sentence
+        controller.notice = playback.run_until(controller, text, MAX_WAIT_MS).sentence
         return
     # Real members run toward the goal frame by frame, so that the interface stays responsive.
-    outcome = controller.run_until(text, limit_ms=0)  # it may be invalid, or hold already
+    outcome = playback.run_until(controller, text, limit_ms=0)  # it may be invalid, or hold already
     if outcome.came_true:
         controller.notice = outcome.sentence
         return

@@ -54,4 +54,5 @@ def _command_items(session: Session, key: str) -> Iterator[MenuItem]:
     yield network.unreliable_network_item(world)
     yield from cluster.leader_items(world)
     yield cluster.TWO_CHANGES_ITEM
+    yield cluster.QUOTA_ITEM
     yield from cluster.setting_items(world, session.rules())

@@ -29,6 +29,16 @@ TWO_CHANGES_ITEM = MenuItem(
     needs_simulation=True,
 )
 
+QUOTA_ITEM = MenuItem(
+    Group.DISK,
+    "on-call-no-space",
+    "handle a database that has exceeded its quota",
+    "quota NOSPACE alarm",
+    detail="This opens an incident with a small quota, and keeps your run as a branch.",
+    is_listed=False,
+    needs_simulation=True,
+)
+
 
 def request_items(world: World, member: int, api: str, key: str) -> Iterator[MenuItem]:
     """Example requests to a member, for the key that the user has used last."""

@@ -281,8 +281,18 @@ class Commands:
     def do_menu(self, filter_name: str = "") -> None:
         """Open the menu of what is possible now."""
         self.ui.overlay = MenuOverlay(
-            self.controller, self._press_menu_key, filter_name, on_stage=self.ui.is_stage_shown
+            self.controller,
+            self._press_menu_key,
+            self._run_menu_command,
+            filter_name,
+            on_stage=self.ui.is_stage_shown,
         )
+
+    def _run_menu_command(self, command: str) -> None:
+        if self.ui.is_stage_shown:
+            self.ui.player.run_command(command)
+        else:
+            self.controller.do("more", command)
 
     def _press_menu_key(self, item: MenuItem) -> None:
         assert item.key is not None

@@ -17,7 +17,7 @@ from learnetcd_tui.app.state import UiState
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.overlays.list_overlay import ListOverlay
 from learnetcd_tui.panes import start
-from learnetcd_tui.stage import tour
+from learnetcd_tui.stage import hints, tour
 from learnetcd_tui.stage.keys import footer_keys, selection_keys
 
 TOUR = "tour"
@@ -102,7 +102,9 @@ class StageInput:
     def _cycle_explanation(self, *, is_explaining: bool) -> None:
         """Handle `?`: explain the beat, and then show its code. Inspect explains a selection."""
         player = self.ui.player
-        if player.shows_why and not player.shows_code:
+        if self.controller.is_showing_rejection and not (player.shows_why or is_explaining):
+            self.controller.notice = hints.REJECTED.format(self.controller.notice)
+        elif player.shows_why and not player.shows_code:
             player.shows_why = False
             player.shows_code = True
         elif is_explaining or player.shows_why:

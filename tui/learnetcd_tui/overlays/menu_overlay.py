@@ -20,6 +20,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.controller.lists import LISTS
 from learnetcd.controller.menu import FILTERS, menu_items
+from learnetcd.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.controller.menu.search import explain_no_match, find_items, similar_items
 from learnetcd.core.tracing import member_name
@@ -61,14 +62,19 @@ class MenuOverlay:
         self,
         controller: Controller,
         press: Callable[[MenuItem], None],
+        run: Callable[[str], None],
         filter_name: str,
         *,
         on_stage: bool,
     ) -> None:
-        """Show all groups, or those of one of the `FILTERS`. `press` presses an item's key."""
+        """Show all groups, or those of one of the `FILTERS`.
+
+        `press` presses an item's key, and `run` runs its command.
+        """
         controller.pause()
         self.controller = controller
         self.press = press
+        self.run = run
         self.filter_name = filter_name
         items = menu_items(controller) + (STAGE_ITEMS if on_stage else INSPECT_ITEMS)
         # A search shows each action on the selected member before those on other members.
@@ -112,10 +118,12 @@ class MenuOverlay:
             if controller.session.view().scene == membership.SCENE:
                 _, safe_branch = membership.branch_names(controller)
                 return comparison_overlay(safe_branch, controller)
+        elif item is QUOTA_ITEM:
+            controller.do("play", item.command)
         elif item.command in DISK_FAULTS:
             controller.do("fail_disk", item.command)
         else:
-            controller.do("more", item.command)
+            self.run(item.command)
         return None
 
     def _search(self, typed: str) -> list[MenuItem]:

@@ -5,7 +5,7 @@ this package only draws and animates them.
 
 Modules, in reading order: `state`, `grid`, `geometry`, `members`, `partition`, `network`, `logs`,
 `log_grid`, `board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);
-`tour`, `player`, `keys` (behavior);
+`tour`, `hints`, `key_defaults`, `player`, `keys` (behavior);
 `data_files` (the stage for a real member's files);
 `film` (a run without a session);
 `console` (the etcdctl prompt), `file_editor`, `on_call` (an incident).

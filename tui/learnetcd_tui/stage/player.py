@@ -1,27 +1,27 @@
 """The player: it moves the controller's session from beat to beat and times the animation.
 
 A key takes effect at once. The animation only shows how the cluster got there, and the next key
-cuts it short. During *play*, the beats follow each other without a key. A command at the prompt may
-span many beats, and a *replay* then shows the last few of them.
+cuts it short. During *play*, the beats follow each other without a key. A command may span
+many beats, and a *replay* then shows a few of them.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.acts import prediction, what_if
-from learnetcd.controller.controller import CLUSTER_ACTIONS, Controller
-from learnetcd.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import Key
 from learnetcd.controller.on_call import OnCall
 from learnetcd.errors import UserError
-from learnetcd.session import table_runs
 from learnetcd.session.session import Session
+from learnetcd.session.views import ClusterView
 from learnetcd.stage import Beat, Member, Stage, StageView, Stop
+from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage import tour
+from learnetcd_tui.stage import hints, key_defaults
 from learnetcd_tui.stage.code import scrolled
 from learnetcd_tui.stage.state import StageState, duration_s
 
@@ -40,13 +40,10 @@ MIN_REPLAYED_MS = 1000
 REPLAY_READING_S = 1.0
 MAX_REPLAYED_BEATS = 4
 
-SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
+DETAILS = MINOR_KINDS | {"vote", "stored", "sync", "lost"}
+"""The kinds of beat that a replay leaves out first."""
 
-END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
-AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table."
-LEFT_SCENE = "This run has left the scene's story. Press {}."
-MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
-PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
+SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
 
 
 class Player:
@@ -173,7 +170,7 @@ class Player:
         if self.is_touring and self.selected is None:
             controller.follows_leader = True  # as the tour's hints assume
         if controller.follows_leader and not is_guided:
-            controller.member = self._default_member().id
+            controller.member = key_defaults.default_member(self._members())
 
     def _update_left_scene_at(self, view: StageView) -> None:
         if not view.has_left_scene or self.open_console:  # the prompt covers the hint
@@ -190,7 +187,7 @@ class Player:
             view,
             hint=hint,
             selected_member=0 if self.controller.follows_leader else self.controller.member,
-            target_member=self._target_member(),
+            target_member=key_defaults.target_member(self.controller, self._members()),
             hides_future=is_guided,
             is_live=session.is_live,
             is_read_only=not isinstance(session, Session),
@@ -261,7 +258,7 @@ class Player:
 
     def _play_duration_s(self, beat: Beat) -> float:
         """How long play stays on a beat, as measured by `_elapsed_s`."""
-        if self.controller.session.is_live and _has_waiting_client(beat):
+        if self.controller.session.is_live and hints.has_waiting_client(beat):
             return HURRIED_S * self._speed  # the same real time at every speed
         return duration_s(beat) + READING_S
 
@@ -271,51 +268,16 @@ class Player:
         """The hint that the run has left its scene. It lasts two beats once the prompt closes."""
         if self._left_scene_at is None or view.number > self._left_scene_at + 1:
             return ""
-        session = self.controller.session
-        if session.script():
-            return LEFT_SCENE.format("r to restart the scene")
-        if len(session.branches()) > 1:
-            return LEFT_SCENE.format("B to return to its branch")
-        return ""
+        return hints.left_scene_hint(self.controller.session)
 
     def _hint(self, view: StageView) -> str:
-        session = self.controller.session
-        if view.beat.caption.startswith(table_runs.QUESTION):
-            return AT_TABLE
-        if view.title == table_runs.HEADING:
-            return ""
-        if self.is_touring and not session.view().scene:
-            return tour.next_tour_hint(view.beat.after)
-        if self._has_stepped_to_end and session.view().scene:
-            return END_OF_SCENE
-        if not isinstance(session, Session):
-            hint = "These servers run on their own. Press I for their events."
-            return hint if session.is_live else ""
-        if session.is_live:
-            return self._live_hint(session, view.beat)
-        if view.number == 0:
-            if view.at_end and session.script():
-                return "Press r to load this scene's script, or → to let the cluster run."
-            return "Press → to start, / to search all actions, or s for scenes and lessons."
-        return ""
-
-    def _live_hint(self, session: Session, beat: Beat) -> str:
-        frame = beat.after
-        if _has_waiting_client(beat):
-            waiting = session.countdown or "A client is waiting."
-            return waiting if self.is_playing else f"{waiting} Press → to step its request."
-        if session.background:
-            if not any(member.role == "leader" and member.up for member in frame.members):
-                return "Without a leader, all requests wait. Press → to continue."
-            if frame.clients:
-                return "Press ← to step back through this write, with no time limit."
-        elif session.abandoned_request:
-            advice = MORE_TIME if self.is_playing else PLAY_FIRST
-            return f"{session.abandoned_request}\n{advice}"
-        if session.invitation and not frame.clients:
-            gap = "\n" if session.background else " "  # so that the command can be copied whole
-            return f"In another terminal:{gap}{session.invitation[0]}"
-        return ""
+        return hints.next_action_hint(
+            self.controller.session,
+            view,
+            is_touring=self.is_touring,
+            is_playing=self.is_playing,
+            has_stepped_to_end=self._has_stepped_to_end,
+        )
 
     # --- moving ---------------------------------------------------------------------------------
 
@@ -355,18 +317,39 @@ class Player:
 
     def run_line(self, line: str) -> None:
         """Type a line at the prompt. If it waits for a second or more, replay that wait."""
-        timeline = self.controller.session.full().history.timeline
-        step = timeline.step
-        started_at = timeline.world.now
-        if not self.move(lambda: self.controller.prompt.enter(line)) or self.controller.on_call:
+        before = self.controller.session.view()
+        if self.move(lambda: self.controller.prompt.enter(line)) and not self.controller.on_call:
+            self._replay_since(before)
+
+    def run_command(self, command: str) -> None:
+        """Run a command from the menu. If it spans several beats, replay them, and say so."""
+        controller = self.controller
+        before = controller.session.view()
+        controller.do("more", command)
+        if controller.was_rejected or controller.on_call or controller.session.is_live:
             return
+        self._replay_since(before)
         view = self.stage.view()
-        self._animates_next = view.beat.first > step
-        if self.animates and timeline.world.now - started_at >= MIN_REPLAYED_MS:
-            beats = self.stage.beats(view.number - MAX_REPLAYED_BEATS, view.number - 1)
-            self._replay = [
-                beat for beat in beats if beat.first > step and beat.kind != "heartbeat"
-            ]
+        earlier = [stop for stop in view.stops[: view.number] if stop.step > before.step]
+        if earlier and not controller.notice:
+            controller.notice = hints.MANY_BEATS
+
+    def _replay_since(self, before: ClusterView) -> None:
+        """Queue the main beats of a command, if it has taken a while."""
+        view = self.stage.view()
+        self._animates_next = view.beat.first > before.step
+        if not self.animates or view.beat.after.now_ms - before.now_ms < MIN_REPLAYED_MS:
+            return
+        stops = view.stops
+        numbers = [
+            number
+            for number in range(1, view.number)
+            if stops[number - 1].step >= before.step and stops[number].kind != "heartbeat"
+        ]
+        numbers.sort(key=lambda number: stops[number].kind not in DETAILS)
+        self._replay = []
+        for number in sorted(numbers[-MAX_REPLAYED_BEATS:]):
+            self._replay += self.stage.beats(number, number)
 
     def skip_replay(self) -> None:
         """Show the end of the latest command at once."""
@@ -457,84 +440,13 @@ class Player:
         self.select(targets[index % len(targets)])
 
     def prepare_key_defaults(self, key: Key) -> Key:
-        """Aim a key at a member for which it makes sense, and give its prompt a default."""
-        members = self._members()
-        self._aim_at_visible_target(key.action)
-        name = self.stage.view().beat.after.name(self.controller.member)
-        if key is KEYS_BY_NAME["P"]:
-            return _with_default_write(key, name, self._highest_value_of_x() + 1)
-        if key.action in ("get", "compare_reads"):
-            return replace(key, prompt=key.prompt.replace("the selected member", name))
-        if key is KEYS_BY_NAME["C"] and len(members) > 1:
-            return _with_default_partition(key, self.controller.member, members)
-        return key
-
-    def _aim_at_visible_target(self, action: str) -> None:
-        """Make the controller's selections agree with those that the stage shows."""
+        """Aim a key at what the stage shows as selected, and give its prompt a default."""
         controller = self.controller
         if controller.selected_packet and not self.has_selected_message:
             controller.selected = None
-        if action in CLUSTER_ACTIONS:
-            controller.member = self._target_member()
-        suitable = _suitable_members(action, self._members())
-        may_redirect = controller.follows_leader or action == "restart"  # the footer names whom
-        if suitable and controller.member not in suitable and may_redirect:
-            controller.member = suitable[0]
-            controller.follows_leader = True
-
-    def _target_member(self) -> int:
-        """The member that keys act on, which is running unless the user has selected it."""
-        running = [member.id for member in self._members() if member.up]
-        if self.controller.follows_leader and self.controller.member not in running:
-            return self._default_member().id
-        return self.controller.member
-
-    def _default_member(self) -> Member:
-        """Return the latest leader, or else preferably a running member of the cluster."""
-        members = self._members()
-        return max(
-            members,
-            key=lambda member: (
-                member.role == "leader",
-                member.up,
-                not member.membership,
-                member.term,
-            ),
-        )
+        key_defaults.aim(controller, key.action, self._members())
+        return key_defaults.with_default(key, controller, self._members())
 
     def _members(self) -> tuple[Member, ...]:
         frame = (self._last_view or self.stage.view()).beat.after
         return tuple(member for member in frame.members if member.has_started)
-
-    def _highest_value_of_x(self) -> int:
-        highest = 0
-        for client in self.controller.session.view().clients:
-            if match := re.match(r"put x=(\d{1,9}) ", client.text):
-                highest = max(highest, int(match[1]))
-        return highest
-
-
-def _suitable_members(action: str, members: tuple[Member, ...]) -> list[int]:
-    """Return the members that an action prefers. Most actions prefer none."""
-    if action == "restart":
-        crashed = [member.id for member in members if member.status == "crashed"]
-        return crashed or [member.id for member in members if not member.up]
-    if action == "time_out":
-        return [member.id for member in members if member.timer is not None]
-    return []
-
-
-def _with_default_write(key: Key, member_name: str, value: int) -> Key:
-    write = f"x={value}"
-    prompt = f"put at {member_name}: type key=value, or just Enter for {write}"
-    return replace(key, argument=write, prompt=prompt)
-
-
-def _with_default_partition(key: Key, isolated: int, members: tuple[Member, ...]) -> Key:
-    others = "".join(str(member.id) for member in members if member.id != isolated)
-    prompt = f"type groups such as 1|23, or just Enter to isolate S{isolated}"
-    return replace(key, argument=f"{isolated}|{others}", prompt=prompt)
-
-
-def _has_waiting_client(beat: Beat) -> bool:
-    return any(client.state == "waiting" for client in beat.after.clients)

@@ -1,0 +1,79 @@
+"""Hints: the line below the caption that says what the user can do next."""
+
+from __future__ import annotations
+
+from learnetcd.session import table_runs
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.session import Session
+from learnetcd.stage import Beat, StageView
+from learnetcd_tui.stage import tour
+
+END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
+AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table."
+LEFT_SCENE = "This run has left the scene's story. Press {}."
+MANY_BEATS = "Several things happened. Press ← to step back through them."
+REJECTED = "Nothing happened. {} Press ? again to explain the step above."
+MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
+PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
+
+
+def left_scene_hint(session: ReadableSession) -> str:
+    """How to get back to the scene that a run has left."""
+    if session.script():
+        return LEFT_SCENE.format("r to restart the scene")
+    if len(session.branches()) > 1:
+        return LEFT_SCENE.format("B to return to its branch")
+    return ""
+
+
+def next_action_hint(
+    session: ReadableSession,
+    view: StageView,
+    *,
+    is_touring: bool,
+    is_playing: bool,
+    has_stepped_to_end: bool,
+) -> str:
+    """What the user could do next; "" if that needs no hint."""
+    if view.beat.caption.startswith(table_runs.QUESTION):
+        return AT_TABLE
+    if view.title == table_runs.HEADING:
+        return ""
+    if is_touring and not session.view().scene:
+        return tour.next_tour_hint(view.beat.after)
+    if has_stepped_to_end and session.view().scene:
+        return END_OF_SCENE
+    if not isinstance(session, Session):
+        hint = "These servers run on their own. Press I for their events."
+        return hint if session.is_live else ""
+    if session.is_live:
+        return _live_hint(session, view.beat, is_playing=is_playing)
+    if view.number == 0:
+        if view.at_end and session.script():
+            return "Press r to load this scene's script, or → to let the cluster run."
+        return "Press → to start, / to search all actions, or s for scenes and lessons."
+    return ""
+
+
+def _live_hint(session: Session, beat: Beat, *, is_playing: bool) -> str:
+    frame = beat.after
+    if has_waiting_client(beat):
+        waiting = session.countdown or "A client is waiting."
+        return waiting if is_playing else f"{waiting} Press → to step its request."
+    if session.background:
+        if not any(member.role == "leader" and member.up for member in frame.members):
+            return "Without a leader, all requests wait. Press → to continue."
+        if frame.clients:
+            return "Press ← to step back through this write, with no time limit."
+    elif session.abandoned_request:
+        advice = MORE_TIME if is_playing else PLAY_FIRST
+        return f"{session.abandoned_request}\n{advice}"
+    if session.invitation and not frame.clients:
+        gap = "\n" if session.background else " "  # so that the command can be copied whole
+        return f"In another terminal:{gap}{session.invitation[0]}"
+    return ""
+
+
+def has_waiting_client(beat: Beat) -> bool:
+    """Whether a request has no response at the end of a beat."""
+    return any(client.state == "waiting" for client in beat.after.clients)
