@@ -131,7 +131,7 @@ def test_a_promotion_has_that_name_on_its_card():
 
 
 def test_a_violation_is_captioned_as_itself_after_commits_have_conflicted():
-    stage = Stage.open("figure-8")
+    stage = Stage.open("fig8")
     stage.seek(len(stage.view().stops) - 1)
     for command in ("rule vote-memory off", "crash S2", "restart S2"):
         stage.session.act(command)

@@ -30,7 +30,7 @@ TWO_CHANGES_ITEM = MenuItem(
 )
 
 QUOTA_ITEM = MenuItem(
-    Group.DISK,
+    Group.VIEWS,
     "on-call-no-space",
     "handle a database that has exceeded its quota",
     "quota NOSPACE alarm",

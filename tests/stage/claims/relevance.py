@@ -73,7 +73,7 @@ CONCERNS = [
     Concern("data directory holds", "data directory|machine is lost", "LoseData"),
     Concern("A backup is", "saved|restored", "SaveBackup RestoreBackup"),
     Concern("Forcing a new cluster", "removes all other", "ForceNewCluster"),
-    Concern("by its own clock", "clock", "Skew"),
+    Concern("measures time by", "clock", "Skew"),
     Concern("A closed gate", "gate", "HoldGate OpenGate"),
     Concern("may lose any message", "los[et]", "LoseNext"),
     Concern("durable only after fsync", "sync|to its WAL"),
