@@ -47,7 +47,7 @@ def ranges(samples: Mapping[float, Sequence[float]], label: str, style: str = "o
     (line,) = pyplot.plot(xs, [mean(samples[x]) for x in xs], style, label=label)
     lows = [min(samples[x]) for x in xs]
     highs = [max(samples[x]) for x in xs]
-    pyplot.vlines(xs, lows, highs, color=line.get_color(), alpha=0.4, linewidth=4)
+    pyplot.vlines(xs, lows, highs, color=line.get_color(), alpha=0.35, linewidth=12)
 
 
 def threshold(label: str, *, x: float | None = None, y: float | None = None) -> None:
