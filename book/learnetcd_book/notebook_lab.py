@@ -38,7 +38,7 @@ EXTRA_PACKAGES = {
 """The additional packages that a cluster widget needs, with their dependencies."""
 KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"
 NEEDS_INSTALLATION = "*This code cannot run in a browser. To run it, use `learnetcd lab`.*"
-STORED_PLOT = "*This plot shows the chapter's settings. To draw your own, use `learnetcd lab`.*"
+ONLY_OUTPUT = "*This shows the chapter's original settings. To redraw it, use `learnetcd lab`.*"
 STORED_OUTPUT = "*With the chapter's original settings, it shows:*"
 
 
@@ -95,7 +95,7 @@ def browser_cell(cell: dict[str, Any]) -> dict[str, Any]:
         return cell
     blocks = [f"```python\n{cell['source']}\n```", NEEDS_INSTALLATION]
     if Cell(cell["source"]).is_collapsed:
-        blocks = [STORED_PLOT]
+        blocks = [ONLY_OUTPUT]
     elif cell["outputs"]:
         blocks.append(STORED_OUTPUT)
     for output in cell["outputs"]:

@@ -4,7 +4,6 @@ import json
 import linecache
 from contextlib import chdir
 from dataclasses import dataclass, field
-from unittest.mock import patch
 
 from matplotlib import pyplot
 
@@ -56,10 +55,7 @@ def stored_code(chapter):
 def run_written_cell(cell, names):
     """Return the output that would be stored, and also create the widgets that it leaves out."""
     output = run_cell(cell, names)
-    if cell.is_interactive:
-        with patch.object(pyplot, "show", pyplot.close):  # as in Jupyter
-            run(cell.code, names)
-    elif last_line := SHOW_PICTURE.search(cell.code):
+    if last_line := SHOW_PICTURE.search(cell.code):
         run(last_line[0], names)
     return output
 

@@ -2,31 +2,56 @@
 
 import re
 import sys
+from html import escape
 
 import graphviz
 import pytest
 
+from learnetcd.figures.figure import Figure
 from learnetcd_book.notebook_lab import browser_cell, join_lines
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell
-from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter import notebook, plots
 from learnetcd_lessons.jupyter.dot_program import provide_dot
+from learnetcd_lessons.jupyter.plot_output import Plot
+from learnetcd_lessons.jupyter.plot_slider import slider
 from learnetcd_lessons.terminal import messages, output
 from learnetcd_lessons.terminal.cell_runner import run_cells
 
 REPLICATION = chapter_by_number(5)
 
 
-def test_every_plot_labels_its_axes():
-    plots = [
-        result.text
-        for chapter in chapters()
-        for cell, result in output.stored_outputs(chapter).items()
-        if cell.imports("matplotlib") and not cell.is_interactive
-    ]
-    assert len(plots) > 10
-    for text in plots:
-        assert re.fullmatch(r"A plot of \w.+ against \w.+\.", text)
+def test_every_plot_has_a_threshold_and_its_finding_as_alt_text():
+    numbers = []
+    for chapter in chapters():
+        for cell, result in output.stored_outputs(chapter).items():
+            if cell.imports("matplotlib"):
+                numbers.append(chapter.number)
+                assert "plots.threshold(" in cell.code
+                assert re.fullmatch(r"\w.+\. A plot of \w.+ against \w.+\.", result.text)
+                (stored,) = notebook.written_cell(cell, result)["outputs"]
+                assert f'alt="{escape(result.text)}"' in "".join(stored["data"]["text/html"])
+    assert numbers == [3, 5, 6, 8, 9, 10, 12, 15, 16]
+
+
+def test_a_plain_matplotlib_cell_is_drawn_too():
+    cell = Cell("import matplotlib.pyplot as plt\nplt.xlabel('a')\nplt.ylabel('b')\nplt.show()")
+    assert run_cells([cell])[cell].text == "A plot of b against a."
+
+
+@pytest.mark.parametrize(("hits", "interval"), [(0, (0, 27.75)), (5, (23.66, 76.34))])
+def test_the_confidence_interval_is_wilsons(hits, interval):
+    trials = [number < hits for number in range(10)]
+    assert plots.confidence_interval(trials) == pytest.approx(interval, abs=0.01)
+
+
+def test_a_slider_redraws_its_plot_and_its_still():
+    widget = slider(
+        lambda size: Plot(Figure("<svg/>", f"{size} members")), "size", [3, 5], 3
+    ).widget
+    widget.slider.value = 5
+    assert 'alt="5 members"' in widget.children[1].value
+    assert 'alt="5 members"' in widget.still()[1]
 
 
 def test_stored_outputs_are_ignored_once_a_cell_changes(monkeypatch):
@@ -38,18 +63,19 @@ def test_stored_outputs_are_ignored_once_a_cell_changes(monkeypatch):
 
 def test_without_matplotlib_only_the_plot_is_missing(monkeypatch):
     monkeypatch.setitem(sys.modules, "matplotlib.pyplot", None)
-    cells = output.code_cells(REPLICATION)
+    cells = [Cell("x = 1"), Cell("import matplotlib.pyplot as plt"), Cell("x")]
     assert list(run_cells(cells)) == [cell for cell in cells if not cell.is_plot] != cells
 
 
 def test_the_terminal_shows_the_numbers_without_the_plotting_code():
     text = messages.chapter_text(REPLICATION, None)
-    assert re.search(r"write with 2 slow \(ms\): \[\d+", text)
+    assert re.search(r"\{0: \d+, 1: \d+", text)
+    assert "A write waits only for the fastest majority" in text
     assert "matplotlib" not in text
 
 
 def test_a_browser_gets_the_stored_plot_instead_of_a_cell_that_would_fail():
-    computing, plotting, _ = [
+    _, computing, plotting, *_ = [
         browser_cell(join_lines(cell) | {"id": "cell"})
         for part in output.code_cells(REPLICATION)
         for cell in notebook.part_cells(REPLICATION, part)

@@ -6,21 +6,24 @@
 import re
 import shutil
 from functools import cache
-from itertools import pairwise
+from math import inf
+from pathlib import Path
 from statistics import mean, median
 
 import pytest
 
-from learnetcd import events
+from learnetcd import Cluster
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.cell_runner import run, run_cell, run_plot
+from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
-from tests.lessons.notebook_runs import run_notebook
+from tests.lessons.notebook_runs import NotebookRun, run_notebook
 from tests.tiers import IS_LONG
 
 OTHER_SEEDS = 5 if IS_LONG else 0
+PAPER_MEDIAN_MS = 287
+PAPER_WORST_MS = 513
 WITH_CELLS = [chapter.number for chapter in chapters() if code_cells(chapter)]
 
 
@@ -37,21 +40,47 @@ def notebook_run(lessons_dir):
 
 @cache
 def run_with_other_seeds(number, offset):
-    """Run a chapter's cells with `offset` added to their seeds, and return their names."""
-    names = {}
+    """Run a chapter's cells with `offset` added to their seeds."""
+    run = NotebookRun()
     for cell in code_cells(chapter_by_number(number)):
         code = re.sub(r"seed=1\b", f"seed={1 + offset}", cell.code)
-        code = re.sub(r"seeds = range\((\d+)\)", rf"seeds = range({offset}, {offset} + \1)", code)
-        if not cell.is_plot:
-            run_cell(Cell(code), names)
-    return names
+        code = re.sub(r"seeds ?= ?range\((\d+)\)", rf"seeds=range({offset}, {offset} + \1)", code)
+        if not cell.is_collapsed:
+            run.outputs[cell] = run_cell(Cell(code), run.names)
+    return run
+
+
+def suggestions(chapter):
+    return {part.name: part for part in chapter.body() if isinstance(part, Suggestion)}
+
+
+class Results:
+    """The variables and outputs of one run of a chapter."""
+
+    def __init__(self, number, run):
+        self.chapter = chapter_by_number(number)
+        self.run = run
+
+    def __getitem__(self, variable):
+        return self.run.names[variable]
+
+    def printed(self, position):
+        return self.run.outputs[code_cells(self.chapter)[position]].text
+
+    def tried(self, name):
+        return self.run.outputs[suggestions(self.chapter)[name].cell]
+
+    def numbers(self, name):
+        """The numbers in each line of a suggestion's output."""
+        lines = self.tried(name).text.splitlines()
+        return [[float(word) for word in re.findall(r"\d+|\binf\b", line)] for line in lines]
 
 
 @pytest.fixture(params=range(0, 1000 * OTHER_SEEDS + 1, 1000))
 def results(request, notebook_run):
     if request.param == 0:
-        return lambda number: notebook_run(number).names
-    return lambda number: run_with_other_seeds(number, request.param)
+        return lambda number: Results(number, notebook_run(number))
+    return lambda number: Results(number, run_with_other_seeds(number, request.param))
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
@@ -73,135 +102,156 @@ def test_the_stored_outputs_are_those_of_a_new_run(number, notebook_run):
             assert old.printed == new.printed.rstrip("\n"), "run `make picture`"
 
 
-def test_a_key_survives_its_leader(results):
-    cluster = results(1)["cluster"]
-    assert sum(member.crashed for member in cluster.members) == 1
-    assert cluster.requests[-1].result() == "hello"
+def test_every_suggestion_has_a_test():
+    tested = re.findall(r'\.(?:tried|numbers)\("(\w+)"\)', Path(__file__).read_text("utf-8"))
+    names = [name for chapter in chapters() for name in suggestions(chapter)]
+    assert sorted(names) == sorted(set(tested))
 
 
-def test_a_real_members_store_changes_after_the_commit(notebook_run):
-    path = [event.name for event in notebook_run(2).names["path"]]
-    assert path[0] == "HttpRequestReceived"
-    assert path[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
+def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
+    run = results(1)
+    assert run.printed(0).startswith("hello from S")
+    assert "timed out" in run.tried("two_crashes").text
+    (survivor,) = [member for member in run["cluster"].members if member.running]
+    assert survivor.store == {"greeting": "hello"}
 
 
-def test_a_little_randomness_ends_split_votes_and_more_shortens_the_worst_case(results):
-    downtimes = results(3)["downtimes"]
-    assert min(downtimes[150, 150]) == 10_000
-    assert max(downtimes[150, 200]) < max(downtimes[150, 155]) < 10_000
-    assert 287 < median(downtimes[150, 155]) < 3 * 287
+def test_a_followers_acknowledgment_leads_to_the_commit(notebook_run):
+    run = Results(2, notebook_run(2))
+    names = [event.name for event in run["path"]]
+    assert names[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
+    synced = re.findall(r'"(S.) WalSynced" -> "S. EntryCommitted"', run["graph"].source)
+    assert len(set(synced)) >= 2
 
 
-def test_a_fast_network_brings_the_median_below_the_papers(results):
-    (cell,) = [cell for cell in code_cells(chapter_by_number(3)) if "def failover" in cell.code]
-    names = {}
-    run(cell.code.replace("(5, 8), fsync_ms=2", "1, fsync_ms=13"), names)
-    assert median(names["failover"]((150, 155), seed)[0] for seed in results(3)["seeds"]) < 287
-    assert names["failover"]((150, 150), results(3)["seeds"][0])[0] == 10_000
+def test_a_follower_forwards_a_write_and_does_not_commit_it(results):
+    run = results(2)
+    at_leader = {event.name for event in run["path"]}
+    at_follower = set(run.tried("at_a_follower").text.split())
+    assert at_follower - at_leader == {"ProposalForwarded"}
+    assert at_leader - at_follower == {"EntryCommitted"}
 
 
-def test_the_papers_shortest_timeouts_can_be_measured_too(results):
-    names = results(3)
-    assert median(names["failover"]((12, 24), seed)[0] for seed in names["seeds"][:5]) < 1000
+def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
+    run = results(3)
+    downtimes = run["downtimes"]
+    assert run.printed(2) == "inf"
+    assert max(downtimes[50]) < max(downtimes[5]) < inf
+    assert median(downtimes[50]) < PAPER_MEDIAN_MS < median(downtimes[5])
 
 
-def test_the_slider_draws_a_plot(notebook_run):
-    (cell,) = [cell for cell in code_cells(chapter_by_number(3)) if cell.is_interactive]
-    code = re.sub(r"@interact.*\n", "", cell.code) + "\nplot_downtimes(300)"
-    assert "without a leader" in run_plot(code, notebook_run(3).names).text
+def test_the_printed_worst_case_exceeds_the_papers(notebook_run):
+    assert max(notebook_run(3).names["downtimes"][50]) > PAPER_WORST_MS
 
 
-def test_availability_follows_the_formula_and_an_even_size_is_worse(results):
-    names = results(4)
-    available = names["available"]
-    for size in available:
-        assert available[size] == pytest.approx(names["binomial"](size, 0.2), abs=0.2)
-    for even in (2, 4, 6):
-        assert available[even] <= available[even - 1]
-    assert available[2] < available[1]
-    assert not names["succeeded"]
+def test_a_fast_network_beats_both_of_the_papers_figures(results):
+    (*_, median_at_5, _), (*_, worst_at_50) = results(3).numbers("fast_network")
+    assert median_at_5 < PAPER_MEDIAN_MS
+    assert worst_at_50 < PAPER_WORST_MS
 
 
-def test_only_the_second_slow_follower_delays_a_write(results):
-    names = results(5)
-    assert len(set(names["latencies"][1])) == 1
-    for fsync_ms, latency_ms in zip(names["fsync_times"], names["latencies"][2], strict=True):
-        assert latency_ms > fsync_ms
-    slow = names["cluster"].followers[0]
-    assert slow.durable_index < slow.last_index
+def test_shorter_timeouts_help_only_down_to_a_round_trip(results):
+    at_50, at_12, at_6 = [line[2] for line in results(3).numbers("short_timeouts")]
+    assert at_12 < at_50 < at_6 == inf
 
 
-def test_only_a_lying_disk_loses_an_acknowledged_write(results):
-    outcomes = results(6)["outcomes"]
-    assert set(outcomes[0]) == {"no response, lost", "no response, kept", "acknowledged, kept"}
-    assert outcomes[3][-1] == "acknowledged, lost"
+def test_too_much_randomness_only_adds_waiting(results):
+    run = results(3)
+    assert median(run["measure"]((150, 1150), range(7))) > median(run["downtimes"][50])
 
 
-def test_skipping_terms_needs_one_guess_instead_of_one_for_each_entry(results):
-    names = results(7)
-    assert set(names["wrong_guesses"]["by term"]) == {1}
-    assert names["wrong_guesses"]["by entry"] == [length + 1 for length in names["lengths"]]
-    assert "2" not in [entry.value for entry in names["cluster"]["S1"].log]
+def test_a_write_waits_only_for_the_fastest_majority(results):
+    run = results(5)
+    latencies = run["latencies"]
+    assert max(latencies[0] + latencies[1] + latencies[2]) < 20
+    assert min(latencies[3] + latencies[4]) > 100
+    assert run.tried("slow_and_crashed").value > 100
+    assert run.tried("slow_leader").value == pytest.approx(100, abs=5)
 
 
-def test_many_random_runs_pass_without_a_rule(results):
-    names = results(8)
-    failures = names["failures"]
-    assert failures[None] == failures["own-term"] == []
-    for rule in ("up-to-date", "sync-before-reply"):
-        assert 0 < len(failures[rule]) <= 0.75 * len(names["seeds"])
+def test_one_lying_disk_loses_an_acknowledged_write(results):
+    run = results(6)
+    assert run.printed(0).splitlines() == ["pending old", "ok new"]
+    for steps in run["honest"]:
+        assert set(steps) == {("pending", "old"), ("pending", "new"), ("ok", "new")}
+    assert any(("ok", "old") in steps for steps in run["one_liar"])
 
 
-def test_only_serializable_reads_are_stale(results):
-    names = results(9)
-    assert names["stale"]["serializable"][0] == 100
-    assert set(names["stale"]["linearizable"]) == {0}
-    round_trip_ms = 2 * mean([1, 20])
-    assert round(mean(names["latencies"]) / round_trip_ms) == 2
-    assert names["cluster"].requests[-1].result() == "rome"
+def test_the_honest_copy_saves_the_write_in_only_some_runs(notebook_run):
+    run = Results(6, notebook_run(6))
+    ((_, *losses),) = run.numbers("all_return")
+    assert 0 < sum(losses) < sum(steps.count(("ok", "old")) for steps in run["one_liar"])
 
 
-def test_compare_and_swap_trades_lost_updates_for_retries(results):
-    for clients, lost_by_put, lost_by_swap, retries in results(10)["results"]:
-        assert (lost_by_put, lost_by_swap) == (clients - 1, 0)
-        assert retries == clients * (clients - 1) // 2
+def test_two_more_copies_shut_out_the_rival(results):
+    assert "S5" in results(8).tried("shut_out").text
+    assert "S5" not in Cluster.from_logs("1 2 4 / 1 2 4 / 1 2 4 / 1 / 1 3").possible_leaders()
 
 
-def test_a_watcher_can_be_away_for_one_interval_but_not_for_more_than_two(results):
-    names = results(11)
-    resumed = names["resumed"]
-    assert resumed[5] == 100 > resumed[7] > resumed[11] == 0
-    assert names["cluster"].requests[-1].status == "rejected"
+def test_invariants_catch_bugs_that_no_client_notices(results):
+    run = results(8)
+    assert run["lost"]
+    found = {rule: (any(losses), any(alarms)) for rule, (losses, alarms) in run["caught"].items()}
+    assert found == {
+        None: (False, False),
+        "up-to-date": (True, True),
+        "sync-before-reply": (True, True),
+        "sync-before-counting": (False, True),
+        "own-term": (False, True),
+    }
+    ((losses, runs, alarms),) = run.numbers("fast_disks")
+    assert (losses, alarms) == (0, runs)
 
 
-def test_snapshots_bound_the_replay(results):
-    replayed = results(12)["replayed"]
-    assert all(earlier < later for earlier, later in pairwise(replayed[1000].values()))
-    for interval in (25, 10):
-        assert interval <= max(replayed[interval].values()) <= interval + 1
+def test_a_serializable_read_is_stale_for_about_one_message(results):
+    run = results(9)
+    stale = {gap_ms: mean(reads) for gap_ms, reads in run["local"].items()}
+    assert 1 == stale[0] > stale[5] > stale[15] > stale[25] == 0
+    assert not any(map(any, run["linearizable"].values()))
 
 
-def test_writes_wait_for_a_new_voter_but_not_for_a_learner(results):
-    names = results(14)
-    latencies = names["latencies"]
-    assert len(set(latencies["learner"])) == 1
-    for startup_ms, latency_ms in zip(names["startup_times"], latencies["voter"], strict=True):
-        assert startup_ms < latency_ms < startup_ms + 500
+def test_sleeping_does_not_make_a_serializable_read_safe(results):
+    assert results(9).numbers("slow_follower") == [[pytest.approx(40, abs=3)], [0]]
+
+
+def test_puts_lose_updates_only_if_they_overlap(results):
+    run = results(10)
+    assert min(run["lost"][0]) > 4
+    assert max(run["lost"][60]) == max(run["retries"][60]) == 0
+    assert run.tried("slow_network").value["lost"] == 4
+
+
+def test_compare_and_swap_loses_nothing_but_its_retries_grow_quadratically(results):
+    run = results(10)
+    doubled = run.tried("more_clients").value
+    assert doubled["lost"] == 0
+    assert 3 < doubled["retries"] / mean(run["retries"][0]) < 5
+
+
+def test_snapshots_bound_the_replay_except_after_a_burst(results):
+    run = results(12)
+    assert run.printed(0).startswith("51 ")
+    assert 15 <= max(map(max, run["replayed"].values())) < 20
+    assert run.tried("burst").value >= 50
 
 
 def test_a_pause_shorter_than_the_ttl_can_give_a_lock_two_holders(results):
-    names = results(15)
-    two_holders = names["two_holders"]
-    assert two_holders[2000] == 0 < two_holders[2750] < two_holders[3000] < two_holders[4000] == 100
-    assert names["cluster"].get("lock") == "Elm"
+    shares = {pause_ms: mean(runs) for pause_ms, runs in results(15)["overlaps"].items()}
+    assert 0 == shares[1900] < shares[2800] < shares[3700] == 1
+
+
+def test_renewals_and_clocks_only_move_the_edge(results):
+    run = results(15)
+    assert run.tried("renew_often").value == [0, len(run["overlaps"][3700])]
+    assert run.tried("fast_clock").value > 0
 
 
 def test_check_quorum_and_pre_vote_cure_different_faults(results):
-    names = results(16)
-    assert names["ten_writes"](names["leader_crashes"])[0] >= 5
-    for name, settings in names["defenses"].items():
-        has_recovered = names["failed"][names["leader_cannot_receive"], name] < 10
-        assert has_recovered == ("check_quorum" in settings)
-        is_stable = names["elected"][names["follower_flaps"], name] == 0
-        assert is_stable == ("pre_vote" in settings)
-    assert names["cluster"].trace(events.SteppedDown)
+    run = results(16)
+    assert run["tally"](run["write_during"](run["dead_leader"]))["on time"] > 10
+    for name, settings in run["defenses"].items():
+        for writes in run["runs"][run["deaf_leader"], name]:
+            assert (writes[-1].status == "ok") == ("check_quorum" in settings)
+        for writes in run["runs"][run["flapping_link"], name]:
+            assert (set(run["tally"](writes)) == {"on time"}) == ("pre_vote" in settings)
+    assert run.tried("other_member").value["on time"] < 10

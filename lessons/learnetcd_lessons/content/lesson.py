@@ -94,8 +94,9 @@ class Cell:
 
     @property
     def runs_in_browser(self) -> bool:
-        """Whether the site's Python, which has no plotting packages and no sockets, can run it."""
-        return not self.is_plot and "LiveCluster" not in self.code
+        """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
+        needs_trio = "LiveCluster" in self.code or self.imports("learnetcd.recipes")
+        return not self.is_plot and not needs_trio
 
 
 @dataclass(frozen=True, slots=True)
