@@ -41,6 +41,9 @@ from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
 
+EXAMPLE = re.compile(r"`examples/\w+\.py`")
+"""The name of an example, which becomes a link to the manual."""
+
 
 def chapter_page(chapter: Chapter) -> str:
     """Return a chapter's page, as the JSON of a notebook."""
@@ -82,7 +85,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
     """Return the Markdown for any part of a lesson other than a code cell."""
     match part:
         case lesson.Prose(text):
-            return lesson.without_claims(text)
+            return EXAMPLE.sub(r"[\g<0>](manual/examples.md)", lesson.without_claims(text))
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
         case lesson.Suggestion():

@@ -46,9 +46,10 @@ def test_the_confidence_interval_is_wilsons(hits, interval):
 
 
 def test_a_slider_redraws_its_plot_and_its_still():
-    widget = slider(
-        lambda size: Plot(Figure("<svg/>", f"{size} members")), "size", [3, 5], 3
-    ).widget
+    def draw(size):
+        return Plot(Figure("<svg/>", f"{size} members"))
+
+    widget = slider(draw, "size", [3, 5], start=3).widget
     widget.slider.value = 5
     assert 'alt="5 members"' in widget.children[1].value
     assert 'alt="5 members"' in widget.still()[1]
