@@ -17,7 +17,7 @@ from __future__ import annotations
 import os
 import sys
 from argparse import Namespace
-from contextlib import suppress
+from contextlib import chdir, suppress
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -54,8 +54,9 @@ def run(args: Namespace) -> int:
     NotebookFile(lessons_dir, chapters()[0]).create()
     command = _jupyterlab_command(lessons_dir, args)
     provide_dot()
-    # The other notebooks take a minute, which the learner spends on the first.
-    return hand_over(command, environment(), background=lambda: write_notebooks(lessons_dir))
+    with chdir(lessons_dir):  # JupyterLab's terminals open here
+        # The other notebooks take a minute, which the learner spends on the first.
+        return hand_over(command, environment(), background=lambda: write_notebooks(lessons_dir))
 
 
 def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
