@@ -4,6 +4,6 @@
     what comes back --submission--> a copy --runner--> verdicts --scoring--> points --results--> CSV
 
 Modules, in reading order: `assignment`, `roster_table`, `roster`, `predictions`, `handout`,
-`student_check`, `services`, `unpacking`, `sender`, `submission`, `sandbox`, `originality`,
-`submission_process`, `runner`, `changed_tests`, `scoring`, `results`.
+`student_check`, `services`, `unpacking`, `sender`, `submission`, `packages`, `sandbox`,
+`originality`, `submission_process`, `runner`, `changed_tests`, `scoring`, `results`.
 """

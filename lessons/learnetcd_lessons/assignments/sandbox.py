@@ -23,11 +23,11 @@ import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.student_code.subprocess_run import ProcessResult, run_isolated
+from learnetcd_lessons.assignments.packages import package_folders
 from learnetcd_lessons.grading.grader_process import MEMORY_LIMIT_BYTES
 
 SYSTEM_PATHS = (
@@ -43,8 +43,6 @@ SYSTEM_PATHS = (
     "/etc/ld.so.cache",
     "/etc/nsswitch.conf",
 )
-PACKAGES = ("learnetcd", "learnetcd_lessons", "learnetcd_tui")
-"""The packages that grading needs. In a clone, the files around them stay hidden."""
 SCRATCH_BYTES = 1 << 30
 """Room for a few real members, each of which preallocates 128 MB for its WAL."""
 PROBE_TIMEOUT_S = 60
@@ -155,11 +153,6 @@ def bubblewrap_options(scratch_size: Sequence[str]) -> list[str]:
     for path in dict.fromkeys([*SYSTEM_PATHS, *map(str, python_dirs)]):
         options += ["--ro-bind-try", path, path]
     return options
-
-
-def package_folders() -> list[Path]:
-    """Return the folders of `PACKAGES`."""
-    return [Path(spec.origin).parent for spec in map(find_spec, PACKAGES) if spec and spec.origin]
 
 
 def environment(scratch: str) -> dict[str, str]:

@@ -15,7 +15,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments.assignment import Assignment
-from learnetcd_lessons.assignments.sandbox import package_folders
+from learnetcd_lessons.assignments.packages import package_folders
 
 GRADESCOPE_TIME_S = 8 * 60
 GRADESCOPE_MEMORY_BYTES = 512 << 20
