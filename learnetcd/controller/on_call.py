@@ -4,7 +4,7 @@ They start with the symptoms. The hints come one at a time, followed by a repair
 their own attempt has met a new obstacle, the next hint names that instead. The incident's
 cause appears when they ask what is really happening, or once they have solved the incident.
 
-So does the *debrief*, whose *findings* say which of their commands helped, harmed or were needless,
+So does the *debrief*, whose *findings* say what came of their commands, including undone mistakes,
 and whose *prices* say what the repair has cost. The *film* shows the same moments on the stage.
 """
 
@@ -42,7 +42,13 @@ NODE_FIRST_COMMAND = "kubectl get deployments"
 SPANS_MS = (10_000, 20_000, 30_000, 60_000)
 """The graph has the first of these that covers the whole run."""
 
-SYMBOLS = {"helped": "✓", "harmed": "✗", "needless": "~"}
+LABELS = {
+    "helped": "✓ Helped",
+    "harmed": "✗ Harmed",
+    "early": "~ Too early",
+    "needless": "~ Needless",
+    "undone": "✗ Undone",
+}
 UNINFORMATIVE = re.compile(r"sudo|time|systemctl|etcd[cu]tl|[^a-zA-Z].*|.*[=:].*")
 """The words of a command that its label leaves out: common programs, flags, paths and URLs."""
 
@@ -101,11 +107,12 @@ class OnCall:
             self.is_revealed = not self.is_revealed
         elif self.history.timeline.step <= incident.opening_step:
             raise UserError("There is nothing to undo.")
-        elif action == "undo" and incident.review:
-            last_command = incident.review[-1]
-            self.session.seek(last_command.step - 1)
-        else:  # start over
-            self.session.seek(incident.opening_step)
+        else:
+            self._judge.remember_attempt(incident.review)
+            if action == "undo" and incident.review:
+                self.session.seek(incident.review[-1].step - 1)
+            else:  # start over
+                self.session.seek(incident.opening_step)
 
     def view(self) -> OnCallView:
         """The incident at the session's current step."""
@@ -155,6 +162,9 @@ class OnCall:
             step = max(command.last_step, shots[-1].step)  # an earlier effect may have come late
             shots.append(Shot(step, finding.sentence, _label(finding), f"$ {command.line}"))
         if incident.is_solved:
+            for command, _, sentence in self._judge.undone_mistakes(incident.review):
+                caption = f"You undid `{command.line}`. {sentence}"
+                shots.append(Shot(timeline.step, caption, "undone"))
             shots += [Shot(timeline.step, text, "price") for text in prices]
             shots += [Shot(timeline.step, text, "to do") for text in afterward]
             shots.append(Shot(timeline.step, incident.prevention, "resolved"))
@@ -227,9 +237,10 @@ class OnCall:
         yield from (Note("price", "The price.", text) for text in prices)
         if afterward:
             yield Note("afterward", "Left to do.", " ".join(afterward))
-        for command, kind, sentence in findings:
-            label = f"{SYMBOLS[kind]} {kind.capitalize()}:"
-            yield Note(kind, label, f"`{command.line}`\n{sentence}")
+        if incident.is_solved or self.is_revealed:
+            undone = self._judge.undone_mistakes(incident.review)
+            for command, kind, sentence in (*undone, *findings):
+                yield Note(kind, f"{LABELS[kind]}:", f"`{command.line}`\n{sentence}")
         if incident.is_solved and incident.prevention:
             yield Note("", "Next time.", incident.prevention)
 
@@ -265,4 +276,5 @@ def _label(finding: Finding) -> str:
     if not informative:
         informative = [word.partition("=")[0] for word in words]
     summary = " ".join(informative[:2])
-    return f"{SYMBOLS[finding.kind]} {summary}"
+    symbol, _, _ = LABELS[finding.kind].partition(" ")
+    return f"{symbol} {summary}"

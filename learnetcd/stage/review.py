@@ -14,9 +14,9 @@ from typing import Literal
 from weakref import WeakKeyDictionary
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
+from learnetcd.core.wire.rpcpb.kv import PutRequest, TxnRequest
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.run_tree import History
 from learnetcd.simulator import load
 from learnetcd.simulator.decisions import (
@@ -26,6 +26,7 @@ from learnetcd.simulator.decisions import (
     CreateData,
     Decision,
     MeasureDatabase,
+    Note,
     ReportLayer,
     Restart,
     Submit,
@@ -186,13 +187,13 @@ def _join(first: ReviewedCommand, rest: ReviewedCommand) -> ReviewedCommand:
 def _is_change(decision: Decision) -> bool:
     """Whether a decision is a change by the reader, rather than a read or background work."""
     match decision:
-        case Submit(request=V3Request(RangeRequest() | WatchCreateRequest())):
+        case Submit(request=request) if is_read(request):
             return False
         case Submit(request=V3Request(AlarmRequest(action=action))):
             return action != AlarmAction.GET
         case Submit(client=client) if client == COMPACTOR:
             return False
-        case Cancel():
+        case Cancel() | Note():
             return False
         case ReportLayer(layer):
             return layer == EDITS
@@ -202,6 +203,6 @@ def _is_change(decision: Decision) -> bool:
 
 def _is_operation(change: Decision) -> bool:
     match change:
-        case Submit(request=V3Request(PutRequest())) | ReportLayer():
+        case Submit(request=V3Request(PutRequest() | TxnRequest())) | ReportLayer():
             return False
     return type(change) not in FILE_KINDS

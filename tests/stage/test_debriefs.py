@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.controller.on_call import OnCall
+from learnetcd.controller.on_call import LABELS, OnCall
 from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import INCIDENTS, NODE_INCIDENTS, load_scene
@@ -52,7 +52,7 @@ def verdicts(session):
     """What the reader is told about each command, as (command, kind)."""
     on_call = OnCall(session)
     on_call.do("reveal")
-    notes = [one for one in on_call.view().notes if one.kind in ("helped", "harmed", "needless")]
+    notes = [one for one in on_call.view().notes if one.kind in LABELS]
     return [(note.text.split("`")[1], note.kind) for note in notes]
 
 
@@ -139,7 +139,7 @@ def test_a_command_of_several_lines_is_judged_once_although_it_was_repeated():
 def test_an_open_goal_states_the_symptom_and_a_hint_the_cause():
     session = play(CERTIFICATES, ["kubeadm certs renew all", "sleep 20"])
     on_call = OnCall(session)
-    assert on_call.view().goals[0].why == "kubectl fails."
+    assert on_call.view().goals[0].why == "kubectl fails with its default configuration."
     assert not on_call.view().notes
     on_call.do("hint")
     assert "~/.kube/config" in on_call.view().notes[-1].text
@@ -188,6 +188,36 @@ PATIENT = "restart S1 S2 S3 --heartbeat-interval=500 --election-timeout=5000"
 def test_a_goal_holds_exactly_if_its_words_are_true(name, lines, goal, is_true):
     goals = incident_view(play(f"on-call-{name}", lines)).goals
     assert [one.is_reached for one in goals if goal in one.text] == [is_true]
+
+
+def test_a_step_before_its_turn_is_too_early_and_reads_are_not_judged():
+    reads = ["kubectl get pods", "etcdctl lease list"]
+    session = play("on-call-no-space", [*reads, "alarm disarm", "defrag --cluster", *NO_SPACE])
+    mistakes = [verdict for verdict in verdicts(session) if verdict[1] != "helped"]
+    assert mistakes == [("alarm disarm", "early"), ("defrag --cluster", "early")]
+
+
+@pytest.mark.parametrize("actions", [["undo"] * 3, ["start_over"]])
+def test_an_undone_mistake_is_explained_but_costs_nothing(actions):
+    session = play("on-call-no-space", ["crash S2", "crash S3", "sleep 1"])
+    on_call = OnCall(session)
+    for action in actions:
+        on_call.do(action)
+    assert not on_call.view().notes
+    Prompt(session).run("\n".join(NO_SPACE))
+    view = on_call.view()
+    first, second = (note.text for note in view.notes if note.kind == "undone")
+    assert "Without S2" in first
+    assert "quorum" in second
+    assert view.title.startswith("Resolved:")
+
+
+def test_a_mistake_that_is_made_again_does_not_count_as_undone():
+    on_call = OnCall(play("on-call-no-space", ["del report"]))
+    on_call.do("undo")
+    Prompt(on_call.session).run("del report")
+    on_call.do("reveal")
+    assert [note.kind for note in on_call.view().notes] == ["cause", "harmed"]
 
 
 def main(names):

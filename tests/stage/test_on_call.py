@@ -163,10 +163,10 @@ def debrief(name, lines):
     return notes
 
 
-def test_a_line_is_needless_only_if_the_repair_works_without_it():
+def test_a_line_is_a_mistake_only_if_the_repair_works_without_it():
     lines = ["etcdctl alarm disarm", "stop S2", "start S2 --quota-backend-bytes=8000000"]
     notes = debrief("on-call-no-space", [*lines, *SECOND_REPAIRS["on-call-no-space"][1:]])
-    assert [text.split("`")[1] for text in notes["needless"]] == ["etcdctl alarm disarm"]
+    assert [text.split("`")[1] for text in notes["early"]] == ["etcdctl alarm disarm"]
     assert "postpones" in notes["price"][0]
 
 

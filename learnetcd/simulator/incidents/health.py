@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.core.kubernetes.writes import parse_write
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import Outcome, V3MemberResponse
@@ -15,7 +16,7 @@ from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse
+from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse, TxnRequest
 from learnetcd.etcd.disk import v3_recovery
 from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.simulator import load, world_queries
@@ -74,9 +75,29 @@ def check_data(world: World, client: str) -> Problem | None:
         first, *rest = lost
         others = f" (and {len(rest)} more)" if rest else ""
         return Problem(f"The key {first}{others} lacks its last acknowledged value.")
+    if client.lower() == UNNAMED:
+        for key, name in _scene_objects(world).items():
+            if any(keys.get(key) is None for keys in stores):
+                return Problem(f"The {name} is gone.")
     if expiring:
         return Problem(f"The key {expiring[0]} will disappear.", "It is now attached to a lease.")
     return None
+
+
+def _scene_objects(world: World) -> dict[bytes, str]:
+    """The names of the Kubernetes objects that the scene's own kubectl has left, by key."""
+    objects: dict[bytes, str] = {}
+    for record in world.clients.values():
+        if record.client != "kubectl" or not _is_acknowledged(record):
+            continue
+        match record.request:
+            case V3Request(TxnRequest() as transaction) if write := parse_write(transaction):
+                key = transaction.compare[0].key
+                if write.verb == "delete":
+                    objects.pop(key, None)
+                else:
+                    objects[key] = write.name
+    return objects
 
 
 def _is_from(record: ClientRecord, client: str) -> bool:

@@ -49,7 +49,7 @@ SYMPTOMS = {
     "apiserver": "kubectl fails.",
     "cache": "What kubectl lists is not what etcd has. A real cluster does this too.",
     "controllers": "New Pods would not be created or not be scheduled.",
-    "kubectl": "kubectl fails.",
+    "kubectl": "kubectl fails with its default configuration.",
 }
 """How a problem in each layer shows. The layer's own sentence is the cause."""
 NO_ETCD = Layer("cannot reach etcd", "The apiserver cannot reach etcd. Its log says why.")

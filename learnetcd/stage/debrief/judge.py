@@ -7,6 +7,9 @@ command that merely ran while something happened deserves neither credit nor bla
 - It *helped* or *harmed* if it is the latest one without which a consequence is absent.
 - It also helped if the incident stays open without it.
 - It was *needless* if the repair works without it, with no more harm and at no higher price.
+- It was *too early* if it is needless only because it had to be repeated after another command.
+
+A mistake that the reader has *undone* is judged on the run that they abandoned.
 """
 
 from __future__ import annotations
@@ -20,6 +23,7 @@ from learnetcd.session.run_tree import History
 from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
+from learnetcd.stage.debrief import mistakes
 from learnetcd.stage.debrief.trials import Trials
 from learnetcd.stage.goals import holds
 from learnetcd.stage.review import ReviewedCommand, find_lasting
@@ -32,6 +36,7 @@ PREPARATION = re.compile(r"\s*(?:sudo )?(?:mkdir |cd |export |\w+=(?:\S*$|[$`'\"
 
 NEEDED = "The repair does not work without this command."
 NEEDLESS = "The repair works without this command."
+REPEATED = "It worked only when you repeated it, after another step of the repair."
 
 PRICES = (
     Goal(
@@ -72,7 +77,7 @@ class Finding(NamedTuple):
     """What the reader is told about one of their commands."""
 
     command: ReviewedCommand
-    kind: Literal["helped", "harmed", "needless"]
+    kind: Literal["helped", "harmed", "early", "needless", "undone"]
     sentence: str
 
 
@@ -95,25 +100,84 @@ class Judge:
         self._goals = scene.goals
         self._incident = scene.incident
         self._causes: dict[tuple[ReviewedCommand, ...], _Causes] = {}
+        self._abandoned: dict[tuple[ReviewedCommand, ...], Trials] = {}
+        self._mistakes: dict[tuple[ReviewedCommand, ...], list[Finding]] = {}
+
+    def remember_attempt(self, review: Sequence[ReviewedCommand]) -> None:
+        """Keep the current run, because the reader is about to undo some of it."""
+        attempt = tuple(review)
+        if not any(known[: len(attempt)] == attempt for known in self._abandoned):
+            self._abandoned[attempt] = Trials(self._history)
+
+    def undone_mistakes(self, review: Sequence[ReviewedCommand]) -> list[Finding]:
+        """The mistakes of abandoned runs that are no part of the current one, each listed once."""
+        current = {(command.step, command.line) for command in review}
+        undone = {}
+        for attempt, trials in self._abandoned.items():
+            if attempt not in self._mistakes:
+                self._mistakes[attempt] = list(self._find_mistakes(trials, attempt))
+            for finding in self._mistakes[attempt]:
+                command = finding.command
+                if (command.step, command.line) not in current:
+                    undone[command.line, finding.sentence] = finding
+        return list(undone.values())
 
     def debrief(self, review: Sequence[ReviewedCommand], *, is_solved: bool) -> Debrief:
         """Judge the commands that have led to the current step."""
         trials = Trials(self._history)
         findings = list(self._judge_consequences(trials, review))
-        if not is_solved:
-            return Debrief(tuple(findings))
         judged_steps = {finding.command.step for finding in findings}
         others = [
             command
             for command in review
             if _may_matter(command) and command.step not in judged_steps
         ]
-        findings += self._judge_necessity(trials, review, others)
+        if is_solved:
+            findings += self._judge_necessity(trials, review, others)
+            findings = [self._explain(finding, findings) for finding in findings]
+        else:
+            for command in others:
+                if sentence := mistakes.why_too_early(self._history.timeline, command):
+                    findings.append(Finding(command, "early", sentence))
         findings.sort(key=lambda finding: finding.command.step)
+        if not is_solved:
+            return Debrief(tuple(findings))
         world = self._history.timeline.world
         tasks = (*AFTERWARD, *self._incident.afterward)
         afterward = tuple(task.text for task in tasks if holds(task, world))
         return Debrief(tuple(findings), self._prices(world), afterward)
+
+    def _explain(self, finding: Finding, findings: Sequence[Finding]) -> Finding:
+        """Add what a needless command has caused. Other findings say that already."""
+        if finding.kind != "needless":
+            return finding
+        timeline = self._history.timeline
+        command = finding.command
+        if sentence := mistakes.why_too_early(timeline, command):
+            return Finding(command, "early", sentence)
+        if _is_repeated_after_help(command, findings):
+            return Finding(command, "early", REPEATED)
+        outcome = mistakes.describe_setback(timeline, command, self._goals)
+        if not outcome:
+            outcome = mistakes.describe_obstacle(timeline, command, self._goals)
+        return Finding(command, "needless", f"{NEEDLESS} {outcome}".strip())
+
+    def _find_mistakes(
+        self, trials: Trials, review: Sequence[ReviewedCommand]
+    ) -> Iterator[Finding]:
+        """Find the commands of an abandoned run that harmed, came too early or broke a goal."""
+        findings = self._judge_consequences(trials, review)
+        judged = {finding.command.step: finding for finding in findings}
+        timeline = trials.original()
+        for command in review:
+            if finding := judged.get(command.step):
+                if finding.kind == "harmed":
+                    yield Finding(command, "undone", finding.sentence)
+            elif command.is_change:
+                if sentence := mistakes.why_too_early(timeline, command):
+                    yield Finding(command, "undone", f"Too early. {sentence}")
+                elif sentence := mistakes.describe_setback(timeline, command, self._goals):
+                    yield Finding(command, "undone", sentence)
 
     def _judge_consequences(
         self, trials: Trials, review: Sequence[ReviewedCommand]
@@ -205,6 +269,14 @@ class Judge:
 
 def _may_matter(command: ReviewedCommand) -> bool:
     return command.is_change or PREPARATION.match(command.line) is not None
+
+
+def _is_repeated_after_help(command: ReviewedCommand, findings: Sequence[Finding]) -> bool:
+    """Whether the same line helped later, but only after another command had."""
+    helpful = [finding.command for finding in findings if finding.kind == "helped"]
+    helpful.sort(key=lambda other: other.step)
+    later_lines = [other.line for other in helpful if other.step > command.step]
+    return command.line in later_lines[1:]
 
 
 def _with_consequence(

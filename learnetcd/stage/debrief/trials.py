@@ -21,7 +21,14 @@ class Trials:
     """Variations of the run that has led to a history's current step."""
 
     def __init__(self, history: History) -> None:
+        """Remember the run, so that it can still be judged after the reader has undone it."""
         self._history = history
+        self._decisions = history.timeline.decisions_between(0, history.timeline.step)
+
+    def original(self) -> Timeline:
+        """The run itself. The result is valid only until the next trial."""
+        self._session.switch("main")
+        return self._session.history.timeline
 
     def run(
         self, commands: Sequence[ReviewedCommand], without: Collection[ReviewedCommand]
@@ -59,7 +66,7 @@ class Trials:
         """The private copy of the run, whose branch "main" is the original."""
         original = self._history
         timeline = Timeline(original.timeline.setup)
-        for decision in original.timeline.decisions_between(0, original.timeline.step):
+        for decision in self._decisions:
             timeline.decide(decision)
         copy = History(timeline, original.origin)
         copy.setup_steps = original.setup_steps

@@ -30,8 +30,15 @@ from learnetcd_tui.stage.state import StageState
 BARS = "▁▂▃▄▅▆▇"
 SLOWEST_MS = 5000
 SLOW_MS = 100
-NOTE_STYLES = {"helped": "good", "harmed": "wall", "price": "wall", "needless": "warn"}
-LEAST_IMPORTANT = ("helped", "", "cause", "needless", "harmed")
+NOTE_STYLES = {
+    "helped": "good",
+    "harmed": "wall",
+    "price": "wall",
+    "needless": "warn",
+    "early": "warn",
+    "undone": "warn",
+}
+LEAST_IMPORTANT = ("helped", "", "cause", "needless", "undone", "early", "harmed")
 """The order in which the notes of a debrief make room. The film has all of them."""
 TALL_SCREEN_ROWS = 36
 MIN_CONSOLE_ROWS = 5
