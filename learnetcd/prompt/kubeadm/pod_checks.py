@@ -31,6 +31,15 @@ NODE_FLAGS = {
     "kubeconfig",
 }
 """The flags whose effect the node simulates, as opposed to the member."""
+REMOVED_FLAGS = (
+    "enable-v2",
+    "experimental-enable-v2v3",
+    "proxy",
+    "debug",
+    "log-output",
+    "log-package-levels",
+)
+"""The node runs etcd 3.6, which lacks these flags of 3.4, and all `--proxy-*` ones."""
 
 
 def startup_error(pod: Pod, read: pki.Read, *, has_data: bool) -> str:
@@ -56,6 +65,9 @@ def startup_error(pod: Pod, read: pki.Read, *, has_data: bool) -> str:
 
 def _check_etcd(pod: Pod, read: pki.Read, *, has_data: bool) -> None:
     given = setting_sources.from_command_line(pod.command[1:])
+    for name in pod.flags:
+        if name in REMOVED_FLAGS or name.startswith("proxy-"):
+            raise UserError(f"flag provided but not defined: -{name}")
     settings = configuration.with_defaults(given.values())
     configuration.check_addresses(settings)
     _check_listeners(settings)

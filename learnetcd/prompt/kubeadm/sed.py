@@ -28,7 +28,7 @@ COMMAND = re.compile(
           | (?P<end>\$)
           | / (?P<where>(?:\\.|[^/\\])+) / )?
     \s* (?: (?P<verb>[dp])
-          | (?P<adds>[aic]) (?:\\|[ ]+) (?P<text>.*)
+          | (?P<adds>[aic]) (?: [ \t]*\\ | [ \t]+(?=\S) ) (?P<text>.*)
           | s (?P<mark>[^\w\s\\])                                    # the delimiter
               (?P<old>(?:\\.|(?!(?P=mark))[^\\])+) (?P=mark)
               (?P<new>(?:\\.|(?!(?P=mark))[^\\])*) (?P=mark) (?P<all>g?) )

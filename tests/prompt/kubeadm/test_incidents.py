@@ -155,6 +155,11 @@ def test_etcdctl_needs_the_right_certificates(name, flags, error):
     assert error in play(name, [f"etcdctl {flags} endpoint health"])[1]
 
 
+def test_etcd_does_not_start_with_a_flag_that_its_version_has_dropped():
+    session, _ = play(RESTORE, [rf"sed -i '14a\    - --enable-v2=true' {ETCD}", "sleep 3"])
+    assert not session.history.timeline.world.alive(1)
+
+
 def test_an_edit_is_one_line_that_can_be_undone_and_shared():
     session, _ = play(RESTORE, [f"{UNPACK} {BUMP}", f"vi {ETCD}"])
     prompt = Prompt(session)

@@ -93,6 +93,7 @@ def test_saving_types_a_command_that_writes_exactly_the_new_text(printed):
         r"-E 's|(path): (/var.*)$|\2: \1|'",
         r"-n -e '/hostPath/p' -e 3,5p -e '$p'",
         r"-e '/--name/a\    - --debug' -e '2i x' -e '4,6c\  y' -e /Probe/d",
+        r"-e '1a \name' -e '2i \  x' -e '3c \tx'",
         r"'/data-dir/s,=.*,=/a\n  b,'",
     ],
 )
