@@ -64,6 +64,7 @@ EXAMPLES = (
     "wall-clock 1500000000000",
     "api v3",
     "corrections on",
+    "worker on",
 )
 """An example of each line of a setup."""
 
@@ -123,6 +124,8 @@ class Setup:
 
     The default cannot be v3, because recordings and scenes that omit it mean v2.
     """
+    has_worker: bool = False
+    """Whether the prompt's kubectl shows the Pods of every Deployment as running."""
 
     def __post_init__(self) -> None:
         """Reject an invalid setup."""
@@ -254,6 +257,8 @@ class Setup:
             lines.append(f"wall-clock {self.wall_ms}")
         if self.others_outside:
             lines.append("others outside")
+        if self.has_worker:
+            lines.append("worker on")
         for disk in self.beginnings:
             lines += disk.lines()
         return lines
@@ -397,6 +402,8 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
             values["disks"] = form
         case ["others", "outside"]:
             values["others_outside"] = True
+        case ["worker", "on"]:
+            values["has_worker"] = True
         case ["wall-clock", wall_ms]:
             values["wall_ms"] = int(wall_ms)
         case _:

@@ -5,7 +5,8 @@
     ○ Make that read fail
 
 A scene or a transcript states its goals as conditions (`GoalTracker`). An exercise brings its own
-check (`History.check_goal`). A goal that has been reached stays reached when the reader goes back.
+check (`History.check_goal`). A goal that has been reached stays reached when the reader goes back,
+unless its condition begins with `now`.
 """
 
 from __future__ import annotations
@@ -61,7 +62,7 @@ class GoalTracker:
         self._goals = goals
         self._timeline = timeline
         self._opening = opening
-        self._open = list(goals)
+        self._open = [goal for goal in goals if not goal.can_reopen]
         self._tested_branch = timeline.branch
         self._tested_step = opening
 
@@ -69,10 +70,12 @@ class GoalTracker:
         """The goals, after testing the steps that are new since the last call."""
         if self._open:
             self._test_new_steps()
-        reasons = dict.fromkeys(self._open, "")
+        world = self._timeline.world
+        unmet = [goal for goal in self._goals if goal.can_reopen and not holds(goal, world)]
+        reasons = {goal: "" for goal in self._goals if goal in self._open or goal in unmet}
         if self._timeline.step > self._opening:
-            for goal in self._open:
-                reasons[goal] = why_open(goal, self._timeline.world).symptom
+            for goal in reasons:
+                reasons[goal] = why_open(goal, world).symptom
         return list_statuses(self._goals, reasons)
 
     def _test_new_steps(self) -> None:

@@ -1,7 +1,10 @@
 """The evening's terminals print what its text says, and its goals take the reader's own work."""
 
+import re
+
 import pytest
 
+from learnetcd.prompt.cluster import kubectl
 from learnetcd.simulator.language.scene_runner import play
 from learnetcd.transcript_format import parse_steps
 from learnetcd.widgets.browser_bridge import BrowserBridge
@@ -24,45 +27,130 @@ def is_solved(bridge):
     return all(goal.is_reached for goal in bridge.stage.stage.goals())
 
 
+def red_cards(bridge):
+    """The clients that the picture shows as mistaken, apart from the reader's own."""
+    board = bridge.stage.stage.view().beat.board
+    rows = board.rows if board else ()
+    return {row.label for row in rows if row.card and row.card.tone == "bad"} - {"You", "Job 1"}
+
+
+def counters(world):
+    members = [world.member(member) for member in world.alive_ids]
+    orders = [member.v3.store.keys.get(b"orders") for member in members]
+    return {
+        "term": max(member.raft.term for member in members),
+        "index": max(member.raft.log.last_index for member in members),
+        "revision": max(member.v3.store.revision for member in members),
+        "orders": max((int(kv.value) for kv in orders if kv), default=0),
+    }
+
+
+def check_later_parts_continue(block, world):
+    """A part's scenes may replay its task, but the next part goes on from all of them."""
+    index = next(index for index, part in enumerate(story.parts()) if block in part.blocks)
+    following = story.parts()[index + 1].blocks[1]
+    is_task = isinstance(following, story.Task)
+    session = following.transcript.open_session() if is_task else played(following.scene())
+    later = counters(session.history.timeline.world)
+    for name, value in counters(world).items():
+        assert later[name] >= value, name
+
+
+WRONG_STEPS = {
+    "failover-task-1": ["restart S1; crash S1"],
+    "quorum-task-1": ["restart S3", "get /registry/ --prefix --consistency=s"],
+    "stale-read-task-1": ["get orders"],
+    "conflict-task-1": [
+        "kubectl scale deploy shop --replicas=11",
+        "kubectl scale deploy shop --replicas=10",
+    ],
+    "too-old-task-1": [
+        "get orders",
+        "watch orders --rev=19",
+        "^C",
+        "Warehouse$ get orders; watch orders",
+        "^C",
+        "Warehouse$ watch orders --rev=20",
+        "^C",
+    ],
+    "two-leaders-task-1": ["Oak$ get orders"],
+    "two-leaders-task-2": ["Elm$ put orders 350"],
+}
+
+
 @pytest.mark.parametrize("name", TASKS)
-def test_a_task_shows_its_symptom_and_is_solved_by_its_hint(name):
-    bridge = after_the_symptom(TASKS[name])
+def test_a_task_agrees_with_its_story_even_after_wrong_steps(name):
+    task = TASKS[name]
+    bridge = after_the_symptom(task)
     assert not any(goal.is_reached for goal in bridge.stage.stage.goals())
-    for step in parse_steps(TASKS[name].solution):
-        type_line(bridge, step.line.removeprefix("> "))
+    for line in WRONG_STEPS[name]:
+        type_line(bridge, line)
+        assert any(goal.why for goal in bridge.stage.stage.goals()), line
+    for step in parse_steps(task.solution):
+        printed = "".join(type_line(bridge, step.line.removeprefix("> ")).values())
+        for lines in step.output.values():
+            assert "\n".join(lines) in printed
     assert is_solved(bridge)
+    is_damage_the_goal = name == "two-leaders-task-1"
+    assert red_cards(bridge) == ({"Oak"} if is_damage_the_goal else set())
+    check_later_parts_continue(task, bridge.controller.session.history.timeline.world)
+    replicas = 4 if name.startswith(("failover", "quorum", "stale-read")) else 10
+    assert type_line(bridge, "kubectl get pods")[""].count("Running") == replicas
+    shown = {line.text for line in bridge.controller.prompt.lines()}
+    assert not shown & {kubectl.NO_NODES, kubectl.NO_CONTROLLERS, kubectl.NO_ROLLOUT}
+
+
+def test_every_rollback_that_the_page_recommends_works():
+    text = (story.HERE / "text/conflict.md").read_text("utf-8")
+    commands = re.findall(r"`(kubectl (?!get)[^`]+)`", text)
+    assert len(commands) == 2
+    for command in commands:
+        bridge = after_the_symptom(TASKS["conflict-task-1"])
+        type_line(bridge, command)
+        assert is_solved(bridge)
 
 
 @pytest.mark.parametrize(
-    ("name", "line", "solves"),
+    ("name", "repair", "relapse"),
     [
-        ("quorum-task-1", "restart S3; kubectl get deploy", False),
-        ("quorum-task-1", "get /registry/ --prefix --consistency=s", False),
-        ("stale-read-task-1", "heal; sleep 1; get orders --endpoints=S3 --consistency=s", True),
-        ("conflict-task-1", "grep -v resourceVersion shop.yaml | kubectl replace -f -", False),
-        ("too-old-task-1", "get orders; watch orders", False),
-        ("too-old-task-1", "get orders; watch orders --rev=7", False),
-        ("too-old-task-1", "watch orders --rev=5", True),
-        ("two-leaders-task-2", "Elm$ put orders 50", False),
+        (
+            "stale-read-task-1",
+            "Dashboard$ get orders",
+            "Dashboard$ get orders --endpoints=S3 --consistency=s",
+        ),
+        (
+            "conflict-task-1",
+            "k rollout undo deploy/shop",
+            "grep -v resourceVersion shop.yaml | kubectl replace -f -",
+        ),
+        ("too-old-task-1", "Warehouse$ watch orders --rev=18", "^C"),
     ],
 )
-def test_another_attempt_is_judged_by_its_outcome(name, line, solves):
+def test_a_goal_is_reached_only_while_the_repair_lasts(name, repair, relapse):
     bridge = after_the_symptom(TASKS[name])
-    type_line(bridge, line)
-    assert is_solved(bridge) == solves
-    assert solves or any(goal.why for goal in bridge.stage.stage.goals())
+    type_line(bridge, repair)
+    assert is_solved(bridge)
+    assert not red_cards(bridge)
+    type_line(bridge, relapse)
+    assert any(goal.why for goal in bridge.stage.stage.goals())
 
 
 @pytest.mark.parametrize("run", SCENES, ids=lambda run: run.id)
 def test_a_scene_does_what_its_captions_say(run):
     assert not play(run.scene()).mismatches
-    assert not played(run.scene()).history.storyboard.warnings
+    history = played(run.scene()).history
+    assert not history.storyboard.warnings
+    check_later_parts_continue(run, history.timeline.world_at(history.timeline.length))
 
 
 def test_the_incident_happens_to_the_same_shop():
-    bridge = BrowserBridge(played(story.Run("on-call-no-space").scene()))
-    assert type_line(bridge, "get orders") == {"": "orders\n50\n"}
+    bridge = BrowserBridge(played(story.parts()[-1].blocks[1].scene()))
+    assert type_line(bridge, "get orders") == {"": "orders\n430\n"}
     assert "space exceeded" in type_line(bridge, "kubectl scale deploy shop --replicas=4")[""]
+    assert "10/10" in type_line(bridge, "kubectl get deploy")[""]
+    type_line(bridge, "kubectl delete deploy shop")
+    (data_goal,) = (goal for goal in bridge.stage.stage.goals() if "is lost" in goal.text)
+    assert not data_goal.is_reached
 
 
 def test_the_story_fits_an_evening():

@@ -78,6 +78,7 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
         page.goto("evening/no-space.html")
         type_lines(page, *REPAIR)
         expect(page.locator(".still-open a")).to_have_text(["question 1", "question 2"])
+        assert page.locator(".notes").evaluate("notes => notes.scrollHeight <= notes.clientHeight")
 
         page.goto("evening/failover.html")
         type_lines(page, "", "", "", "restart S1", "sleep 2")

@@ -9,6 +9,7 @@ from __future__ import annotations
 from learnetcd.figures.svg import Markup, element
 from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.stage import Stage
+from learnetcd.transcript_format import COMMAND
 from learnetcd_book import frames
 from learnetcd_book.chapter_page import answer_html, inline_html, raw_html, spoiler
 from learnetcd_book.evening.story import Block, Handover, Part, Question, Run, Task, parts
@@ -120,7 +121,9 @@ def block_markdown(block: Block) -> str:
 
 def task_markdown(task: Task) -> str:
     """Return a hint, and next to it a printed transcript, which a page with Python runs."""
-    solution = spoiler("Show the commands", f"```transcript\n{task.solution}\n```")
+    lines = task.solution.splitlines()
+    commands = "\n".join(line for line in lines if COMMAND.match(line) or line.startswith(">"))
+    solution = spoiler("Show the commands", f"```transcript\n{commands}\n```")
     return "\n\n".join(
         [
             spoiler("Hint", f"{task.hint}\n\n{solution}"),

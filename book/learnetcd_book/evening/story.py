@@ -8,6 +8,9 @@ These fences have a meaning:
     ```{scene} NAME     a run from `scenes/`, or an incident of the library
     ```{question}       a question, and options such as `- [x] Yes`, each above its explanation
     ```{handover}       what to remember; the last page collects these notes
+    ```{history}        scene commands for what has happened since the last such fence. They are
+                        not shown. Every later task and scene starts from their result, so that
+                        terms and revisions keep growing through the night.
 
 Browsers store their progress by the name of the part and the position of each task and question,
 so add new ones after the others.
@@ -30,9 +33,11 @@ from learnetcd_lessons.content.transcripts import id_lines
 
 HERE = Path(__file__).parent
 NAMES = ("failover", "quorum", "stale-read", "conflict", "too-old", "two-leaders", "no-space")
-SHOP = "kubectl S1 create deployment shop replicas=10 image=v1; put S1 orders=50"
-"""The scene commands that create the keys of the story's online shop."""
-FENCE = re.compile(r"^```\{(task|scene|question|handover)\} ?(.*?)\n(.*?)^```$", re.M | re.S)
+SETUP = "setup: worker on"
+"""The header line that lets the shop's Pods run."""
+FENCE = re.compile(
+    r"^```\{(task|scene|question|handover|history)\} ?(.*?)\n(.*?)^```$", re.M | re.S
+)
 OPTION = re.compile(r"^- \[([ x])\] (.+)\n  (.+)", re.M)
 
 
@@ -46,6 +51,7 @@ class Task:
     """The transcript's commands with their output."""
     hint: str
     solution: str
+    """A transcript, of which the page shows only the commands."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +59,8 @@ class Run:
     """A scene or an incident."""
 
     id: str
+    history: tuple[str, ...]
+    """The header lines that replay the night so far."""
 
     @property
     def is_incident(self) -> bool:
@@ -65,13 +73,13 @@ class Run:
         return f"shop-{self.id}" if self.is_incident else self.id
 
     def scene(self) -> scene_file.Scene:
-        """Read the scene. An incident's cluster gets the shop's keys before it breaks."""
+        """Read the scene, and insert the night so far before its own opening."""
         if self.is_incident:
-            # Insert them into the setup line, just before the command that starts the load.
-            text = scene_text(self.id).replace("; load ", f"; {SHOP}; load ", 1)
+            text = scene_text(self.id).replace("elect {leader}; ", "")
         else:
             text = (HERE / "scenes" / f"{self.id}.txt").read_text("utf-8")
-        return scene_file.parse(self.id, text)
+        lines = ["start: elect S1; settle", *self.history, text]
+        return scene_file.parse(self.id, "\n".join(lines))
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,13 +142,18 @@ class Part:
 @cache
 def parts() -> tuple[Part, ...]:
     """Return the parts, in order."""
+    history = [SETUP]
     return tuple(
-        _read_part(name, chapter) for name, chapter in zip(NAMES, EVENING.numbers, strict=True)
+        _read_part(name, chapter, history)
+        for name, chapter in zip(NAMES, EVENING.numbers, strict=True)
     )
 
 
-def _read_part(name: str, chapter: int) -> Part:
-    """Read a part's file: a `# TIME SYMPTOM` heading, then prose that alternates with fences."""
+def _read_part(name: str, chapter: int, history: list[str]) -> Part:
+    """Read a part's file: a `# TIME SYMPTOM` heading, then prose that alternates with fences.
+
+    The events of the part are appended to `history`.
+    """
     heading, text = (HERE / "text" / f"{name}.md").read_text("utf-8").split("\n", 1)
     time, symptom = heading.removeprefix("# ").split(" ", 1)
     blocks: list[Block] = []
@@ -150,18 +163,22 @@ def _read_part(name: str, chapter: int) -> Part:
         kind, argument, body = fence.groups()
         counts[kind] += 1
         id_ = f"{name}-{kind}-{counts[kind]}"
-        blocks.append(text[position : fence.start()])
-        blocks.append(_parse_fence(id_, kind, argument, body.strip()))
+        if prose := text[position : fence.start()].strip():
+            blocks.append(prose)
+        if kind == "history":
+            history += [f"start: {line}; settle" for line in body.splitlines()]
+        else:
+            blocks.append(_parse_fence(id_, kind, argument, body.strip(), tuple(history)))
         position = fence.end()
     return Part(name, time, symptom, chapter, (*blocks, text[position:]))
 
 
-def _parse_fence(id_: str, kind: str, argument: str, body: str) -> Block:
+def _parse_fence(id_: str, kind: str, argument: str, body: str, history: tuple[str, ...]) -> Block:
     match kind:
         case "task":
-            return _parse_task(id_, argument, body)
+            return _parse_task(id_, argument, body, history)
         case "scene":
-            return Run(argument)
+            return Run(argument, history)
         case "question":
             options = (Option(mark == "x", text, why) for mark, text, why in OPTION.findall(body))
             return Question(id_, body.splitlines()[0], tuple(options))
@@ -169,10 +186,11 @@ def _parse_fence(id_: str, kind: str, argument: str, body: str) -> Block:
             return Handover(body)
 
 
-def _parse_task(id_: str, title: str, body: str) -> Task:
+def _parse_task(id_: str, title: str, body: str, history: tuple[str, ...]) -> Task:
     header, printed, hint, solution = body.split("\n\n")
     picture, *lines = header.splitlines()
     earlier = [line.removeprefix("before: ") for line in lines if line.startswith("before: ")]
+    header_lines = [line for line in lines if not line.startswith("before: ")]
     steps = parse_steps(printed)
     transcript = Transcript(
         title,
@@ -182,6 +200,6 @@ def _parse_task(id_: str, title: str, body: str) -> Task:
         # For each command, the output lines that contain IDs. Earlier commands show no output.
         id_lines=[() for _ in earlier] + [id_lines(step) for step in steps],
         picture=picture.removeprefix("picture: "),
-        header=[line for line in lines if not line.startswith("before: ")],
+        header=[*history, *header_lines],
     )
     return Task(id_, transcript, printed, hint.removeprefix("Hint: "), solution)

@@ -21,7 +21,7 @@ from learnetcd.prompt.shell.journal import Journal
 from learnetcd.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Note
-from learnetcd.simulator.kubernetes import errors
+from learnetcd.simulator.kubernetes import errors, rollouts
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.connection import Connection as BlockingConnection
 from learnetcd.simulator.kubernetes.connection import Response
@@ -51,15 +51,15 @@ class _TaskConnection(BlockingConnection):
 class Caller:
     """A program that calls the apiserver, in a task of the shell."""
 
-    node_name = ""
-    """The node on which all Pods run, if there is one."""
-
     def __init__(self, context: Context, name: str, member: int = 0) -> None:
         """The apiserver uses `member`, or else the leader."""
         self.context = context
         self._name = name
         self._member = member
         self._connection = Connection(context.scheduler, name, context.hint)
+        self.has_worker = context.scheduler.world.setup.has_worker
+        self.node_name = rollouts.WORKER if self.has_worker else ""
+        """The node on which all Pods run, if there is one."""
 
     @property
     def member(self) -> int:
@@ -76,8 +76,26 @@ class Caller:
             return stored_objects(world, member, kind)
         return []
 
+    def derived(self, kind: str) -> list[ApiObject]:
+        """The objects that exist only because the cluster has a worker. See `rollouts`."""
+        if not self.has_worker:
+            return []
+        deployments = self.cached("Deployment")
+        return [item for owner in deployments for item in rollouts.derive_objects(owner, kind)]
+
+    def get_object(self, kind: str, name: str) -> Steps[ApiObject]:
+        """Read one object."""
+        for item in self.derived(kind):
+            if item.name == name:
+                yield from self.get_object("Deployment", item.owner)  # fails if etcd is down
+                return item
+        return (yield from self.call("get", kind, lambda api: api.get(kind, name)))
+
     def list_objects(self, kind: str) -> Steps[list[ApiObject]]:
         """List the objects of a kind."""
+        if self.derived(kind):
+            yield from self.list_objects("Deployment")  # fails if etcd is down
+            return sorted(self.cached(kind) + self.derived(kind), key=lambda item: item.name)
         listing = yield from self.call("list", kind, lambda api: api.list(kind))
         return listing.items
 

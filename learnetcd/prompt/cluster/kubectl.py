@@ -26,7 +26,7 @@ from learnetcd.prompt.cluster.kubectl_output import (
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.file_system import FileError
 from learnetcd.prompt.shell.scheduler import Steps
-from learnetcd.simulator.kubernetes import errors
+from learnetcd.simulator.kubernetes import errors, rollouts
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.controllers import sync_deployment, sync_replica_set
 from learnetcd.simulator.kubernetes.narration import program_of
@@ -39,12 +39,14 @@ This kubectl talks to a simulated apiserver, which has these commands:
   get pods|deploy|rs|leases|all [NAME] [-n NAMESPACE] [-A] [-o name|wide|yaml|json]
   create deployment NAME --image=IMAGE [--replicas=N]    run NAME --image=IMAGE
   scale deploy NAME --replicas=N [--resource-version=N]
-  set image deploy NAME CONTAINER=IMAGE    replace -f FILE    delete KIND NAME...
+  set image deploy NAME CONTAINER=IMAGE    rollout undo deploy NAME
+  replace -f FILE    delete KIND NAME...
 """
 NO_CONTROLLERS = "No controller runs by itself here. Type `reconcile` to run them once."
 NO_ROLLOUT = "Rolling updates are not simulated, so the Pods keep their image."
 NO_COLLECTOR = "The garbage collector is not simulated, so the objects that it owned remain."
 NO_NODES = "There are no nodes here, so no Pod ever runs or gets ready. Ages are not recorded."
+DERIVED = "This list is worked out from the Deployment, so the picture shows a read of that."
 ONE_NAMESPACE = f"The simulated apiserver has only the namespace `{NAMESPACE}`."
 
 # The flags have empty descriptions, because `HELP` is the only help.
@@ -55,6 +57,7 @@ FLAGS = {
     "run": (text("image", ""),),
     "scale": (integer("replicas", ""), integer("resource-version", "")),
     "set": (),
+    "rollout": (),
     "replace": (text("filename, f", ""),),
     "delete": (),
 }
@@ -84,6 +87,9 @@ def reconcile(context: Context, arguments: list[str]) -> Steps[int]:
     def steps() -> Steps[None]:
         if arguments:
             raise CommandError("error: `reconcile` takes no arguments")
+        if context.scheduler.world.setup.has_worker:
+            context.hint("In this cluster, every Deployment already has its Pods.")
+            return
         has_run = False
         for kind, sync in (("Deployment", sync_deployment), ("ReplicaSet", sync_replica_set)):
             caller = Caller(context, program_of("reconcile", kind))
@@ -137,6 +143,8 @@ def _execute(caller: Caller, arguments: list[str]) -> Steps[None]:
             yield from _scale(caller, flags, operands)
         case "set":
             yield from _set_image(caller, operands)
+        case "rollout":
+            yield from _undo_rollout(caller, operands)
         case "replace":
             yield from _replace(caller, flags, operands)
         case "delete":
@@ -184,6 +192,17 @@ def _parse_targets(words: list[str], *, needs_name: bool = True) -> list[tuple[s
     return [(KINDS[kind.lower()], name) for kind, name in pairs]
 
 
+def _stored_targets(caller: Caller, words: list[str]) -> list[tuple[str, str]]:
+    """The kinds and names of the objects to change, which must not be derived ones."""
+    targets = _parse_targets(words)
+    for kind, name in targets:
+        if any(item.name == name for item in caller.derived(kind)):
+            raise CommandError(
+                f"error: changing this {kind} is not simulated; change its Deployment instead"
+            )
+    return targets
+
+
 def _check_name(name: str, *, is_required: bool) -> None:
     if is_required and not name:
         raise CommandError("error: resource(s) were provided, but no name was specified")
@@ -206,7 +225,7 @@ def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[
     items = yield from _fetch(caller, targets, str(namespace))
     pods = []
     if any(item.kind == "Deployment" for item in items):
-        pods = caller.cached("Pod")
+        pods = caller.cached("Pod") + caller.derived("Pod")
     names = context.scheduler.container_names
     context.stdout.write(format_objects(items, targets, flags, pods, names, caller.node_name))
     if output not in ("", "wide"):
@@ -216,6 +235,8 @@ def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[
         _report_empty_list(caller, flags, kind, str(namespace))
     elif not caller.node_name and any(item.kind != "Lease" for item in items):
         context.hint_once(NO_NODES)
+    elif any(caller.derived(kind) for kind, _ in targets):
+        context.hint_once(DERIVED)
 
 
 def _fetch(
@@ -227,8 +248,7 @@ def _fetch(
         if namespace != NAMESPACE and name:
             raise CommandError(f"error: {ONE_NAMESPACE}")
         if name:
-            get = partial(ApiServer.get, kind=kind, name=name)
-            item = yield from caller.call("get", kind, get)
+            item = yield from caller.get_object(kind, name)
             items.append(item)
         elif namespace == NAMESPACE:
             items += yield from caller.list_objects(kind)
@@ -275,7 +295,7 @@ def _create(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Ste
         caller.context.scheduler.container_names[name] = container or name
     caller.context.stdout.write(f"{title(item)} created\n")
     if kind == "Deployment":
-        caller.context.hint(NO_CONTROLLERS)
+        _note_limit(caller, NO_CONTROLLERS)
 
 
 def _scale(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
@@ -294,14 +314,15 @@ def _scale(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Step
             )
         return api.update(replace(item, replicas=replicas))
 
-    for kind, name in _parse_targets(operands):
+    for kind, name in _stored_targets(caller, operands):
         if kind not in ("Deployment", "ReplicaSet"):
             raise CommandError(
                 "Error from server (NotFound): the server could not find the requested resource"
             )
         item = yield from caller.call("scale", kind, partial(scale, kind=kind, name=name), version)
         caller.context.stdout.write(f"{title(item)} scaled\n")
-    caller.context.hint_once(NO_CONTROLLERS)
+    if not caller.has_worker:
+        caller.context.hint_once(NO_CONTROLLERS)
 
 
 def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
@@ -310,7 +331,7 @@ def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
     container, _, image = operands[-1].partition("=")
     if not image:
         raise UsageError("at least one image update is required")
-    for kind, name in _parse_targets(operands[1:-1]):
+    for kind, name in _stored_targets(caller, operands[1:-1]):
         if kind == "Lease":
             raise CommandError("error: the object is not a pod or does not have a pod template")
         for item in caller.cached(kind):
@@ -323,7 +344,23 @@ def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
         item = yield from caller.call("patch", kind, patch)
         caller.context.stdout.write(f"{title(item)} image updated\n")
         if kind == "Deployment":
-            caller.context.hint(NO_ROLLOUT)
+            _note_limit(caller, NO_ROLLOUT)
+
+
+def _undo_rollout(caller: Caller, operands: list[str]) -> Steps[None]:
+    if operands[:1] != ["undo"]:
+        raise UsageError("only `kubectl rollout undo` is simulated")
+    for kind, name in _parse_targets(operands[1:]):
+        if kind != "Deployment":
+            raise CommandError(f'error: no rollbacker has been implemented for "{kind}"')
+        deployment = yield from caller.get_object(kind, name)
+        image = rollouts.previous_image(caller.context.scheduler.world, deployment)
+        if not image:
+            raise CommandError(f'error: no rollout history found for deployment "{name}"')
+        patch = partial(ApiServer.patch, kind=kind, name=name, image=image)
+        yield from caller.call("patch", kind, patch)
+        caller.context.stdout.write(f"{title(deployment)} rolled back\n")
+        _note_limit(caller, NO_ROLLOUT)
 
 
 def _replace(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
@@ -354,7 +391,7 @@ def _replace(caller: Caller, flags: dict[str, Value], operands: list[str]) -> St
 
 def _delete(caller: Caller, operands: list[str]) -> Steps[None]:
     hint = ""
-    for kind, name in _parse_targets(operands):
+    for kind, name in _stored_targets(caller, operands):
         delete = partial(ApiServer.delete, kind=kind, name=name)
         item = yield from caller.call("delete", kind, delete)
         type_name, _, _ = title(item).partition("/")
@@ -363,4 +400,10 @@ def _delete(caller: Caller, operands: list[str]) -> Steps[None]:
             hint = NO_COLLECTOR
         elif kind == "Pod" and item.owner:
             hint = NO_CONTROLLERS
-    caller.context.hint(hint)
+    _note_limit(caller, hint)
+
+
+def _note_limit(caller: Caller, hint: str) -> None:
+    """Explain why the Pods do not follow their Deployment. With a worker, they do."""
+    if not caller.has_worker:
+        caller.context.hint(hint)

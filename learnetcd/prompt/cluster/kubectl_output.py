@@ -1,7 +1,7 @@
 """The names of Kubernetes resources, and the output of `kubectl get`.
 
-Simulated objects have no creation time, and only a kubeadm node runs Pods. The tables say so as the
-real ones would, with `<unknown>` and `Pending`.
+Simulated objects have no creation time, and most runs have no node for their Pods. The tables say
+so as the real ones would, with `<unknown>` and `Pending`.
 
 Source: kubernetes pkg/printers/internalversion/printers.go.
 """

@@ -33,10 +33,9 @@ NO_STATIC_PODS = "This list leaves out the static Pods. Type `kubectl -n kube-sy
 class _CachingCaller(Caller):
     """The apiserver serves lists from its cache, and everything else from etcd."""
 
-    node_name = NODE
-
     def __init__(self, node: Node, context: Context) -> None:
         super().__init__(context, context.scheduler.current.job.terminal or YOU)
+        self.node_name = NODE
         self._plane = node.plane
 
     def list_objects(self, kind: str) -> Steps[list[ApiObject]]:

@@ -26,7 +26,7 @@ from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import load
 from learnetcd.simulator import world_queries as queries
-from learnetcd.simulator.histories import leased_keys
+from learnetcd.simulator.histories import informed_clients, leased_keys
 from learnetcd.simulator.incidents import health, node
 from learnetcd.simulator.incidents.problem import Problem
 from learnetcd.simulator.invariants import name_of
@@ -150,6 +150,11 @@ def _parse_notified_condition(match: re.Match[str]) -> Predicate:
     return lambda world: queries.notification_count(world, request_id) >= times
 
 
+def _parse_informed_condition(match: re.Match[str]) -> Predicate:
+    test = informed_clients.knows if match["verb"].lower() == "knows" else informed_clients.follows
+    return partial(test, client=match["client"], key=match["key"].encode())
+
+
 def _parse_latency_condition(match: re.Match[str]) -> Predicate:
     limit_ms = limits.milliseconds(match["amount"], match["unit"], limits.CLOCK)
     span_ms = max(limit_ms, health.RECENT_MS)
@@ -245,6 +250,10 @@ REQUEST_FORMS = (
          "a request and its result have these words, in order; * matches any text "
          "(also: 2 requests get x)",
          r"(?:request|(?P<times>\d+) requests) (?P<words>.+)", _parse_request_condition),
+    ConditionForm("client Ann knows x",
+         "the last value of the v3 key x that Ann received is current (client Ann follows x: "
+         "her open watch starts at a revision that leaves no gap)",
+         r"client (?P<client>\S+) (?P<verb>knows|follows) (?P<key>\S+)", _parse_informed_condition),
 )  # fmt: skip
 
 HEALTH_FORMS = (

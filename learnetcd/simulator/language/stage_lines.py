@@ -24,6 +24,8 @@ SEPARATOR = " ? "
 REASON_SEPARATOR = "\nwhy: "
 """Precedes each reason in the source text of a goal."""
 WHY = REASON_SEPARATOR  # its old name
+NOW = "now "
+"""Precedes the condition of a goal that can reopen."""
 MAX_LABEL_LENGTH = 40
 UNTIL = re.compile(r"until (.*?)(?::(?: +|$)|$)")
 """`until CONDITION`, up to the first colon that ends a word, or else to the end of the line."""
@@ -80,11 +82,14 @@ class Goal(NamedTuple):
     """In an incident: what keeps the goal open for good, once it has happened."""
     causes: tuple[Goal, ...] = ()
     """In an incident: like `why`, but shown only as a hint that the reader asks for."""
+    can_reopen: bool = False
+    """Whether it is reached only while its condition holds, as in `? now S2 leads`."""
 
     def source(self) -> str:
         """The text from which `parse_goal` makes this goal, without `never` and `causes`."""
-        lines = [f"{goal.text}{SEPARATOR}{goal.condition}" for goal in (self, *self.why)]
-        return REASON_SEPARATOR.join(lines)
+        condition = NOW + self.condition if self.can_reopen else self.condition
+        reasons = [reason.source() for reason in self.why]
+        return REASON_SEPARATOR.join([f"{self.text}{SEPARATOR}{condition}", *reasons])
 
 
 def parse_goal(lines: str) -> Goal:
@@ -96,4 +101,9 @@ def parse_goal(lines: str) -> Goal:
             "Expected a goal and its condition, as in 'goal: Make S2 the leader ? S2 leads', "
             f"found {line.strip()!r}."
         )
-    return Goal(text.strip(), conditions.parse(condition).text, tuple(map(parse_goal, reasons)))
+    return Goal(
+        text.strip(),
+        conditions.parse(condition.removeprefix(NOW)).text,
+        why=tuple(map(parse_goal, reasons)),
+        can_reopen=condition.startswith(NOW),
+    )

@@ -12,6 +12,7 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Note, Submit, TypeLine
 from learnetcd.simulator.share import read_code
 from learnetcd.stage import Stage
+from learnetcd.widgets.transcript import Transcript
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 
@@ -94,6 +95,24 @@ def test_an_object_has_the_mod_revision_of_its_key(prompt):
 def test_a_command_prints_its_result(prompt, line, expected):
     assert not is_scene_command(f"kubectl {line}".replace(" -o name", ""))
     assert output(prompt, f"kubectl {line}") == expected
+
+
+def test_a_rollback_changes_only_the_image_and_survives_compaction(prompt):
+    assert "no rollout history" in output(prompt, "kubectl rollout undo deploy/web")
+    prompt.run("k set image deploy/web nginx=v2; k scale deploy/web --replicas=5; compaction 4")
+    for image in ("nginx:1.27", "v2"):
+        assert output(prompt, "k rollout undo deploy/web") == "deployment.apps/web rolled back"
+        assert re.search(f"0/5 .* {image}", output(prompt, "kubectl get deploy -o wide"))
+
+
+def test_with_a_worker_the_pods_follow_their_deployment_even_in_a_shared_run():
+    session = Transcript("Pods", (), header=["setup: worker on"]).open_session()
+    prompt = Prompt(Session.of(read_code(session.share_code())))
+    assert not output(prompt, f"{CREATE}; kubectl set image deploy/web nginx=v2", kinds=["hint"])
+    pod, _ = output(prompt, "kubectl get pods -o name").split()
+    assert "image: v2" in output(prompt, f"kubectl get {pod} -o yaml")
+    assert "not simulated" in output(prompt, f"kubectl delete {pod}")
+    assert "Running" not in output(prompt, "crash S1; kubectl get pods")
 
 
 def test_a_request_times_out_without_a_majority():

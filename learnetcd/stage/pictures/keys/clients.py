@@ -137,6 +137,8 @@ def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[C
     for exchange in exchanges:
         request_id = exchange.record.request_id
         name = names.get(request_id, "")
+        if name == "kubectl" and request_id <= situation.background_until:
+            continue  # the scene has not named this client either
         if exchange.kind == "watch" and name in ("", YOU):
             name = f"Watcher {request_id}"
         if name or request_id > situation.background_until:
