@@ -52,7 +52,9 @@ async def messages(client: AnyClient, name: str, *, after: int) -> AsyncIterator
                 if not change.is_removal:
                     yield change.node
         except HistoryCompactedError:
-            retained, current_index = await retry_through_outage(lambda: client.files(topic(name), quorum=True))
+            retained, current_index = await retry_through_outage(
+                lambda: client.files(topic(name), quorum=True)
+            )
             for node in retained:
                 if node.created_index > after:
                     yield node

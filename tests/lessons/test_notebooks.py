@@ -3,6 +3,7 @@
 import json
 import linecache
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -10,10 +11,11 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.extras import install_command
 from learnetcd.figures.figure import Figure
+from learnetcd.stage import Stage
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.grader import grade
-from learnetcd_lessons.jupyter import lab, notebook
+from learnetcd_lessons.jupyter import lab, notebook, prose
 from learnetcd_lessons.jupyter.cells import Lesson
 from tests.paths import ROOT
 
@@ -44,6 +46,28 @@ def test_a_stored_notebook_has_the_cells_of_its_chapter(chapter: Chapter):
     assert path.name == notebook.file_name(chapter)
     stored = path.read_text(encoding="utf-8")
     assert sources(stored) == sources(notebook.notebook_text(chapter)), "run `make picture`"
+
+
+@EVERY_CHAPTER
+@pytest.mark.usefixtures("without_pictures")
+def test_a_notebook_has_no_advice_for_other_front_ends_and_no_repeated_summary(chapter: Chapter):
+    text = "\n".join(source for _, source in sources(notebook.notebook_text(chapter)))
+    advice = r"the\sTUI|In\sa\snotebook|On\sscreen|On\sthe\scommand|alias etcdctl|--member m1"
+    assert not re.findall(advice, text)
+    body, _, summary = text.partition("## Summary")
+    assert not [call for call in re.findall(r"lesson\.scene\(.*\)", summary) if call in body]
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("A. On the\ncommand line, run `a.py`.\nB.", "A. B."),
+        ("A. In the TUI, press `J`.\n\nB.", "A. \n\nB."),
+        ("A.\n\nIn a terminal, run:\n\n```\ncd .\n```\n\nB.", "A.\n\nB."),
+    ],
+)
+def test_only_the_sentence_for_another_front_end_is_left_out(text: str, expected: str):
+    assert prose.for_notebook(text) == expected
 
 
 # --- what is typed in them ------------------------------------------------------------------------
@@ -83,6 +107,13 @@ def test_a_function_of_a_cell_is_checked_and_becomes_the_file_of_the_exercise(le
     assert repr(lesson.check("grant_vote", names["grant_vote"])).startswith("Done")
     assert lesson.lessons_dir is not None
     assert grade(lesson.lessons_dir, "3.3").passed
+
+
+def test_a_wrong_client_opens_at_the_response_that_it_returned(lesson_folder: Path):
+    lesson = Lesson(9, lesson_folder)
+    code = lesson.chapter.text("read_own_write/wrong/trusts_the_first_read.py")
+    lesson.check_code(lesson.chapter.exercise("read_own_write"), code)
+    assert "stale" in Stage(lesson.failing_run).view().beat.caption
 
 
 def test_a_session_that_reaches_the_goal_is_graded_and_saved(lesson: Lesson):
@@ -182,6 +213,14 @@ def test_the_lab_command_execs_jupyterlab(tmp_path: Path, monkeypatch: pytest.Mo
     assert executed[0][-2:] == ["--no-browser", "--port=8931"]
 
 
+def test_the_labs_terminals_find_our_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    path = lab.environment()["PATH"]
+    for name in ("learnetcd", "etcdctl", "etcdutl", "python"):
+        assert shutil.which(name, path=path)
+
+
 def test_lab_inside_jupyterlab_starts_no_second_server(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):
@@ -197,7 +236,7 @@ def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_pat
     here = lab.prepare_folder(str(tmp_path / "raft"))
     notebooks = sorted(path.parent.name for path in here.glob("*/*.ipynb"))
     assert notebooks == sorted(chapter.slug for chapter in chapters())
-    for path in here.glob("*/*.ipynb"):
+    for path in here.rglob("*.ipynb"):
         for target in re.findall(r"\]\(([^)]+\.ipynb)\)", path.read_text()):
             assert (path.parent / target).is_file()
     mine = here / notebooks[0] / notebook.file_name(chapters()[0])

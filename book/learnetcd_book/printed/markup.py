@@ -24,7 +24,6 @@ WRAPPERS = {"em": "emph", "strong": "strong", "blockquote": "takeaway"}
 SCREEN_ONLY = re.compile(
     # A whole sentence. Any space in it may be a line break.
     r"(?:On\s(?:screen|the\ssite)|In\s(?:a\sbrowser|a\snotebook|the\sterminal\sUI|the\sTUI))\b.*?\.(?:\s|$)"
-    r"|,\sin\splace\sor(?=\son)"  # ", in place or", before "on ..."
     r"|:\spress\sEnter[^.]*",  # ": press Enter ...", up to the period
     re.S,
 )

@@ -111,7 +111,7 @@ Make two members win the same term, using at most 8 commands. Waiting is free.
 
 You have to act while a change is still in progress, and `etcdctl member add` waits until it is
 complete. So in this exercise, you write a *scene*: a script for the simulator, with one command on
-each line. Put these commands in the exercise's file, or type them at the prompt:
+each line. Use these commands:
 
     change S1 +S4                 ask S1 to add S4
     partition 145|23              split the network, replacing any earlier partition

@@ -243,5 +243,7 @@ def _clean_up(
 ) -> None:
     for process in (*processes.values(), watchdog):
         process.kill()
-        process.communicate()
+        process.wait()
+    assert watchdog.stdin is not None
+    watchdog.stdin.close()
     folder.release_and_remove()

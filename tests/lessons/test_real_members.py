@@ -1,0 +1,117 @@
+"""A notebook's terminal cells run on real members, in any order, and leave nothing behind."""
+
+
+import pytest
+
+from learnetcd import platforms
+from learnetcd.errors import UserError
+from learnetcd.transcript_format import match_output, parse_steps
+from learnetcd_lessons.checks.servers import environment
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.transcripts import terminal_blocks
+from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.jupyter.real_members.members import Members
+from learnetcd_lessons.jupyter.real_members.shell import Shell
+from tests.tiers import IS_LONG
+from tests.waiting import TIMEOUT_S
+
+PATIENT = {f"ETCDCTL_{kind}_TIMEOUT": f"{TIMEOUT_S}s" for kind in ("COMMAND", "DIAL")}
+
+
+def terminal_cells(chapter):
+    for block in terminal_blocks(chapter):
+        (cell,) = notebook.part_cells(chapter, block)
+        if cell["source"][0].startswith("lesson.terminal("):
+            yield block, "".join(cell["source"])
+
+
+@pytest.fixture
+def open_lesson(request, monkeypatch):
+    def open_lesson(number):
+        lesson = Lesson(number)
+        if not any("^Z" in block.text for block in terminal_blocks(lesson.chapter)):
+            # No command is meant to time out.
+            monkeypatch.setattr(f"{Shell.__module__}.environment", lambda: environment() | PATIENT)
+        request.addfinalizer(lesson._sessions.close)
+        return lesson
+
+    return open_lesson
+
+
+@pytest.fixture
+def shell():
+    """A shell whose one member has not been started."""
+    members = Members(1)
+    yield Shell(members)
+    members.close()
+
+
+WITH_CELLS = [chapter.number for chapter in chapters() if any(terminal_cells(chapter))]
+
+
+@pytest.mark.parametrize("number", WITH_CELLS if IS_LONG else [6])
+def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
+    lesson = open_lesson(number)
+    for block, code in terminal_cells(lesson.chapter):
+        exec(code, {"lesson": lesson})
+        printed = capsys.readouterr().out
+        lines = printed.splitlines()
+        for step in parse_steps(block.text):
+            for expected in filter(None, step.output.get(step.terminal, [])):
+                matches = (match_output([expected], line, {}) for line in lines)
+                assert any(match is not None for match in matches), f"{expected}\n{printed}"
+
+
+def test_the_survivors_of_a_killed_member_serve_its_key(open_lesson, capsys):
+    lesson = open_lesson(1)
+    lesson.terminal("etcdctl put x kept\nm1$ ^\\")
+    assert "m1 was killed" in capsys.readouterr().out
+    lesson.terminal("etcdctl --endpoints=127.0.0.1:2381 get x")
+    assert "x\nkept\n" in capsys.readouterr().out
+
+
+def test_a_cell_that_runs_early_or_again_starts_from_the_earlier_blocks(open_lesson, capsys):
+    lesson = open_lesson(6)
+    for _ in range(2):
+        lesson.terminal("grep -ao hello default.etcd/member/wal/*.wal\nrm -r default.etcd", block=2)
+        assert "\nhello\n" in capsys.readouterr().out
+
+
+def test_even_a_frozen_member_ends_with_a_kernel_that_cannot_clean_up(shell):
+    list(shell.run("m1$ learnetcd serve\nm1$ ^Z"))
+    members = shell.members
+    members._watchdog.stdin.close()  # as the death of this process would
+    assert members.processes["m1"].wait(TIMEOUT_S) < 0
+    members._watchdog.wait(TIMEOUT_S)
+    assert not members.keep_alive()
+    members.close()
+    assert not members.folder.exists()
+
+
+def test_the_shell_keeps_its_variables_and_directory_and_takes_input(shell):
+    list(shell.run("name='a b'\nmkdir inner\ncd inner\nunset ETCDCTL_ENDPOINTS"))
+    *_, output = shell.run('$ echo "$name" ${PWD##*/} $ETCDCTL_ENDPOINTS $(cat)\n> typed')
+    assert output == "a b inner http://127.0.0.1:2379 typed"
+
+
+def test_a_printed_id_replaces_the_one_in_the_chapter(shell):
+    transcript = "$ echo added abc\nadded 6e3bd23ae5f1eae0"
+    *_, output = shell.run("echo added abc\necho 6e3bd23ae5f1eae0", transcript)
+    assert output == "abc"
+
+
+@pytest.mark.parametrize("line", ["learnetcd serve", "^C", "m1$ etcd --name 'a"])
+def test_a_malformed_line_for_a_member_is_explained(shell, line):
+    with pytest.raises(UserError, match="m1"):
+        list(shell.run(line))
+
+
+def test_without_unix_each_cell_shows_its_stored_output(monkeypatch, capsys):
+    monkeypatch.setattr(platforms, "IS_UNIX", False)
+    for chapter in chapters():
+        for block, code in terminal_cells(chapter):
+            exec(code, {"lesson": Lesson(chapter.number)})
+            sentence, _, output = capsys.readouterr().out.partition("\n\n")
+            assert "WSL" in sentence
+            assert output == f"{block.text}\n"
