@@ -35,9 +35,9 @@ MAX_CHARACTERS = 50_000
 MAX_DEPTH = 30
 
 KEYWORDS = {
-    r"[yY]|[yY]es|YES|[tT]rue|TRUE|[oO]n|ON": True,
-    r"[nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF": False,
-    r"|~|[nN]ull|NULL": None,
+    r"y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON": True,
+    r"n|N|no|No|NO|false|False|FALSE|off|Off|OFF": False,
+    r"|~|null|Null|NULL": None,
 }
 INTEGER_BASES = {
     r"[-+]?0[bB][01]{1,64}": 2,

@@ -266,7 +266,7 @@ def load_yaml(path: str, text: str) -> dict[str, object]:
     hint = ""
     if HAS_VARIABLES.search(text):
         hint = " Is it an environment file? Use --environment-file for it."
-    # Differs: `name: y` and `name: 1e3` are strings. etcd rejects them unless they are quoted.
+    # Differs: a configuration file may have `name: y` or `name: 1e3`. etcd requires quotes there.
     documents = yaml_files.documents(
         text, max_characters=MAX_CONFIG_CHARACTERS, string_keys=STRING_SETTINGS
     )
