@@ -48,7 +48,7 @@ def test_a_failing_client_run_is_saved_as_a_file_instead_of_a_share_code(tmp_pat
     path.write_text("def update_prices(client, me):\n    client.save(me, 1)\n")
     sentence = grader_process.grade_code(chapter, exercise, path).sentence
     file = path.with_suffix(".recording")
-    assert sentence.endswith(f"Watch it: learnetcd tui --recording {tmp_path.name}/{file.name}")
+    assert f"Watch it: learnetcd tui --recording {tmp_path.name}/{file.name} --step " in sentence
     assert Recording.read(file).decisions
 
 
