@@ -25,7 +25,10 @@ def draw(session: Session, picture: str, first_step: int = 1) -> Figure:
         raise unknown_name_error("picture", picture, [*stills, *exports.PICTURES])
     stage = Stage(session)
     view = stage.view() if picture == STAGE else stage.show(picture)
-    return Figure(captioned_frame(view.beat, WIDE), view.beat.caption)
+    text = view.beat.caption
+    if view.beat.board and picture != STAGE:
+        text = f"{text}\n{view.beat.board.description}"
+    return Figure(captioned_frame(view.beat, WIDE), text)
 
 
 def preview(session: Session) -> Figure:

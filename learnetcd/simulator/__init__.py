@@ -14,6 +14,7 @@ events, replay it, try a different outcome, and inspect it without disturbing it
 | `decisions` | everything that can happen next |
 | `disks` | simulated disks and their faults |
 | `server` | the path of every request: admission, and forwarding to the leader |
+| `programs` | the faults and writes of a program's named clients |
 | `invariants` | what must hold after every step |
 | `histories` | client histories and the linearizability checker |
 | `kubernetes` | a small apiserver and its controllers |

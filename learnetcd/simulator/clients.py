@@ -137,7 +137,7 @@ class RequestQueued(TraceEvent):
 class Clients(Mapping[int, ClientRecord]):
     """All requests in a run, keyed by request id, in the order they were sent."""
 
-    __slots__ = ("_pending", "_records", "_watching", "queued", "states", "withheld")
+    __slots__ = ("_pending", "_records", "_watching", "queued", "states", "withheld", "writers")
 
     def __init__(self) -> None:
         self._records: Chunks[ClientRecord] = Chunks()
@@ -149,6 +149,8 @@ class Clients(Mapping[int, ClientRecord]):
         """The clients of programs, by name. Forks share it, so it is only replaced."""
         self.withheld: tuple[Delivery, ...] = ()
         """What those clients cannot receive yet, in the order in which it was sent."""
+        self.writers: dict[int, int] = {}
+        """Once there are such clients: request IDs by the revision they created. Also shared."""
 
     def __getitem__(self, request_id: int) -> ClientRecord:
         low, high = self._records.start, self._records.end
@@ -287,4 +289,5 @@ class Clients(Mapping[int, ClientRecord]):
         copy.queued = self.queued.copy()
         copy.states = self.states
         copy.withheld = self.withheld
+        copy.writers = self.writers
         return copy

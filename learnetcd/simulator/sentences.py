@@ -27,7 +27,7 @@ from learnetcd.core.tracing.clients import (
 )
 from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
-from learnetcd.simulator import client_faults, decisions, world_queries
+from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.decisions.files import FileDecision, LoseData
 from learnetcd.simulator.disks.disk_faults import describe_fault
@@ -43,6 +43,7 @@ from learnetcd.simulator.formatting import (
 from learnetcd.simulator.interventions import decode_message
 from learnetcd.simulator.machine import GATES, NORMAL_RATE
 from learnetcd.simulator.network import describe_cut
+from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
 from learnetcd.text import count, returns_printable

@@ -32,7 +32,7 @@ from learnetcd.core.member.inputs import (
 )
 from learnetcd.core.member.request import Request
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import client_faults, load
+from learnetcd.simulator import load
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
@@ -58,6 +58,7 @@ from learnetcd.simulator.disks.disk import DiskWriteError
 from learnetcd.simulator.incidents import node
 from learnetcd.simulator.interventions import apply_intervention
 from learnetcd.simulator.network import packet_name
+from learnetcd.simulator.programs import client_faults, writers
 from learnetcd.simulator.server import removals, routing
 
 if TYPE_CHECKING:
@@ -137,7 +138,12 @@ def _apply(world: World, machine: Machine, through: int) -> None:
         machine.apply = None
     member = world.member(machine.id)
     configuration = member.raft.configuration
-    world.feed(machine, ApplyDue(machine.clock(world.now), through or task.number))
+    apply_due = ApplyDue(machine.clock(world.now), through or task.number)
+    if world.clients.states:
+        with writers.recording(world, member):
+            world.feed(machine, apply_due)
+    else:
+        world.feed(machine, apply_due)
     if machine.config.exit_on_removal:
         removals.record(world, member, configuration)
     # In other runs, only `MeasureDatabase` changes the size.

@@ -39,7 +39,7 @@ from learnetcd.core.raft.entry import StoredState
 from learnetcd.core.tracing import TraceEvent, Tracer, discard, member_name
 from learnetcd.core.tracing.storage import MemberPanicked
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator import client_faults, environment
+from learnetcd.simulator import environment
 from learnetcd.simulator.clients import ClientRecord, Clients
 from learnetcd.simulator.decisions import (
     Decision,
@@ -60,6 +60,7 @@ from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.load import Load, next_write
 from learnetcd.simulator.machine import ARRIVAL, GATE_OF, LOAD, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
+from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.server import removals, routing
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.simulator.transitions import decide

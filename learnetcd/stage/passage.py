@@ -56,7 +56,7 @@ HEADLINES = (
 )
 """A written beat takes its kind and label from the first of these that it covers."""
 
-ALARMS = frozenset({"two-leaders", "no-quorum", "violation"})
+ALARMS = frozenset({"two-leaders", "no-quorum", "violation", "client-fault"})
 """These topics keep Raft's caption in every picture."""
 
 FAULTS = frozenset({"crash", "restart", "partition", "action"})

@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 from trio.testing import MockClock
 
 import learnetcd
+from learnetcd import Cluster
 from learnetcd.client import ClientError, Mirror, NotEtcdError, OutcomeUnknownError
 from learnetcd.client.v3 import Client, Files, Key, LeaseNotFoundError, get, put
 from tests.client.faults import heal_all, inject_random_fault
@@ -28,10 +29,9 @@ def client_of(cluster) -> Client:
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)
 def test_v3_scenario_over_a_simulated_cluster(scenario):
-    async def program(cluster, nursery):
-        await scenario(client_of(cluster))
-
-    run_on_cluster(program)
+    """The oracle runs the same functions against a real etcd."""
+    cluster = Cluster(3)
+    cluster.run_program(scenario, cluster.client("Ann"))
 
 
 def test_keep_alive_keeps_a_key_for_longer_than_the_ttl():

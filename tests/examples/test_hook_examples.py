@@ -4,6 +4,8 @@ import runpy
 import subprocess
 import sys
 
+import pytest
+
 from tests.paths import ROOT
 
 EXAMPLES = ROOT / "examples"
@@ -14,8 +16,9 @@ def test_the_role_chart_is_the_one_in_the_readme(capsys):
     assert f"```\n{capsys.readouterr().out}```" in (EXAMPLES / "README.md").read_text("utf-8")
 
 
-def test_the_property_test_passes_outside_the_repository(tmp_path):
-    (tmp_path / "test_it.py").write_bytes((EXAMPLES / "test_durability.py").read_bytes())
+@pytest.mark.parametrize("name", ["test_durability.py", "test_fenced_lock.py"])
+def test_the_property_test_passes_outside_the_repository(tmp_path, name):
+    (tmp_path / "test_it.py").write_bytes((EXAMPLES / name).read_bytes())
     command = [sys.executable, "-m", "pytest", "-q", "--basetemp=temporary"]
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout

@@ -1,13 +1,17 @@
 """Our client of the v3 API at a real etcd."""
 
+import runpy
+
 import pytest
 import trio
 
+from learnetcd import Cluster
 from learnetcd.client.v3 import Client, Credentials, PermissionDeniedError
 from tests.certificates import SecureCluster, pki
 from tests.client.secured import check_certificate_gives_access_to_v3_keys
 from tests.client.v3_scenarios import SCENARIOS
 from tests.oracle.test_v3 import etcdctl_v3
+from tests.paths import ROOT
 from tests.processes import OURS, REAL, Process
 
 
@@ -20,6 +24,28 @@ def test_client_scenarios_pass_on_a_real_etcd(folder, start_etcd, scenario):
             await scenario(client)
 
     trio.run(main)
+
+
+def test_the_examples_function_counts_alike_on_etcd_and_on_a_cluster(folder, start_etcd):
+    increment = runpy.run_path(str(ROOT / "examples/test_fenced_lock.py"))["increment"]
+    etcd = start_etcd(folder / "data")
+
+    async def work(client, name):
+        async with client:
+            while not await increment(client, name, fenced=True):
+                pass  # a stalled machine can lose the lock
+
+    async def count(connect):
+        async with trio.open_nursery() as nursery:
+            for name in ("Ann", "Bob"):
+                nursery.start_soon(work, connect(name), name)
+        async with connect("Cy") as client:
+            found = await client.get("", prefix=True)
+        return [(pair.value, pair.version) for pair in found if pair.key == "n"]
+
+    cluster = Cluster(3)
+    simulated = cluster.run_program(count, cluster.client)
+    assert trio.run(count, lambda name: Client([etcd.url])) == simulated == [("2", 2)]
 
 
 @pytest.mark.parametrize("program", [REAL, OURS], ids=["etcd", "ours"])

@@ -19,7 +19,7 @@ from learnetcd.cluster import leaders
 from learnetcd.cluster.programs.determinism import deterministic
 from learnetcd.cluster.runner import MAX_STEPS_AT_ONE_TIME, Runner
 from learnetcd.errors import RequestError, TimeLimitError, UserError
-from learnetcd.simulator import client_faults
+from learnetcd.simulator.programs import client_faults
 
 Value = TypeVar("Value")
 

@@ -19,5 +19,5 @@ The tests and the lessons run the same demos on a simulated cluster, in simulate
 Modules, in reading order: `access` (the API that the programs use), `demo_runner` (programs and
 faults), `demos` (the seven demos and their verdicts), `command` (the command), `link` (faults on
 real connections), `external_cluster` (a demo on the user's own cluster), `simulated_demo` (a demo
-on a `Cluster`).
+on a simulated cluster).
 """

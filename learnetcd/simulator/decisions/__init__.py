@@ -21,7 +21,7 @@ Left out: checking whether a decision is possible. If it is not, the `World` rai
 `ImpossibleDecisionError` and changes nothing.
 
 Modules, in reading order: `decision`, `due`, `external`, `machines`, `network`, `files`,
-`parsing`.
+`programs`, `parsing`.
 """
 
 from learnetcd.simulator.decisions.decision import Decision, ImpossibleDecisionError, Link

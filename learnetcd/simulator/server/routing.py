@@ -33,10 +33,10 @@ from learnetcd.core.tracing.event import member_name
 from learnetcd.core.wire.rpcpb.errors import NOT_FOR_LEARNERS, NOT_LEADER, RpcError
 from learnetcd.etcd.peer.leases import LeaseRequest
 from learnetcd.etcd.v3 import state
-from learnetcd.simulator import client_faults
 from learnetcd.simulator.clients import ClientRecord, RequestQueued
 from learnetcd.simulator.decisions import Decision, Dispatch, Expire, ImpossibleDecisionError
 from learnetcd.simulator.machine import SERVER, DueKey
+from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.server import removals
 
 if TYPE_CHECKING:

@@ -46,7 +46,7 @@ def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -
             template = "{who} resumes, unaware of what happened in the meantime."
             return say(template, faults.PAUSE, who=who)
         case _ if isinstance(step.decision, decisions.ClientDecision):
-            return client_fault_caption([step])
+            return client_fault_caption(step.decision)
         case _:
             return (
                 _command(step, who, client, span)

@@ -2,29 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from learnetcd.simulator import client_faults, decisions
+from learnetcd.simulator import decisions
+from learnetcd.simulator.programs import client_faults
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.reasons import faults
-from learnetcd.stage.steps import Step
+from learnetcd.text import printable
 
-REASONS = {
-    decisions.PauseClient: faults.CLIENT_PAUSE,
-    decisions.ResumeClient: faults.CLIENT_PAUSE,
-    decisions.CrashClient: faults.CLIENT_CRASH,
-    decisions.CutClient: faults.CLIENT_CUT,
-    decisions.HealClient: faults.CLIENT_CUT,
+FAULTS = {
+    decisions.PauseClient: ("paused", faults.CLIENT_PAUSE),
+    decisions.ResumeClient: ("resumes", faults.CLIENT_PAUSE),
+    decisions.CrashClient: ("crashes", faults.CLIENT_CRASH),
+    decisions.CutClient: ("cut off", faults.CLIENT_CUT),
+    decisions.HealClient: ("reconnected", faults.CLIENT_CUT),
 }
+"""The label and the reason of each decision."""
 
 
-def client_fault_caption(steps: Sequence[Step]) -> Caption | None:
-    """The caption of the last of these steps that starts or ends a client's fault, if any."""
-    for step in reversed(steps):
-        decision = step.decision
-        if isinstance(decision, decisions.ClientDecision) and type(decision) in REASONS:
-            sentence = client_faults.describe_decision(decision)
-            return Caption(
-                sentence, REASONS[type(decision)], evidence=(f"client {decision.client}",)
-            )
-    return None
+def client_fault_caption(decision: decisions.ClientDecision) -> Caption:
+    """The caption of a decision that starts or ends a client's fault."""
+    label, reason = FAULTS[type(decision)]
+    sentence = client_faults.describe_decision(decision)
+    return Caption(sentence, reason, label=f"{printable(decision.client)} {label}")

@@ -17,9 +17,9 @@ from learnetcd.core.store.tree import find, walk_nodes
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.session.build_views.request_outcomes import is_read
-from learnetcd.simulator import client_faults
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import client_line, request_text
+from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.world import World
 from learnetcd.stage import labels
 from learnetcd.stage.board import Card, CountdownRing, Row, Text

@@ -17,7 +17,6 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
-from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
@@ -98,8 +97,15 @@ class Chart:
         """Whether a call can follow another on one row. An open write needs the rest of its row."""
         point = self.point_of.get(earlier)
         if earlier.is_indeterminate_write and not is_named:
-            return point is not None and max(point.time, earlier.end) < call.start
+            is_over = point is not None and max(point.time, earlier.end) < call.start
+            return is_over and self._was_applied_when_sent(earlier, call)
         return earlier.end < call.start
+
+    def _was_applied_when_sent(self, write: Call, call: Call) -> bool:
+        """Whether a write had taken effect when a call appeared, which must then keep its row."""
+        worlds = (*self.situation.earlier, self.situation.world)
+        then = next(world for world in worlds if world.step >= call.start)
+        return all(other.applied_at for other in recent_calls(then) if other.id == write.id)
 
     def _key_changes(self, key: StoreKey) -> list[Point]:
         """The points at which a key changes, starting with the last before the visible calls."""
@@ -196,6 +202,8 @@ def _open_write_notes(chart: Chart, lane: Sequence[Call]) -> tuple[Text, ...]:
     writes = [call for call in lane if call.is_indeterminate_write and call not in chart.point_of]
     if not writes:
         return ()
+    if all(call.had_no_effect for call in writes):
+        return (Text("changed nothing", "muted"),)
     outcomes = RequestOutcomes(chart.situation.world)
     entries = [outcomes.find_entry(call.record) for call in writes]
     if all(entry and entry.status is EntryStatus.RULED_OUT for entry in entries):
@@ -228,9 +236,10 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
     id_ = f"point {call.id}"
     column = chart.columns.points[point] if point else last
     end = column if point else chart.columns.now
-    if call.is_indeterminate_write and end > last:
+    if call.is_indeterminate_write and end > last and not call.had_no_effect:
         yield Line(f"open end {call.id}", row, last, end, "active")
-    if call.has_unknown_outcome and (not point or column > last):
+    is_marked_at_end = (point or call.has_written) and column <= last
+    if call.has_unknown_outcome and not is_marked_at_end:
         yield Marker(f"end {call.id}", row, last, "cross", "no response", "bad")
     if point and not point.is_valid:
         label = f"stale, from {member}" if call.is_read else "fits nowhere"
@@ -243,6 +252,8 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
     elif point:
         label = f"from {member}" if call.is_read else "takes effect"
         yield Marker(id_, row, column, "dot", label, "good")
+    elif call.has_written:
+        yield Marker(id_, row, column, "dot", "takes effect", "good")
     elif call.record.outcome == "done":
         yield Marker(id_, row, column, "dot", "not checked", "muted")
 
@@ -257,8 +268,6 @@ def _source_of_read(chart: Chart, read: Call) -> Point | None:
 
 def describe(situation: BeatContext) -> Caption | None:
     """Report the beat's stale read if it has one, or else its latest request or response."""
-    if fault := client_fault_caption(situation.steps):
-        return fault
     chart = Chart(situation)
     start = situation.before.step + 1
     new = [call for call in chart.calls if _last_event_time(call) >= start]
@@ -273,7 +282,8 @@ def describe(situation: BeatContext) -> Caption | None:
         return situation.request_caption(sentence, call.record)
     known = {call.id for call in recent_calls(situation.before) if call.applied_at}
     for call in chart.calls:
-        if call.applied_at and call.is_indeterminate_write and call.id not in known:
+        takes_effect = call.applied_at and not call.had_no_effect
+        if takes_effect and call.is_indeterminate_write and call.id not in known:
             write = Noun(wording.call_text(call), "entry", (f"call {call.id}",))
             template = "The {write} takes effect after all, and {client} {client:are} not told."
             return say(template, LATE_WRITE, client=chart.actor(call), write=write)

@@ -102,14 +102,23 @@ def progress(world: World, member: int) -> Hashable:
     members = [world.member(alive) for alive in world.alive_ids]
     records = world.clients.latest(RECENT_REQUESTS)
     # A client's write is news when its response arrives, but an expiry has no response.
-    pending = (record.request_id for record in records if record.answer is None)
-    is_idle = all(map(world.clients.is_blocked, pending))
+    is_idle = not any(record.answer is None for record in records)
     outcomes = tuple((record.request_id, record.outcome, len(record.notices)) for record in records)
     if not is_idle or not members:
-        return outcomes
+        return outcomes, _last_unacknowledged_revision(world)
     newest = max(members, key=lambda running: running.applied_index)
     store = newest.v3.store
     return outcomes, store.revision, len(store.leases.by_id), newest.store.etcd_index
+
+
+def _last_unacknowledged_revision(world: World) -> int:
+    """In a program's run, the latest revision that no response will announce soon; or 0."""
+    requests = world.clients
+    for revision, request_id in reversed(requests.writers.items()):
+        record = requests.get(request_id)
+        if record is None or record.outcome == "unknown" or requests.is_blocked(request_id):
+            return revision
+    return 0
 
 
 STORE = Picture("store", "Show the store", draw, describe, progress)

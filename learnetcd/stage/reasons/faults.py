@@ -28,17 +28,17 @@ PAUSE = Reason(
     "that from a crash, and it resumes with the role and term that it had.",
 )
 CLIENT_PAUSE = Reason(
-    "client-pause",
+    "client-fault",
     "A paused client renews no lease and reads no event, but the cluster goes on. When it "
     "resumes, it acts on what it knew before.",
 )
 CLIENT_CRASH = Reason(
-    "client-crash",
+    "client-fault",
     "A crashed client releases nothing. Its leases last until they expire, and a write that it "
     "has already sent may still commit.",
 )
 CLIENT_CUT = Reason(
-    "client-cut",
+    "client-fault",
     "A client cannot tell a broken link from a slow member. What was sent in the meantime arrives "
     "once the link heals, unless the client has given up.",
 )

@@ -77,6 +77,11 @@ UNKNOWN_WRITE = Reason(
     "A missing response is not a failure: for all the client knows, the write may take effect.",
     "Raft §8",
 )
+UNACKNOWLEDGED = Reason(
+    "unacknowledged",
+    "A write commits whether or not its client finds out. A client that repeats the work may "
+    "therefore do it twice.",
+)
 LATE_WRITE = Reason(
     "commit",
     "The entry stayed in a log after its client stopped waiting, and is now committed.",

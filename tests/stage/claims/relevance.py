@@ -119,6 +119,7 @@ CONCERNS = [
     Concern("request fails because|has no key|a condition|only create|latest events", FAILS),
     Concern("connection was refused", "is down", "Submit"),
     Concern("missing response|safe to send again", "times out|no response|Timeout"),
+    Concern("its client finds out", "no response arrives", "EntryApplied"),
     Concern("stopped waiting", "after all"),
     Concern("may have been replaced|stopped S.'s read", "read .*proceed", "ReadIndexGiven"),
     Concern("linearizable read|local .* read|quorum read|lease reads|old versions", READS),

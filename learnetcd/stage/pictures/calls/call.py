@@ -47,6 +47,8 @@ class Call:
     response: KeyResponse | None
     applied_at: tuple[int, ...]
     """Its committed log entries: several if the network has duplicated a forwarded write."""
+    has_written: bool | None = None
+    """Whether it has created a revision, which is known only for a program's client."""
 
     @property
     def id(self) -> int:
@@ -99,11 +101,17 @@ class Call:
         return self.has_unknown_outcome and self.request is not None and not self.is_read
 
     @property
+    def had_no_effect(self) -> bool:
+        """Whether it is known to have been applied without changing a key."""
+        return bool(self.applied_at) and self.has_written is False
+
+    @property
     def is_rejected(self) -> bool:
         """Whether it failed. A read that finds no key has not failed."""
         answer = self.record.answer
         response = answer.response if isinstance(answer, V3MemberResponse) else None
-        if self.request is not None and isinstance(response, TxnResponse):
+        is_understood = self.request is not None or self.has_written is False
+        if is_understood and isinstance(response, TxnResponse):
             return not response.succeeded
         if self.response is None:
             return self.record.outcome == Outcome.REFUSED.value
@@ -126,6 +134,8 @@ class Call:
         """What the checker has to place: the call itself, and then each duplicate."""
         if self.request is None:
             return []
+        if self.has_written is False and (self.is_pending or self.has_unknown_outcome):
+            return []  # even if it is committed, its comparison may have failed
         if self.response is None and (self.is_read or self.is_rejected):
             return []  # it has neither changed the key nor revealed its value
         is_open = self.is_pending or self.has_unknown_outcome
@@ -143,7 +153,24 @@ def recent_calls(world: World) -> list[Call]:
         older = (world.clients.get(id_) for id_ in sorted(applied) if id_ < records[0].request_id)
         records = [*(old for old in older if old and old.outcome != "done"), *records]
     calls = (_call_from_record(record, applied.get(record.request_id, ())) for record in records)
-    return [call for call in calls if call]
+    return [_with_known_effect(call, world) for call in calls if call]
+
+
+def _with_known_effect(call: Call, world: World) -> Call:
+    """Say whether a program's call has written. If so, its conditions no longer need a model."""
+    request = call.record.request
+    if call.record.client not in world.clients.states or not isinstance(request, V3Request):
+        return call
+    has_written = call.id in world.clients.writers.values()
+    call = replace(call, has_written=has_written)
+    applied = max((member.applied_index for member in running_members(world)), default=0)
+    if not has_written:  # what a committed entry does is not known until it is applied
+        call = replace(
+            call, applied_at=tuple(index for index in call.applied_at if index <= applied)
+        )
+    if call.has_written and call.request is None and (put := single_key.sole_put(request.message)):
+        return replace(call, request=single_key.to_key_request(put))
+    return call
 
 
 def _applied_requests(world: World) -> dict[int, tuple[int, ...]]:
@@ -193,7 +220,7 @@ def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> Call
 def may_change_key(other: Call, call: Call) -> bool:
     """Whether `other` can change the key of `call` in a way that the checker has no model of."""
     request = other.record.request
-    if call.request is None or other.is_v3 != call.is_v3:
+    if call.request is None or other.is_v3 != call.is_v3 or other.has_written is False:
         return False
     if isinstance(request, V3Request):
         key = call.key.encode("utf-8", "surrogateescape")

@@ -70,6 +70,19 @@ def _compare_and_swap(request: TxnRequest) -> KeyRequest | None:
     return None
 
 
+def sole_put(message: Message) -> PutRequest | None:
+    """The only write of a request, if that is a put that needs all conditions to hold."""
+    writes = [
+        part for part in parts_of(message) if isinstance(part, PutRequest | DeleteRangeRequest)
+    ]
+    match writes, message:
+        case [PutRequest() as put], PutRequest():
+            return put
+        case [PutRequest() as put], TxnRequest(success=operations):
+            return put if any(operation.request == put for operation in operations) else None
+    return None
+
+
 def to_key_response(request: KeyRequest, response: Message) -> KeyResponse | None:
     """What a response reveals about the key's prior value, or None if it reveals nothing."""
     match response:

@@ -14,10 +14,12 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
 from learnetcd.stage.captions.requests import describe_request
 from learnetcd.stage.pictures.calls.call import Call
+from learnetcd.stage.pictures.calls.single_key import sole_put
 from learnetcd.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stage.pictures.contents import fit
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.stage.sentence import Actor, Look, Noun, compose
+from learnetcd.text import bytes_to_text
 
 
 def state_text(key: str, value: State) -> str:
@@ -30,6 +32,9 @@ def state_text(key: str, value: State) -> str:
 def call_text(call: Call) -> str:
     """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
     if call.request is None:
+        request = call.record.request
+        if isinstance(request, V3Request) and (put := sole_put(request.message)):
+            return f"put {state_text(bytes_to_text(put.key), bytes_to_text(put.value))}"
         words = request_text(call.record.request).removeprefix("v3 ").split()
         return fit(" ".join(words[:2]))
     if call.is_read and call.response:

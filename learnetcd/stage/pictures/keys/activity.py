@@ -14,6 +14,7 @@ from learnetcd.stage.pictures.keys.cards import build_client_card
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.grid import GONE, RESTORE, Axis
+from learnetcd.stage.pictures.keys.surprises import surprising_writes
 from learnetcd.stage.pictures.keys.transactions import NOTE_WIDTH, failed_on, transaction_notes
 from learnetcd.stage.pictures.keys.versions import Version, latest_version, revision_of, value_text
 from learnetcd.text import shorten, text_to_bytes
@@ -42,7 +43,17 @@ class ClientActivityDrawing:
             self._draw_watch(client.watch)
         if client.exchanges and client.exchanges[-1] is not client.watch:
             self._draw_request(client.exchanges[-1])
+        self._draw_surprises()
         self._draw_row()
+
+    def _draw_surprises(self) -> None:
+        row = self._client.row_id
+        for revision, label in surprising_writes(self._run, self._client).items():
+            if revision >= self._axis.first:
+                id_ = f"{row} wrote {revision}"
+                column = self._axis.column(revision)
+                self.parts.append(Marker(id_, row, column, "cross", label, "bad"))
+                self._evidence.append(id_)
 
     def _draw_row(self) -> None:
         """Draw the client's card, with the notes and the evidence collected so far."""

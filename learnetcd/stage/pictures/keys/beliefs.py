@@ -199,6 +199,20 @@ def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
     return Lock(lock, is_held, _is_queued(store, lock), knows_of_loss)
 
 
+def has_seen_rival(client: Client, lock: Version) -> bool:
+    """Whether a client's last read of its lock's queue showed an older key, which it waits for."""
+    known = knowledge(client.exchanges)
+    directory, _, _ = lock.key.rpartition(b"/")
+    queue = key_range(directory + b"/", directory + b"0")
+    for exchange in reversed(client.exchanges):
+        if exchange.kind == "read" and exchange.is_done and exchange.keys == queue:
+            rivals = (known.get(version.key, version) for version in exchange.seen)
+            return any(
+                rival.value is not None and rival.created < lock.revision for rival in rivals
+            )
+    return False
+
+
 def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
     """Whether an exchange is a failed transaction that compared this key."""
     match exchange.message, exchange.response:
@@ -274,8 +288,11 @@ def has_expired(run: Run, tombstone: Version, previous: Version | None) -> bool:
         return tombstone.is_expiry
     if previous.lease in run.store.member.v3.store.leases:
         return False
+    requests = run.situation.world.clients
+    if tombstone.revision in requests.writers:
+        return requests.writers[tombstone.revision] not in requests
     for exchange in run.exchanges:
-        has_revoked = exchange.message == LeaseRevokeRequest(previous.lease)
+        has_revoked = exchange.message == LeaseRevokeRequest(previous.lease) and not exchange.error
         has_deleted = exchange.kind == "write" and exchange.revision == tombstone.revision
         if has_revoked or has_deleted or tombstone in exchange.written:
             return False

@@ -14,13 +14,14 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.stale_reads import missed_change
+from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.world_queries import leader_of_latest_term
-from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
+from learnetcd.stage.pictures.keys.surprises import unacknowledged_writes
 from learnetcd.stage.pictures.keys.versions import Version, key_text
 from learnetcd.stage.reasons import NO_REASON, leases, requests
 from learnetcd.stage.reasons.replication import APPLY
@@ -56,11 +57,12 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
     kinds = {step.cause.kind for step in run.situation.steps if step.cause}
     if "violation" in kinds:
         return
-    yield client_fault_caption(run.situation.steps)
+    yield _describe_unacknowledged_write(run)
     if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
         latest = new[-1]
         if latest.record.outcome != "pending" or kinds.isdisjoint(RAFT_NEWS):
             yield _request_caption(run, _sender_of(run, latest), latest)
+    yield _program_note(run)
     yield _describe_ended_lease(run)
     yield _describe_store_change(run)
     for client in run.clients:
@@ -70,6 +72,25 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
         yield Caption(f"S{leader} becomes the leader, and restarts every lease.", leases.RESTARTED)
     if leader and kinds <= ROUTINE:
         yield Caption("Time passes, and no key changes.", leases.countdown(run.situation.world))
+
+
+def _describe_unacknowledged_write(run: Run) -> Caption | None:
+    for client in run.clients:
+        for revision in unacknowledged_writes(run, client):
+            if revision > run.revision_before:
+                template = (
+                    "{who:'s} write takes effect at revision {revision}, but no response arrives."
+                )
+                return say(template, requests.UNACKNOWLEDGED, who=_actor(client), revision=revision)
+    return None
+
+
+def _program_note(run: Run) -> Caption | None:
+    """What a demo's program says that it does, which matters more than Raft's progress."""
+    notes = [step for step in run.situation.steps if step.cause and isinstance(step.decision, Note)]
+    if not notes or not run.situation.world.clients.states:
+        return None
+    return Caption(notes[-1].sentence, NO_REASON)
 
 
 def _sender_of(run: Run, exchange: Exchange) -> Client:
@@ -118,6 +139,10 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
         action = "run a transaction" if exchange.kind == "transaction" else exchange.text
         template = "{who} {who:ask} S{member} to {action}."
         return compose(template, who=who, member=record.member, action=action)
+    is_program = record.client in run.situation.world.clients.states
+    if record.outcome == "unknown" and is_program and not run.situation.world.alive(record.member):
+        template = "S{member} crashes, so {who} {who:get} no response."
+        return compose(template, who=who, member=record.member)
     if record.outcome == "unknown" and is_read(record.request):
         return compose("{who} {who:get} no response from S{member}.", who=who, member=record.member)
     if record.outcome == "unknown":

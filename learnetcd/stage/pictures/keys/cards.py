@@ -48,6 +48,8 @@ def _lock(run: Run, client: Client) -> list[Text]:
     if not (lock := beliefs.last_acquired_lock(run.store, client)):
         return []
     token = _code(f"token {lock.version.revision}")
+    if not lock.is_held and beliefs.has_seen_rival(client, lock.version):
+        return [Text("lost its place in line", "plain" if lock.knows_of_loss else "bad"), token]
     if not lock.is_held:
         belief = Text("lost the lock") if lock.knows_of_loss else Text("thinks it has lock", "bad")
         return [belief, token]

@@ -1,18 +1,22 @@
 """The clients of a run, each with its recent exchanges, and the store that they talk to.
 
 Requests without a name belong to "Client", except that each watch is a client of its own. A scene
-that names its clients uses unnamed requests for the background, which gets no card. What the user
-sends with a key, a click or a typed line belongs to "You".
+or a program that names its clients uses unnamed requests for the background, which gets no card.
+What the user sends with a key, a click or a typed line belongs to "You".
 """
 
 from __future__ import annotations
 
+from collections import Counter
+
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.build_views.keyspace import client_nodes
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.clients import ClientRecord, Clients
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.pictures.keys.exchanges import Exchange, exchange_from_record
@@ -30,6 +34,10 @@ from learnetcd.stage.pictures.picture import BeatContext
 UNNAMED = "Client"
 MAX_WATCHES = 4
 """This many open watches are included, however old they are."""
+PROGRAM_SCAN_LIMIT = 500
+"""How many requests are searched in a program's run, where many only renew a lease or poll."""
+MAX_REPEATS = 3
+"""How many of a client's equal reads or renewals are included."""
 LEADING_CLIENTS = 2
 """This many clients have a card from the start. The others get theirs with their first request."""
 
@@ -99,7 +107,7 @@ def build_store_situation(situation: BeatContext) -> Run | None:
     if member is None:
         return None
     requests = situation.world.clients
-    records = {record.request_id: record for record in requests.latest(SCAN_LIMIT)}
+    records = {record.request_id: record for record in _recent_records(requests)}
     for request_id in requests.watching[-MAX_WATCHES:]:
         if request_id not in records:
             records[request_id] = requests[request_id]
@@ -114,6 +122,26 @@ def build_store_situation(situation: BeatContext) -> Run | None:
         store = v3_versions(situation, member)
         exchanges = tuple(map(exchange_from_record, v3))
     return Run(situation, store, exchanges, _clients(situation, exchanges))
+
+
+def _recent_records(requests: Clients) -> list[ClientRecord]:
+    """The latest requests. A program's busy client must not displace those of a paused one."""
+    if not requests.states:
+        return requests.latest(SCAN_LIMIT)
+    records = []
+    totals: Counter[str] = Counter()
+    repeats: Counter[object] = Counter()
+    for record in reversed(requests.latest(PROGRAM_SCAN_LIMIT)):
+        match record.request:
+            case V3Request(RangeRequest() | LeaseKeepAliveRequest() as message):
+                kind = (record.client, message, record.outcome)
+                repeats[kind] += 1
+                if repeats[kind] > MAX_REPEATS:
+                    continue
+        totals[record.client] += 1
+        if totals[record.client] <= SCAN_LIMIT:
+            records.append(record)
+    return records[::-1]
 
 
 def _shows_v2(
@@ -133,6 +161,7 @@ def _shows_v2(
 def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:
     """Group the exchanges by client, with the clients in the order of their first requests."""
     names = situation.client_names
+    has_program = bool(situation.world.clients.states)
     by_name: dict[str, list[Exchange]] = {name: [] for name in names.values()}
     for exchange in exchanges:
         request_id = exchange.record.request_id
@@ -141,7 +170,7 @@ def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[C
             continue  # the scene has not named this client either
         if exchange.kind == "watch" and name in ("", YOU):
             name = f"Watcher {request_id}"
-        if name or request_id > situation.background_until:
+        if name or (request_id > situation.background_until and not has_program):
             by_name.setdefault(name or UNNAMED, []).append(exchange)
     named = set(names.values())
     last_id = situation.world.clients.last_id

@@ -1,0 +1,121 @@
+"""The pictures of a program's run, which show what each of its clients knew."""
+
+from contextlib import suppress
+from functools import partial
+from random import Random
+
+import pytest
+import trio
+
+from learnetcd import Cluster, RequestError
+from learnetcd.client.v3 import Key, put
+from learnetcd.recipes.demo.simulated_demo import simulate_demo
+from learnetcd.recipes.lock import locked
+from learnetcd.session.session import Session
+from learnetcd.stage import Stage
+from tests.stage.claims.frames import check_animations
+from tests.stage.claims.reasons import check_reasons
+from tests.tiers import IS_LONG
+
+
+def stage_of(cluster):
+    """The stage of a cluster's recording, which has no program."""
+    return Stage(Session.load(cluster._runner.session.share_code()))
+
+
+def markers(board):
+    return {(marker.row, marker.label) for marker in board.markers if marker.label}
+
+
+@pytest.mark.parametrize("unchanged", [[Key("n").value == "0"], [Key("n").mod_revision == 2]])
+def test_of_two_equal_writes_without_a_response_only_the_first_takes_effect(unchanged):
+    async def main():
+        for name in ("Ann", "Bob"):
+            etcd = cluster.client(name)
+            cluster.cut("S1", etcd, one_way=True)
+            with trio.move_on_after(0.1):
+                await etcd.txn(when=unchanged, then=[put("n", "1")])
+
+    cluster = Cluster(1)
+    cluster.put("n", "0")
+    cluster.run_program(main)
+    stage = stage_of(cluster)
+    assert markers(stage.view().beat.board) == {("client Ann", "wrote, not told")}
+    assert sum("takes effect at revision 3" in beat.caption for beat in stage.beats()) == 1
+    history = markers(stage.show(stage.view().switch.picture).beat.board)
+    assert ("client Ann", "takes effect") in history
+    assert ("client Bob", "takes effect") not in history
+
+
+def test_a_paused_holder_stays_in_view_and_its_late_write_is_marked():
+    async def main():
+        ann = cluster.client("Ann")
+        async with locked(ann, "lock", "Ann", 2):
+            ann.pause()
+            for _ in range(60):
+                await cluster.client("Bob", latency_ms=25).get("x")
+            assert "Ann: thinks it has lock, token 2, paused" in cluster.draw("store").text
+            ann.resume()
+            await ann.put("x", "1")
+
+    cluster = Cluster(1)
+    cluster.wait_for_leader()
+    cluster.run_program(main)
+    board = stage_of(cluster).view().beat.board
+    assert markers(board) == {("client Ann", "wrote, no lock")}
+    assert "expired" in [tile.text for tile in board.tiles]
+
+
+@pytest.mark.parametrize(("name", "fault"), [("lock", "paused"), ("election", "cut")])
+def test_a_demo_shows_two_clients_that_both_believe_in_their_lock(name, fault):
+    beats = stage_of(simulate_demo(name, fault, naive=True).cluster).beats()
+    takeover = next(beat for beat in beats if beat.caption.startswith(("b acquires", "b becomes")))
+    assert "a: thinks it has lock" in takeover.board.description
+    assert "b: holds the lock" in takeover.board.description
+    assert "broken" in beats[-1].caption
+
+
+async def work_under_random_faults(cluster, chance):
+    async def work(etcd):
+        while True:
+            with suppress(RequestError), trio.move_on_after(1.5):
+                async with locked(etcd, "lock", etcd.name, 2):
+                    await etcd.put("x", etcd.name)
+                    await trio.sleep(0.5)
+
+    clients = [cluster.client(name, chance.choice(cluster.members)) for name in ("Ann", "Bob")]
+    async with trio.open_nursery() as nursery:
+        for etcd in clients:
+            nursery.start_soon(work, etcd)
+        for _ in range(3):
+            await trio.sleep(chance.uniform(0, 0.1))
+            etcd = chance.choice(clients)
+            member = chance.choice(cluster.members)
+            begin, end = chance.choice(
+                [
+                    (etcd.pause, etcd.resume),
+                    (partial(cluster.isolate, etcd), cluster.heal),
+                    (partial(cluster.cut, member, etcd, one_way=True), cluster.heal),
+                    (member.crash, member.restart),
+                    (member.pause, member.resume),
+                ]
+            )
+            begin()
+            await trio.sleep(chance.choice([0.1, 2.5]))
+            end()
+        clients[0].crash()
+        nursery.cancel_scope.cancel()
+
+
+@pytest.mark.parametrize("seed", range(12) if IS_LONG else [5])
+def test_a_program_under_random_faults_has_true_reasons_and_frames(seed):
+    cluster = Cluster(3, seed=seed, profile="etcd-3.5")
+    cluster.wait_for_leader()
+    cluster.run_program(work_under_random_faults, cluster, Random(seed))
+    assert cluster.is_linearizable()
+    assert all(cluster.why(request).title for request in cluster.requests)
+    stage = stage_of(cluster)
+    for picture in ("store", "history", "member", "raft"):
+        stage.show(picture)
+        check_reasons(stage.session.history, stage.beats())
+    check_animations(stage.session.history.timeline, stage.beats())
