@@ -31,12 +31,16 @@ def audit_run(seed, folder, reader_class=Reader):
     return audit.counts
 
 
+def reader_for(seed):
+    return Explorer if seed % 7 else Reader
+
+
 def main(runs, first_seed):
     counts = Counter()
     failures = 0
     for seed in range(first_seed, first_seed + runs):
         try:
-            counts += audit_run(seed, Path("build/claims"), Explorer if seed % 7 else Reader)
+            counts += audit_run(seed, Path("build/claims"), reader_for(seed))
         except FalseClaimError as error:
             failures += 1
             print(*error.__notes__, *error.args, sep="; ", flush=True)

@@ -15,7 +15,7 @@ from tests.stage.claims.audit import Audit, FalseClaimError
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.frames import check_animations
 from tests.stage.claims.reasons import check_reasons, unexplained_captions
-from tests.stage.claims.search import audit_run
+from tests.stage.claims.search import audit_run, reader_for
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -26,6 +26,11 @@ def test_every_claim_about_a_generated_run_is_true(seed, tmp_path):
 @pytest.mark.parametrize("seed", [6, 8, 10, 29, 1084, 1124])  # one for each theme
 def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
     assert audit_run(seed, tmp_path, Explorer).total() > 100
+
+
+@pytest.mark.parametrize("seed", [100036, 102018])
+def test_a_run_that_once_had_a_false_claim_is_clean(seed, tmp_path):
+    assert audit_run(seed, tmp_path, reader_for(seed)).total() > 100
 
 
 @pytest.mark.parametrize("name", lecture_names())

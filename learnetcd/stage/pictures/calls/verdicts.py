@@ -141,8 +141,19 @@ class KeyModel:
         placed = set(map(id, order))
         for operation in sorted(self.operations, key=lambda op: self.index_of[id(op)]):
             is_missing = operation.returned is None and id(operation) not in placed
-            if is_missing and self.index_of[id(operation)] and self.values([*order, operation]):
-                order.append(operation)
+            if is_missing and self.index_of[id(operation)]:
+                order = self._with_write(order, operation)
+        return order
+
+    def _with_write(self, order: list[Operation], write: Operation) -> list[Operation]:
+        """Insert an open write as late as the log and the responses allow, if they do."""
+        for position in reversed(range(len(order) + 1)):
+            later = order[position:]
+            if any(op.returned is not None and op.returned < write.called for op in later):
+                break
+            extended = [*order[:position], write, *later]
+            if self.values(extended):
+                return extended
         return order
 
 
