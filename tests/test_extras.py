@@ -88,5 +88,5 @@ def test_no_doc_or_message_installs_learnetcd_by_name():
 
 def test_a_widget_without_its_packages_shows_how_to_install_them(monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setitem(sys.modules, "anywidget", None)  # as if it were not installed
-    with pytest.raises(ImportError, match=r"needs a few more packages: .*\[lab\]"):
+    with pytest.raises(ImportError, match=r"needs a few more packages: .*\[widgets\]"):
         _ = widgets.Cluster

@@ -39,7 +39,7 @@ def graphviz_missing_error() -> UserError:
     """Return the error to raise when Graphviz isn't installed."""
     return UserError(
         "This picture needs Graphviz, which is not installed. Install it, or run "
-        f"`{install_command('lab')}`. The text and dot formats work without it."
+        f"`{install_command('widgets')}`. The text and dot formats work without it."
     )
 
 

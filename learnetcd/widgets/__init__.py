@@ -34,7 +34,7 @@ def __getattr__(name: str) -> object:
         from learnetcd.extras import install_command
 
         raise ImportError(
-            f"learnetcd.widgets needs a few more packages: {install_command('lab')}"
+            f"learnetcd.widgets needs a few more packages: {install_command('widgets')}"
         ) from error
     if name == "Cluster":
         from learnetcd.widgets.cluster import Cluster

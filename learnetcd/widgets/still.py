@@ -16,6 +16,8 @@ from urllib.parse import quote
 from learnetcd.figures.svg import Markup, element
 from learnetcd.widgets.scripts import source_of
 
+WIDGET_VIEW = "application/vnd.jupyter.widget-view+json"
+
 KEEP_PLACE = (
     "const cell = this.closest('.jp-Cell'), back = () => { cell.focus(); cell.scrollIntoView(); };"
     "setTimeout(back, 300);"
@@ -50,12 +52,19 @@ class HasStill:
             publish(self._still_bundle(), display_id=self.model_id, update=True)
 
     def _ipython_display_(self) -> None:
-        bundle = self._repr_mimebundle_()  # type: ignore[attr-defined]  # the widget has it
-        data, metadata = bundle if isinstance(bundle, tuple) else (bundle, {})
+        data, metadata = self._widget_bundle()
         self._displayed_still = render_still(*self.still())
         # This output is never updated, so an export would print the widget's first state.
         publish(data | {"text/plain": ""}, metadata=metadata)
         publish(self._still_bundle(), display_id=self.model_id)
+
+    def _widget_bundle(self) -> tuple[dict[str, Any], dict[str, Any]]:
+        """Return the data and the metadata of the output that shows the widget itself."""
+        if not hasattr(self, "_repr_mimebundle_"):  # a box of ipywidgets 7, as in Colab
+            view = {"version_major": 2, "version_minor": 0, "model_id": self.model_id}
+            return {WIDGET_VIEW: view}, {}
+        bundle = self._repr_mimebundle_()
+        return bundle if isinstance(bundle, tuple) else (bundle, {})
 
     def _still_bundle(self) -> dict[str, str]:
         return {"text/html": self._displayed_still, "text/plain": repr(self)}

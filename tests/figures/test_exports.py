@@ -127,7 +127,7 @@ def test_without_graphviz_svg_export_explains_how_to_install_it(monkeypatch: pyt
     no_svg = Figure(svg="", text="words", dot="digraph {}")
     monkeypatch.setattr(exports, "draw_cause_graph", lambda causes: no_svg)
     session = play_scene("first-leader")
-    with pytest.raises(UserError, match=r"Install it, or run `.*\[lab\]'`"):
+    with pytest.raises(UserError, match=r"Install it, or run `.*\[widgets\]'`"):
         export(session, ExportRequest("svg", "causes"))
     assert export(session, ExportRequest("text", "causes")) == "words\n"
     assert export(session, ExportRequest("dot")) == "digraph {}"
