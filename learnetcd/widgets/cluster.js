@@ -108,7 +108,8 @@ function fill(body, text, greyed, way, time) {
   if (body.shown === text && body.greyed === greyed) return;
   Object.assign(body, { shown: text, greyed });
   const old = new Map([...body.querySelectorAll("[data-id]")].map((node) => [node.dataset.id, node]));
-  const focused = body.contains(document.activeElement) ? { ...document.activeElement.dataset } : null;
+  const { activeElement } = body.getRootNode();
+  const focused = body.contains(activeElement) ? { ...activeElement.dataset } : null;
   body.innerHTML = text;
   for (const node of body.querySelectorAll(IN_PICTURES)) {
     if (greyed) continue;

@@ -100,12 +100,15 @@ export function lead(handlers) {
   addEventListener("keydown", onKey, { capture: true }); // before the stage, which has keys of its own
   // A clicked button must not keep the focus, or a stray Enter would press it again.
   addEventListener("mousedown", (event) => {
+    isTabbing = false;
     if (event.target instanceof Element && event.target.matches(":is(footer, .detour) button"))
       event.preventDefault();
   });
 }
 
 let isAfterDigit = false;
+/** Some clickers send ↑ and ↓, so these select within the picture only if Tab led there. */
+let isTabbing = false;
 
 /** @param {KeyboardEvent} event */
 function onKey(event) {
@@ -113,6 +116,9 @@ function onKey(event) {
   if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector("dialog[open]")) return;
   const menu = target instanceof Element && target.closest(".popup");
   if (menu && !key.startsWith("Page") && (target.matches("input") || MENU_KEYS.includes(key))) return;
+  isTabbing ||= key === "Tab";
+  const isInPicture = isTabbing && target instanceof Element && target.matches("[data-target]");
+  if (isInPicture && ["ArrowUp", "ArrowDown"].includes(key)) return;
   const isBetweenCounts = isAfterDigit && [" ", ",", "."].includes(key);
   isAfterDigit = isBetweenCounts || /^\d$/.test(key);
   if (key === "f") void document.documentElement.requestFullscreen();

@@ -373,7 +373,7 @@ def test_the_mime_bundle_has_a_text_fallback(c: Cluster):
 
 def test_the_style_sheet_has_the_figure_colors_and_no_external_urls():
     sheet = style_sheet()
-    assert ".learnetcd{--paper:light-dark(" in sheet
+    assert "--paper:#" in sheet
     assert "http" not in sheet
     assert "@import" not in sheet
     assert re.findall(r"http[^\"]*", str(Cluster._esm)) == ["http://www.w3.org/2000/svg"]  # a name

@@ -100,6 +100,8 @@ async function unfold(details) {
   if (HAS_PYTHON) details.dataset.scenes = new URL("../scenes/", here);
   widget.initialize({ model });
   widget.render({ model, el: details });
+  if (document.activeElement === details) details.querySelector(".le-stage")?.focus();
+  details.removeAttribute("tabindex");
 }
 
 // The questions of a prediction exercise. With Python, the first answer to each is saved, as on paper.
@@ -140,6 +142,13 @@ const nearby = new IntersectionObserver((entries) => {
   }
 }, { rootMargin: "300px" });
 
+// Until then it is empty, so it needs a name for screen readers, and a stop so that Tab does not skip it.
+function unfoldWhenNear(details) {
+  details.ariaLabel = details.querySelector("summary").textContent;
+  details.tabIndex = 0;
+  nearby.observe(details);
+}
+
 for (const details of document.querySelectorAll("details.listing-run")) {
   details.addEventListener("toggle", async () => {
     const stage = new Stage();
@@ -150,7 +159,7 @@ for (const details of document.querySelectorAll("details.listing-run")) {
 }
 
 for (const details of document.querySelectorAll("details.frames")) {
-  if (details.open) nearby.observe(details);
+  if (details.open) unfoldWhenNear(details);
   else details.addEventListener("toggle", async () => {
     await unfold(details);
     details.scrollIntoView({ block: "start" });

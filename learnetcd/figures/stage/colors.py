@@ -37,9 +37,10 @@ TERMS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 OUTLINES = {
     color.light: palette.recede(color, 0.35)
     for name, color in PALETTE.items()
-    if name in ("ink", "dim", "wire", "leader", "vote", "entry", "commit", "fault")
+    if name in ("ink", "dim", "leader", "vote", "entry", "commit", "fault")
 }
 """The receded form of each color in a line, which needs more strength than an area."""
+OUTLINES[WIRE] = palette.recede(PALETTE["wire"], 0.92)  # links and timers keep a contrast of 3:1
 AREAS = OUTLINES | {
     LIGHT[name]: PALETTE[f"{name}-receded"] for name in LIGHT if f"{name}-receded" in LIGHT
 }

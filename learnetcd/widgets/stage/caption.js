@@ -1,25 +1,28 @@
 // The caption: its nouns look like their objects, and pointing at either highlights the other.
 // A screen reader finds nothing in it but text.
 
+import { containsFocus, FocusGroup } from "./focus.js";
 import { html } from "./shapes.js";
 
 export class Caption {
   element = html("p", { role: "status" });
   /** Each noun, with the elements of the picture that it names. @type {Map<Element, string[]>} */
   #nouns = new Map();
+  #focusGroup = new FocusGroup(this.element, ".noun");
 
   /** @param {Beat} beat */
   show({ caption, sentence = [caption] }) {
-    if (this.element.contains(document.activeElement))
+    if (containsFocus(this.element))
       /** @type {HTMLElement} */ (this.element.closest(".le-stage")).focus({ preventScroll: true });
     this.#nouns.clear();
     const parts = sentence.map((part) => {
       if (typeof part === "string") return part;
-      const noun = html("span", { className: `noun is-${part.look}`, tabIndex: 0 }, part.text);
+      const noun = html("span", { className: `noun is-${part.look}` }, part.text);
       this.#nouns.set(noun, part.elements);
       return noun;
     });
     this.element.replaceChildren(...parts);
+    this.#focusGroup.update();
   }
 
   /** Highlight the nouns for what the reader points at, and return the elements to highlight with them.

@@ -14,8 +14,14 @@ export function isSave({ key, ctrlKey, metaKey }) {
 /** Turn off the notebook's shortcuts in an element, except for saving. Letters would edit the notebook, and
  * Shift+Enter would run the cell again, which discards the widget. @param {HTMLElement} element */
 export function allowOnlySave(element) {
+  suppressShortcuts(element, (event) => !isSave(event));
+}
+
+/** Turn off some of the notebook's shortcuts in an element.
+ * @param {HTMLElement} element @param {(event: KeyboardEvent) => boolean} isSuppressed */
+export function suppressShortcuts(element, isSuppressed) {
   /** @param {KeyboardEvent} event */
-  const decide = (event) => element.toggleAttribute("data-lm-suppress-shortcuts", !isSave(event));
+  const decide = (event) => element.toggleAttribute("data-lm-suppress-shortcuts", isSuppressed(event));
   // Notebook 7 captures keys on the document, so only a listener on the window comes first.
   element.addEventListener("focusin", () => addEventListener("keydown", decide, true));
   element.addEventListener("focusout", () => removeEventListener("keydown", decide, true));

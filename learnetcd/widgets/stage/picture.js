@@ -2,6 +2,7 @@
 
 import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
+import { FocusGroup } from "./focus.js";
 import { layOut, NARROW } from "./layout.js";
 import { gridSchedule, logGrid } from "./log_grid.js";
 import { logs } from "./logs.js";
@@ -23,6 +24,9 @@ const MIN_ZOOMED_WIDTH = 540;
 /** What a narrow picture of three members needs. */
 const NARROW_HEIGHT = 410;
 const HEIGHT_PER_MEMBER = 70;
+/** The same for a wide picture. */
+const WIDE_HEIGHT = 230;
+const WIDE_HEIGHT_PER_MEMBER = 15;
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -38,6 +42,7 @@ function plan(beat) {
 export class Picture {
   element = div("picture");
   #canvas = this.element.appendChild(html("div"));
+  #targets = new FocusGroup(this.#canvas, "[data-target]");
   /** @type {string[]} */
   layers = [];
   isInteractive = false;
@@ -163,6 +168,7 @@ export class Picture {
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };
     const groups = parts.map((shapes) => shape("g", {}, shapes));
     patch(this.#canvas, [shape("svg", attributes, groups)]);
+    this.#targets.update();
     this.highlight();
   }
 
@@ -176,16 +182,20 @@ export class Picture {
   #drawLogs(grid) {
     this.element.style.removeProperty("--cluster-width");
     patch(this.#canvas, [logGrid(grid, this.#size, this.#button)]);
+    this.#targets.update();
     this.highlight();
   }
 
-  /** On a phone, a prompt can leave too little height, and the cluster is then scaled down.
+  /** A low window, or a prompt on a phone, can leave too little height, and the cluster is then scaled down.
    * @param {number} members */
   #clusterSize(members) {
     const { width, height } = this.#size;
-    if (!this.element.closest(".has-prompt")) return this.#size;
-    const needed = NARROW_HEIGHT + Math.max(0, members - 3) * HEIGHT_PER_MEMBER;
-    const scale = Math.max(1, Math.min(needed / height, NARROW / width));
+    const extraMembers = Math.max(0, members - 3);
+    let scale = Math.max(1, (WIDE_HEIGHT + extraMembers * WIDE_HEIGHT_PER_MEMBER) / height);
+    if (this.element.closest(".has-prompt")) {
+      const needed = NARROW_HEIGHT + extraMembers * HEIGHT_PER_MEMBER;
+      scale = Math.max(scale, Math.min(needed / height, NARROW / width));
+    }
     return { width: width * scale, height: height * scale };
   }
 

@@ -1,5 +1,6 @@
 // Popups: menus, explanations and questions. A menu lies over the picture, and the others open below the stage.
 
+import { activeElementNear, containsFocus } from "./focus.js";
 import { clamp } from "./geometry.js";
 import { consume, isShortcut } from "./keys.js";
 import { find, nameOf } from "./schedule.js";
@@ -103,7 +104,7 @@ export class Popup {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       if (!step || isShortcut(event)) return;
       const items = [...this.element.querySelectorAll("button")];
-      const current = items.indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
+      const current = items.findIndex(containsFocus);
       items.at((current + step) % items.length)?.focus();
       consume(event);
     };
@@ -121,7 +122,7 @@ export class Popup {
   open(label, content, beside) {
     const { element } = this;
     this.onDismiss();
-    if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
+    if (!containsFocus(element)) this.#opener = beside ?? activeElementNear(element);
     const closer = button("✕", () => this.close(), "close");
     closer.ariaLabel = "Close";
     element.replaceChildren(...content, ...(beside ? [] : [closer]));
@@ -143,13 +144,13 @@ export class Popup {
       element.style.left = `${clamp(left, 4, area.width - element.offsetWidth - 4)}px`;
       element.style.top = `${clamp(top, 4, area.height - element.offsetHeight - 4)}px`;
     }
-    if (!stage.contains(document.activeElement)) return;
+    if (!containsFocus(stage)) return;
     if (!beside) element.scrollIntoView({ block: "nearest" });
     ((beside && element.querySelector("button")) || element).focus({ preventScroll: true });
   }
 
   close() {
-    const hadFocus = this.element.contains(document.activeElement);
+    const hadFocus = containsFocus(this.element);
     this.element.hidden = true;
     this.onDismiss();
     if (!hadFocus) return;

@@ -12,6 +12,7 @@ import { consume, isShortcut } from "./keys.js";
 import { answers } from "./popups.js";
 import { button, div, html, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
+import { followTheme } from "./theme.js";
 
 export class Predictions {
   /** @type {Question | undefined} */
@@ -128,6 +129,7 @@ function render({ model, el }) {
     open: (number) => (number === model.get("question").number ? show() : model.send({ number })),
   });
   const show = () => predictions.ask(model.get("question"));
+  const stopFollowingTheme = followTheme(el);
   el.append(predictions.element);
   const warn = () => predictions.warn(model.get("warning"));
   model.on("change:question", show);
@@ -136,6 +138,7 @@ function render({ model, el }) {
   return () => {
     model.off("change:question", show);
     model.off("change:warning", warn);
+    stopFollowingTheme();
     predictions.close();
   };
 }

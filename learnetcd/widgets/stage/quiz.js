@@ -5,6 +5,7 @@ import { initialize } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
 import { answers } from "./popups.js";
 import { div, html, withCode } from "./shapes.js";
+import { followTheme } from "./theme.js";
 
 /** @param {{model: Model, el: HTMLElement}} context */
 function render({ model, el }) {
@@ -37,8 +38,12 @@ function render({ model, el }) {
   };
   model.on("change:reply", show);
   show();
+  const stopFollowingTheme = followTheme(el);
   el.append(quiz);
-  return () => model.off("change:reply", show);
+  return () => {
+    model.off("change:reply", show);
+    stopFollowingTheme();
+  };
 }
 
 export default { initialize, render };

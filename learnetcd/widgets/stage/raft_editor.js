@@ -6,6 +6,7 @@ import { allowOnlySave, isSave } from "./keys.js";
 import { button, div, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
+import { followTheme } from "./theme.js";
 
 /** Without a host, there is no Python, and only the recorded edits are offered.
  * @param {HTMLElement} parent @param {Script & {edits?: Edit[]}} walk @param {EditorHost} [host] */
@@ -159,6 +160,7 @@ async function render({ model, el }) {
   void ask({ raft: "walk" }).then(
     ({ script }) => script && openWalk(el, script, { ask, makeEditor: makeTextArea }),
   );
+  return followTheme(el);
 }
 
 export default { render };

@@ -2,7 +2,9 @@
 //
 // Python runs the cluster in slices (`playground_bridge.py`), one slice ahead of the picture's clock.
 
+import { announcements } from "./announcements.js";
 import { duration, SLOW_MS } from "./client_graph.js";
+import { FocusGroup } from "./focus.js";
 import { distance } from "./geometry.js";
 import { consume } from "./keys.js";
 import { prefersStillness } from "./picture.js";
@@ -16,6 +18,8 @@ const SPEED = 0.4;
 const SLICE_MS = 50;
 /** With reduced motion, the picture changes once a second. */
 const STILL_SLICE_MS = 400;
+/** How many past announcements a screen reader can go back to. */
+const MAX_CHANGES = 20;
 const DISK_SPEEDS = ["Fast", "Slow", "Very slow"];
 
 /** Who the write waited for. @param {NonNullable<SandboxState["timing"]>} timing */
@@ -52,6 +56,8 @@ export class Sandbox {
   #undo = button("Undo", () => this.send({ do: "undo" }), "plain");
   #notice = html("p", { className: "banner", role: "alert" });
   #canvas = div("picture");
+  #targets = new FocusGroup(this.#canvas, "[data-target]");
+  #changes = html("div", { className: "spoken", role: "log", ariaLabel: "Changes in the cluster" });
   #popup = new Popup();
   #summary = html("strong");
   #majority = html("span");
@@ -61,7 +67,7 @@ export class Sandbox {
     "div",
     { className: "le-stage running", role: "group", ariaLabel: "The cluster" },
     div("top", this.#title, this.#legend, this.#hint, this.#undo, this.#play),
-    div("scene", this.#notice, this.#canvas, this.#popup.element),
+    div("scene", this.#notice, this.#canvas, this.#popup.element, this.#changes),
     div("timing", this.#summary, this.#majority, this.#bar),
     this.#prompt.element,
   );
@@ -112,6 +118,9 @@ export class Sandbox {
     this.#clock = Math.max(this.#clock, graph.now_ms - 2 * this.#sliceMs);
     const flights = prefersStillness() ? [] : [...this.#flights, ...state.flights];
     this.#flights = flights.filter(({ arrives_ms }) => arrives_ms + 3 * HOP_MS > this.#clock);
+    for (const sentence of announcements(this.#state.frame, state.frame))
+      this.#changes.append(html("p", {}, sentence));
+    while (this.#changes.childElementCount > MAX_CHANGES) this.#changes.firstElementChild?.remove();
     this.#state = state;
     this.#title.textContent = state.title;
     const goal = state.goals.find(({ is_reached }) => !is_reached);
@@ -184,9 +193,14 @@ export class Sandbox {
   #draw() {
     const layout = this.#layout;
     if (!layout) return;
-    const attributes = { viewBox: `0 0 ${layout.width} ${layout.height}`, role: "group" };
+    const attributes = {
+      viewBox: `0 0 ${layout.width} ${layout.height}`,
+      role: "group",
+      "aria-label": "Members, disks and links",
+    };
     const shapes = sandboxShapes(this.#preview, layout, this.#flights, this.#clock);
     patch(this.#canvas, [shape("svg", attributes, shapes)]);
+    this.#targets.update();
   }
 
   /** A member follows the pointer along its track, and takes the nearest distance. @param {PointerEvent} event */

@@ -61,9 +61,9 @@ export const group = (at, look, children) => shape("g", { class: look, transform
 /** The attributes that draw only a part of a circle, clockwise from the top. @param {number | string} part */
 export const arc = (part) => ({ pathLength: 1, "stroke-dasharray": `${part} 1`, transform: "rotate(-90)" });
 
-/** The attributes that make a shape a button. @type {Moment["button"]} */
+/** The attributes that make a shape a button, for a `FocusGroup`. @type {Moment["button"]} */
 export function clickable(target, label) {
-  return { role: "button", tabindex: 0, "aria-label": label, "data-target": target };
+  return { role: "button", tabindex: -1, "aria-label": label, "data-target": target };
 }
 
 /** The width of one character at 13 px, with room for wide fonts. */

@@ -9,6 +9,7 @@ import { OnCall } from "./on_call.js";
 import { contrast } from "./popups.js";
 import { button, html } from "./shapes.js";
 import { Stage } from "./stage.js";
+import { followTheme } from "./theme.js";
 
 const PATIENCE_MS = 3000;
 const SILENT = "Python is not responding. It may be busy; if the kernel was restarted, run this cell again.";
@@ -62,6 +63,7 @@ function render({ model, el }) {
   const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");
   if (difference) stage.element.append(contrast(difference));
   details.append(button("‹ Back to the stage", () => turn(false)));
+  const stopFollowingTheme = followTheme(el);
   el.append(stage.element, details);
 
   // The other keys of the terminal work here too. One that needs a prompt or a list opens Inspect.
@@ -101,6 +103,7 @@ function render({ model, el }) {
   return () => {
     model.off("change:shown", show);
     clearTimeout(alarm);
+    stopFollowingTheme();
     stage.close();
     onCall?.close();
     closeInspector?.();
