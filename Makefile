@@ -24,6 +24,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 
 .PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
 .PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
+.PHONY: colab-test webkit-test lowest-test
 .NOTPARALLEL:
 
 help:
@@ -38,6 +39,9 @@ help:
 	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, zsh, fish, haproxy and npm)"
 	@echo "make site         build the site in build/site (needs npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
+	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
+	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver, xvfb and npm)"
+	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
 	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
 	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
@@ -110,6 +114,32 @@ site: $(VENV)/installed-dev
 # The largest files start first, so that the two workers finish together.
 lab-test: site
 	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
+
+NEEDS_UV = $(or $(UV),$(error make $@ needs uv. To install it: pip install uv))
+
+# The installation fails if one of our bounds would replace a package of Colab's kernel.
+colab-test: $(VENV)/installed-dev
+	$(NEEDS_UV) venv --quiet --allow-existing --python $(BIN)/python build/colab
+	$(UV) pip install --quiet --python build/colab -r .ci/colab.txt -e '.[widgets]'
+	$(PYTEST) -n 0 tests/hosts/test_colab.py $(ARGS)
+
+webkit-test: site
+	$(call require,WebKitWebDriver,webkit2gtk-driver)
+	$(call require,xvfb-run,xvfb)
+	$(INSTALL) selenium
+	xvfb-run --auto-servernum $(PYTEST) -n 0 tests/hosts/test_webkit.py $(ARGS)
+
+# Some tests for each required package, and for those of the extra `widgets`. Use Python 3.11,
+# because the oldest versions have no wheels for later ones.
+lowest-test: $(VENV)/installed
+	$(NEEDS_UV) venv --quiet --clear --python $(BIN)/python build/lowest
+	$(UV) pip install --quiet --python build/lowest --resolution lowest-direct -e '.[widgets]'
+	$(UV) pip install --quiet --python build/lowest pytest hypothesis
+	build/lowest/bin/python -m pytest -q --hypothesis-profile=brief -W ignore::DeprecationWarning\
+	 $(addprefix tests/,ctl/test_shell.py ctl/test_v3_shell.py core/mvcc/test_accounts.py\
+	 lectures/test_qr_code.py lectures/test_presentation.py server/bootstrap/test_discovery.py\
+	 server/secure/test_certificates.py server/secure/test_tls_files.py tiny/test_server.py\
+	 tui/test_main_uses.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 oracle: $(VENV)/installed-dev

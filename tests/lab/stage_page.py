@@ -25,7 +25,7 @@ window.model = {
   },
 };
 window.unanswered = 0;
-widget.render({ model, el: document.body });
+widget.render({ model, el: document.body.appendChild(document.createElement("div")) });
 """
 
 

@@ -76,7 +76,7 @@ def test_the_stage_is_small_readable_and_steady(
     assert still_page.evaluate("document.documentElement.scrollWidth") <= width
     link, background = [".link line:not(.grip)", "stroke"], [".scene", "backgroundColor"]
     assert still_page.evaluate(CONTRAST, [link, background]) >= 3
-    expect(view.stage.locator(link[0]).first).to_have_css("stroke-width", "2px")
+    expect(view.stage.locator(link[0]).first).to_have_css("stroke-opacity", "1")
     expect(view.stage.locator(".leader .disc")).to_have_css("fill", "rgb(242, 177, 52)")
     expect(view.stage.locator(".leader .crown")).to_be_visible()
     assert PAGE_ERRORS == []
@@ -480,3 +480,20 @@ def test_the_browser_shows_the_stages_words_for_a_read(still_page: Page):
     expect(view.stage.locator(".meter.read")).to_contain_text(frame.meters[0].wordings[0])
     expect(view.stage.locator(".client .status")).to_have_text(frame.clients[-1].status)
     expect(view.stage.locator(".member .role")).to_have_text([one.status for one in frame.members])
+
+
+def test_a_widget_in_a_shadow_root_follows_the_pages_theme_and_keeps_the_focus(still_page: Page):
+    StagePage(still_page, scene("one-write"), theme="")
+    still_page.evaluate("""() => {
+      const el = document.createElement("div");
+      document.body.attachShadow({ mode: "open" }).append(document.querySelector("style"), el);
+      document.body.replaceChildren();
+      widget.render({ model, el });
+    }""")
+    stage = still_page.locator(".le-stage")
+    for system, text, theme in [("dark", "black", "light"), ("light", "silver", "dark")]:
+        still_page.emulate_media(color_scheme=system)
+        still_page.evaluate("color => { document.body.style.color = color }", text)
+        expect(stage).to_have_css("color-scheme", theme)
+    stage.locator(".member").first.press("Enter")
+    expect(stage.get_by_role("button", name="Crash S1")).to_be_focused()

@@ -221,6 +221,14 @@ def test_the_labs_terminals_find_our_commands(tmp_path: Path, monkeypatch: pytes
         assert shutil.which(name, path=path)
 
 
+@pytest.mark.usefixtures("without_pictures")
+def test_lab_writes_the_notebooks_for_another_host_without_jupyterlab(tmp_path, monkeypatch):
+    monkeypatch.setattr(lab, "find_spec", lambda name: None)
+    monkeypatch.setattr(lab, "notebook_files", lambda here: [lab.NotebookFile(here, chapters()[0])])
+    assert main(["lab", str(tmp_path), "--write-only"]) == 0
+    assert [path.name for path in tmp_path.glob("*/*.ipynb")] == [notebook.file_name(chapters()[0])]
+
+
 def test_lab_inside_jupyterlab_starts_no_second_server(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):

@@ -125,6 +125,11 @@ def add_lab_options(parser: ArgumentParser) -> None:
         help="get this version's notebooks, with your solutions; keep yours as NAME.before.ipynb",
     )
     parser.add_argument(
+        "--write-only",
+        action="store_true",
+        help="only write the notebooks, to open them in VS Code or another host",
+    )
+    parser.add_argument(
         "--no-browser", action="store_true", help="print the address instead of opening a browser"
     )
     parser.add_argument(

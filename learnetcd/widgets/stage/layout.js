@@ -12,6 +12,9 @@ export const CLIENT = 0;
 /** Below this width, the logs and the meters go under the cluster. */
 export const NARROW = 600;
 
+/** @type {(width: number, height: number) => boolean} */
+export const isStacked = (width, height) => width < NARROW && height > 0.8 * width;
+
 const MARGIN = 14;
 const HEADER = 22;
 const METER = 82;
@@ -27,7 +30,7 @@ const VALUE = 40;
 export function layOut(width, height, ids, layers, longestEntry) {
   const hasLogs = layers.includes("logs");
   const hasPanel = hasLogs || layers.includes("votes");
-  const isNarrow = width < NARROW && height > 0.8 * width;
+  const isNarrow = isStacked(width, height);
   const tallest = isNarrow ? 32 : 56;
   const row = isNarrow ? tallest : Math.min(tallest, (height - HEADER - METER - MARGIN - 8) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + 6 : 0;

@@ -3,7 +3,7 @@
 import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { FocusGroup } from "./focus.js";
-import { layOut, NARROW } from "./layout.js";
+import { isStacked, layOut, NARROW } from "./layout.js";
 import { gridSchedule, logGrid } from "./log_grid.js";
 import { logs } from "./logs.js";
 import { client, links, members, sides } from "./members.js";
@@ -27,6 +27,8 @@ const HEIGHT_PER_MEMBER = 70;
 /** The same for a wide picture. */
 const WIDE_HEIGHT = 230;
 const WIDE_HEIGHT_PER_MEMBER = 15;
+/** What the cluster needs with the logs or the meters beside it. */
+const WIDTH_WITH_PANEL = 460;
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -192,6 +194,8 @@ export class Picture {
     const { width, height } = this.#size;
     const extraMembers = Math.max(0, members - 3);
     let scale = Math.max(1, (WIDE_HEIGHT + extraMembers * WIDE_HEIGHT_PER_MEMBER) / height);
+    const hasPanel = this.layers.includes("logs") || this.layers.includes("votes");
+    if (hasPanel && !isStacked(width, height)) scale = Math.max(scale, WIDTH_WITH_PANEL / width);
     if (this.element.closest(".has-prompt")) {
       const needed = NARROW_HEIGHT + extraMembers * HEIGHT_PER_MEMBER;
       scale = Math.max(scale, Math.min(needed / height, NARROW / width));

@@ -6,7 +6,7 @@ The notebooks are written next to the exercise files and belong to the learner, 
 notebook is replaced only with `--update`, which keeps a copy of it.
 
 When run from a JupyterLab cell or terminal, for example on a school's JupyterHub, the command only
-writes the notebooks: `!learnetcd lab raft`.
+writes the notebooks: `!learnetcd lab raft`. For other hosts, `--write-only` does the same.
 
 Left out: Jupyter configuration. The user's own settings apply. Running `jupyter lab` in that
 folder works too, but its terminals lack our `etcdctl` and `etcdutl`.
@@ -42,13 +42,14 @@ JUPYTER_VARIABLES = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
 
 def run(args: Namespace) -> int:
     """Prepare the folder, then hand the terminal over to JupyterLab."""
-    require_optional_dependencies("lab", "jupyterlab")
-    if args.port is None and any(name in os.environ for name in JUPYTER_VARIABLES):
+    is_in_jupyter = args.port is None and any(name in os.environ for name in JUPYTER_VARIABLES)
+    if args.write_only or is_in_jupyter:
         print("Preparing the notebooks. The first time, this takes about a minute.", flush=True)
         lessons_dir = prepare_folder(args.folder)
         handle_outdated(lessons_dir, update=args.update)
-        print(f"The notebooks are in {lessons_dir}. Open them in this JupyterLab.")
+        print(f"The notebooks are in {lessons_dir}. Open {CONTENTS_FILE} there.")
         return 0
+    require_optional_dependencies("lab", "jupyterlab")
     lessons_dir = create_folder(args.folder)
     handle_outdated(lessons_dir, update=args.update)
     NotebookFile(lessons_dir, chapters()[0]).create()

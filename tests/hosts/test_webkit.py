@@ -1,0 +1,64 @@
+"""The stage, the student's page and the playground in WebKitGTK, which shares Safari's engine."""
+
+import os
+import shutil
+
+import pytest
+from selenium.webdriver import WebKitGTK, WebKitGTKOptions, WebKitGTKService
+
+from learnetcd.bench.site import serve_folder
+from learnetcd.session.session import Session
+from learnetcd.widgets.stage_page import render_stage_page
+from learnetcd_lectures.room import Question, Room
+from learnetcd_lectures.room_server import serve_room
+from tests.lab.test_stage import scene
+from tests.waiting import wait_until
+
+
+@pytest.fixture
+def webkit(request):
+    service = WebKitGTKService(shutil.which("WebKitWebDriver"))
+    with WebKitGTK(options=WebKitGTKOptions(), service=service) as driver:
+        driver.set_window_size(1000, 720)
+        yield driver
+        if folder := os.environ.get("LEARNETCD_PHOTOGRAPHS"):
+            driver.save_screenshot(f"{folder}/webkit {request.node.name}.png")
+
+
+def find(webkit, selector):
+    wait_until(lambda: webkit.find_elements("css selector", selector), f"no {selector} appears")
+    return webkit.find_element("css selector", selector)
+
+
+def click(webkit, selector):
+    """Click from JavaScript, because the driver's own click can hang."""
+    script = "arguments[0].dispatchEvent(new MouseEvent('click', {bubbles: true}))"
+    webkit.execute_script(script, find(webkit, selector))
+
+
+def test_an_exported_run_plays_to_its_election(webkit, tmp_path):
+    (tmp_path / "index.html").write_text(render_stage_page(scene("first-leader")), "utf-8")
+    with serve_folder(tmp_path) as (address, _):
+        webkit.get(address)
+        assert find(webkit, ".leader .name").get_property("textContent") == "S2"
+        ground = find(webkit, ".scene").value_of_css_property("background-color")
+        assert ground == "rgb(251, 250, 246)"
+
+
+def test_a_student_votes(webkit, tmp_path):
+    room = Room(tmp_path / "class.room")
+    with serve_room(room, port=0) as address:
+        room.show(Session.open(seed=7))
+        room.ask(Question("Which member starts an election first?", ("S1", "S2", "S3")))
+        webkit.get(address)
+        find(webkit, "#stage .member")
+        click(webkit, "#card button")
+        wait_until(lambda: room.counts() == (1, 0, 0), room.counts)
+
+
+def test_python_runs_in_the_playground(webkit, published):
+    with serve_folder(published) as (address, _):
+        webkit.get(f"{address}/playground.html")
+        click(webkit, ".cluster:not(:has(.loading)) .member.leader")
+        click(webkit, ".menu button")
+        find(webkit, ".member.crashed ~ .member.leader")
