@@ -24,7 +24,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 
 .PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
 .PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
-.PHONY: colab-test webkit-test lowest-test
+.PHONY: colab-test webkit-test lowest-test wine-test platform-types
 .NOTPARALLEL:
 
 help:
@@ -42,6 +42,8 @@ help:
 	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
 	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver, xvfb and npm)"
 	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
+	@echo "make wine-test    test Windows' Python under Wine (needs wine, wine64, micromamba and uv)"
+	@echo "make platform-types  check the types for Windows and macOS"
 	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
 	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
@@ -81,6 +83,10 @@ lint: $(VENV)/installed-dev
 
 types: $(VENV)/installed-dev
 	$(BIN)/mypy
+
+platform-types: $(VENV)/installed-dev
+	$(BIN)/mypy --config-file tests/platforms/windows.ini
+	$(BIN)/mypy --platform darwin --cache-dir .mypy_cache/darwin
 
 spelling: $(VENV)/installed-dev
 	$(BIN)/codespell
@@ -122,6 +128,11 @@ colab-test: $(VENV)/installed-dev
 	$(NEEDS_UV) venv --quiet --allow-existing --python $(BIN)/python build/colab
 	$(UV) pip install --quiet --python build/colab -r .ci/colab.txt -e '.[widgets]'
 	$(PYTEST) -n 0 tests/hosts/test_colab.py $(ARGS)
+
+# trio cannot run under Wine 8, so a lecture's room is left out.
+wine-test:
+	$(call require,wine,wine wine64)
+	tests/platforms/wine.sh -m pytest --noconftest tests/platforms/portable.py -k 'not room' $(ARGS)
 
 webkit-test: site
 	$(call require,WebKitWebDriver,webkit2gtk-driver)

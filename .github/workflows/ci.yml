@@ -47,6 +47,22 @@ jobs:
         with:
           path: build/site
 
+  # The TUI, one notebook, exercise checks and a vote. The site does not wait for these jobs.
+  platform:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: python -m pip install -e ".[lab]" pytest
+      - run: python -m pytest --noconftest tests/platforms/portable.py -k "not kernel or 3"
+
   deploy:
     needs: check
     if: needs.check.outputs.site
