@@ -31,7 +31,13 @@ APIS = ("v2", "v3")
 
 
 def run_demo(
-    name: str, naive: bool, fault: str | None, seed: int = 7, inject_faults=None, api: str = "v2"
+    name: str,
+    naive: bool,
+    fault: str | None,
+    seed: int = 7,
+    inject_faults=None,
+    api: str = "v2",
+    size=None,
 ) -> DemoResult:
     async def program(cluster, nursery):
         async def kill_leader():
@@ -59,8 +65,9 @@ def run_demo(
             nursery.start_soon(inject_faults, cluster, Random(seed), calm)
         return await DEMOS[name].run(runner, naive)
 
-    members_fail = fault == "leader" or inject_faults is not None
-    return run_on_cluster(program, size=3 if members_fail else 1, seed=seed)
+    if size is None:
+        size = 3 if fault == "leader" or inject_faults else 1
+    return run_on_cluster(program, size=size, seed=seed)
 
 
 async def inject_random_faults(cluster, rng: Random, calm: trio.Event) -> None:

@@ -19,7 +19,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 import signal
 import subprocess
 import tempfile
@@ -35,7 +34,7 @@ from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.net.credentials import Credentials, credentials_from_environment
 from learnetcd.net.http_client import NO_CREDENTIALS, HttpClient, NoResponseError
-from learnetcd.platforms import STOP_SIGNALS
+from learnetcd.platforms import STOP_SIGNALS, shell_command
 from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, Demo, DemoResult
@@ -94,7 +93,7 @@ def simulate_and_save(args: Namespace) -> int:
     demo = simulate_demo(args.name, args.fault, naive=args.naive)
     demo.cluster.save(args.save)
     print(demo)
-    print(f"Watch it: learnetcd tui --recording {shlex.quote(args.save)}")
+    print("Watch it:", shell_command("learnetcd", "tui", "--recording", args.save))
     return 0 if demo.result.held else 1
 
 
