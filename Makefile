@@ -148,9 +148,10 @@ lowest-test: $(VENV)/installed
 	$(UV) pip install --quiet --python build/lowest pytest hypothesis
 	build/lowest/bin/python -m pytest -q --hypothesis-profile=brief -W ignore::DeprecationWarning\
 	 $(addprefix tests/,ctl/test_shell.py ctl/test_v3_accounts.py core/mvcc/test_accounts.py\
-	 lectures/test_qr_code.py lectures/test_pictures.py server/bootstrap/test_discovery.py\
+	 lectures/test_qr_code.py server/bootstrap/test_discovery.py\
 	 server/secure/test_certificates.py server/secure/test_tls_files.py tiny/test_server.py\
-	 tui/test_snapshots.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
+	 tui/test_snapshots.py widgets/test_stage.py test_yaml_files.py\
+	 lectures/test_presentation.py::test_cards_use_large_type_in_ascii_mode_too) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 oracle: $(VENV)/installed-dev

@@ -14,6 +14,9 @@ from learnetcd_lectures.room_server import serve_room
 from tests.lab.test_stage import scene
 from tests.waiting import wait_until
 
+# Selenium's own driver for WebKitGTK causes this warning.
+pytestmark = pytest.mark.filterwarnings("ignore:setting remote_server_addr")
+
 
 @pytest.fixture
 def webkit(request):
