@@ -40,7 +40,7 @@ help:
 	@echo "make site         build the site in build/site (needs npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
 	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
-	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver, xvfb and npm)"
+	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver and xvfb)"
 	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
 	@echo "make wine-test    test Windows' Python under Wine (needs wine, wine64, micromamba and uv)"
 	@echo "make platform-types  check the types for Windows and macOS"
@@ -134,7 +134,7 @@ wine-test:
 	$(call require,wine,wine wine64)
 	tests/platforms/wine.sh -m pytest --noconftest tests/platforms/portable.py -k 'not room' $(ARGS)
 
-webkit-test: site
+webkit-test: $(VENV)/installed-dev
 	$(call require,WebKitWebDriver,webkit2gtk-driver)
 	$(call require,xvfb-run,xvfb)
 	$(INSTALL) selenium

@@ -1,3 +1,3 @@
 """Other notebook hosts and browsers. Each file has a make target that installs what it needs."""
 
-from tests.lab.conftest import browser, page, published  # noqa: F401  # fixtures
+from tests.lab.conftest import browser, page  # noqa: F401  # fixtures

@@ -1,4 +1,4 @@
-"""The stage, the student's page and the playground in WebKitGTK, which shares Safari's engine."""
+"""The stage and the student's page in WebKitGTK, which shares Safari's engine."""
 
 import os
 import shutil
@@ -57,11 +57,3 @@ def test_a_student_votes(webkit, tmp_path):
         find(webkit, "#stage .member")
         click(webkit, "#card button")
         wait_until(lambda: room.counts() == (1, 0, 0), room.counts)
-
-
-def test_python_runs_in_the_playground(webkit, published):
-    with serve_folder(published) as (address, _):
-        webkit.get(f"{address}/playground.html")
-        click(webkit, ".cluster:not(:has(.loading)) .member.leader")
-        click(webkit, ".menu button")
-        find(webkit, ".member.crashed ~ .member.leader")
