@@ -58,7 +58,7 @@ def check_later_parts_continue(block, world):
 
 WRONG_STEPS = {
     "failover-task-1": ["restart S1; crash S1"],
-    "quorum-task-1": ["restart S3", "get /registry/ --prefix --consistency=s"],
+    "quorum-task-1": ["restart S1", "get /registry/ --prefix --consistency=s"],
     "stale-read-task-1": ["get orders"],
     "conflict-task-1": [
         "kubectl scale deploy shop --replicas=11",

@@ -72,8 +72,6 @@ def needs_shell(line: str, world: World) -> bool:
     if found is None:
         return False
     member = int(found["member"])
-    if member in world.member_ids and world.machine(member).is_lost:
-        return True  # the shell says that the machine is gone
     if found["verb"] == "restart":
         return world.setup.is_strict or world.alive(member)
     return not starts_empty(world, member)
