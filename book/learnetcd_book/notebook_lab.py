@@ -10,20 +10,20 @@ the notebooks' dependencies are therefore added to the lock file, with their fil
 from __future__ import annotations
 
 import hashlib
-import html
 import json
 import sys
 import tempfile
-from base64 import b64encode
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 import learnetcd
 from learnetcd.errors import UserError
+from learnetcd.figures.figure import Figure
 from learnetcd_book.python_runtime import SOURCE, run_program
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.grading.folder import write
+from learnetcd_lessons.jupyter.plot_output import Plot
 
 LOCK = "pyodide-lock.json"
 PYODIDE_PACKAGES = ("micropip", "ipython", "jedi", "typing-extensions")
@@ -101,9 +101,7 @@ def browser_cell(cell: dict[str, Any]) -> dict[str, Any]:
     for output in cell["outputs"]:
         text = output["data"]["text/plain"]
         if svg := output["data"].get("image/svg+xml"):
-            address = f"data:image/svg+xml;base64,{b64encode(svg.encode()).decode()}"
-            description = html.escape(" ".join(text.split()))
-            blocks.append(f'<img src="{address}" alt="{description}">')
+            blocks.append(Plot(Figure(svg, text)).html)
         else:
             blocks.append(f"```text\n{text}\n```")
     source = "\n\n".join(blocks)

@@ -1,6 +1,5 @@
 """Work in a notebook counts at once, and the checklists and the contents show it."""
 
-
 import pytest
 
 from learnetcd import platforms

@@ -1,6 +1,5 @@
 """A notebook's terminal cells run on real members, in any order, and leave nothing behind."""
 
-
 import pytest
 
 from learnetcd import platforms

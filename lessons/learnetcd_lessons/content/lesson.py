@@ -93,9 +93,14 @@ class Cell:
         return "\n@interact" in self.code
 
     @property
+    def needs_real_members(self) -> bool:
+        """Whether it starts a `LiveCluster`, or says in a comment that it uses one's results."""
+        return "LiveCluster" in self.code
+
+    @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
-        needs_trio = "LiveCluster" in self.code or self.imports("learnetcd.recipes")
+        needs_trio = self.needs_real_members or self.imports("learnetcd.recipes")
         return not self.is_plot and not needs_trio
 
 

@@ -2,7 +2,8 @@
 
 Modules, in reading order: `rule_comparison`, `prediction`, `pictures`, `cell_output`,
 `cell_source`, `workspace`, `checker`, `prose`, `contents`, `progress_view`, `cells`, `cards`,
-`host_form`, `notebook`, `notebook_file`, `dot_program`, `programs`, `lab`.
+`host_form`, `notebook`, `notebook_file`, `dot_program`, `programs`, `lab`, `plot_output`, `plots`,
+`plot_slider`.
 
 The package `real_members` runs the cells that start real processes.
 """

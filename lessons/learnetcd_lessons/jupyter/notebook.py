@@ -17,6 +17,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from learnetcd import platforms
 from learnetcd.cluster import drawing
 from learnetcd.figures.figure import Figure
 from learnetcd.student_code import PARTS
@@ -185,12 +186,17 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
     match part:
         case lesson.Prose(text):
             yield markdown_cell(prose.for_notebook(text))
+        case lesson.Cell(needs_real_members=True) if not platforms.IS_UNIX:
+            yield _stored_cell(part, outputs(chapter)[part])
         case lesson.Cell():
             yield written_cell(part, outputs(chapter)[part])
         case lesson.Suggestion():
             answer = f"<details><summary>Answer</summary>\n\n{part.answer}\n\n</details>"
             yield markdown_cell(part.prompt)
-            yield code_cell(part.cell.code)
+            if part.cell.needs_real_members and not platforms.IS_UNIX:
+                yield _stored_cell(part.cell, Output(""))
+            else:
+                yield code_cell(part.cell.code)
             yield markdown_cell(answer)
         case lesson.TerminalPart():
             yield _terminal_cell(chapter, part)
@@ -249,6 +255,18 @@ def _terminal_cell(chapter: Chapter, part: lesson.TerminalPart) -> dict[str, Any
         return code_cell(call, {"text/plain": part.text})
     label = f"*{part.label}*\n\n" if part.label else ""
     return markdown_cell(label + listing)
+
+
+def _stored_cell(cell: lesson.Cell, output: Output) -> dict[str, Any]:
+    """Return text in place of a cell whose real members cannot run on this platform."""
+    blocks = []
+    if not cell.is_collapsed:
+        blocks += [f"```python\n{cell.code}\n```", f"*{cells.NO_REAL_MEMBERS}.*"]
+    if isinstance(output.value, Figure):
+        blocks.append(Plot(output.value).html)
+    elif output.text:
+        blocks.append(f"```text\n{output.text}\n```")
+    return markdown_cell("\n\n".join(blocks))
 
 
 def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str, Any]]:

@@ -19,7 +19,8 @@ class Plot:
     def html(self) -> str:
         """The image, with the figure's text as its alt text."""
         address = f"data:image/svg+xml;base64,{b64encode(self.figure.svg.encode()).decode()}"
-        return f'<img src="{address}" alt="{escape(self.figure.text)}" style="max-width: 100%">'
+        description = escape(" ".join(self.figure.text.split()))
+        return f'<img src="{address}" alt="{description}" style="max-width: 100%">'
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         return {"text/html": self.html, "text/plain": self.figure.text}
