@@ -20,7 +20,7 @@ from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
 from learnetcd.session.table_runs import table_of
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Submit, TypeLine
+from learnetcd.simulator.decisions import PassTime, Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -134,7 +134,7 @@ class Outline:
             return False
         if only_closes_connections(span, hides_watchers=self.hides_watchers):
             return True
-        return self._is_rest_of_command(span)
+        return self._is_rest_of_command(span) or _is_brief_wait_of_program(span)
 
     @property
     def origin(self) -> World:
@@ -388,6 +388,14 @@ class Outline:
         """The member in a header such as `picture: disk S2`, or 0."""
         _, _, member = self.storyboard.picture.partition(" S")
         return int(member or 0)
+
+
+def _is_brief_wait_of_program(span: Span) -> bool:
+    """Whether a program only waits for a moment, for example while a response travels."""
+    if not span.after.clients.states or span.causes:
+        return False
+    is_brief = span.after.now - span.before.now < BRIEF_MS
+    return is_brief and isinstance(span.steps[-1].decision, PassTime)
 
 
 def _is_stalled(span: Span) -> bool:

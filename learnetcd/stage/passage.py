@@ -200,6 +200,8 @@ class Passage:
         rounds = self.parts[-1].memory_after.idle_rounds
         if not self._is_free_play or rounds < 2:
             return None
+        if self.situation.world.clients.states:  # no look ahead can tell what a program will do
+            return None
         if not all(map(is_uneventful, self.situation.steps)):
             return None
         caption = ending_caption(self.parts[-1].span, rounds)

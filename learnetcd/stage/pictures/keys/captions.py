@@ -307,6 +307,10 @@ def _describe_watch(run: Run, client: Client) -> Caption | None:
         template = "{who:'s} watch is canceled, because compaction has discarded its next events."
         return say(template, reason, who=who)
     reason = requests.disconnected(record)
-    if run.situation.world.alive(record.member):
+    world = run.situation.world
+    if world.alive(record.member) and not world.member(record.member).raft.leader:
+        template = "{who} {who:stop} watching on S{member}, which has no leader."
+        return say(template, reason, who=who, member=record.member)
+    if world.alive(record.member):
         return say("{who} {who:stop} watching.", reason, who=who)
     return say("S{member} crashes, which disconnects {who}.", reason, who=who, member=record.member)
