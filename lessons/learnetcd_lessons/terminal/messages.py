@@ -320,7 +320,7 @@ def chapter_text(chapter: Chapter | None, progress: Progress | None) -> str:
     """Return a chapter as text, or for None the appendix on the v2 API."""
     parts = [(chapter, part) for part in chapter.parts()] if chapter else v2_appendix.parts()
     texts = []
-    answers = []
+    answers: list[str] = []
     for owner, part in parts:
         texts.append(part_text(owner, part, progress))
         if isinstance(part, lesson.Suggestion):
