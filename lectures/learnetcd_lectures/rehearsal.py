@@ -16,6 +16,7 @@ from itertools import chain, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
+from learnetcd.controller import display
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import Key
 from learnetcd.controller.lists import LISTS
@@ -388,7 +389,9 @@ class Rehearsal:
 
     def last_narration(self) -> tuple[Narration, ...]:
         """Return the sentences that describe the last command."""
-        return self.cluster.narration(self.cluster.since + 1, self.cluster.session.view().step)
+        return display.narrate(
+            self.cluster, self.cluster.since + 1, self.cluster.session.view().step
+        )
 
     def holds(self, condition: str) -> bool:
         """Whether a condition is true now."""

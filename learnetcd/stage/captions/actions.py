@@ -90,7 +90,7 @@ def _command(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Capt
             return say(template, safety.rule_switched(rule, is_on=is_on), rule=rule, state=state)
         case decisions.Cancel(request_id=request_id):
             record = span.before.clients.get(request_id)
-            reason = requests.disconnected(record) if record else NO_REASON
+            reason = requests.disconnected(record, span.after) if record else NO_REASON
             return say("{client} {client:disconnect} from {who}.", reason, client=client, who=who)
         case _:
             return None

@@ -154,7 +154,7 @@ def notified(record: ClientRecord) -> Reason:
     return Reason("notify", rule)
 
 
-def disconnected(record: ClientRecord) -> Reason:
+def disconnected(record: ClientRecord, world: World) -> Reason:
     """What it means that a client has lost or closed its connection."""
     if request_kind(record.request) == "watch":
         rule = (
@@ -162,9 +162,10 @@ def disconnected(record: ClientRecord) -> Reason:
             "the client must start its next watch right after the last event that it received."
         )
         return Reason("disconnect", rule)
+    rule = "Disconnecting does not undo a write, which may still commit."
     if is_read(record.request):
-        return NO_REASON
-    return Reason("disconnect", "Disconnecting does not undo a write, which may still commit.")
+        rule = "Disconnecting abandons the read, which the client can repeat at another member."
+    return Reason("disconnect", rule).given(_describe_delay(record, world))
 
 
 def _path(record: ClientRecord, world: World) -> Reason:

@@ -306,7 +306,7 @@ def _describe_watch(run: Run, client: Client) -> Caption | None:
     if watch.is_compacted:
         template = "{who:'s} watch is canceled, because compaction has discarded its next events."
         return say(template, reason, who=who)
-    reason = requests.disconnected(record)
+    reason = requests.disconnected(record, run.situation.world)
     world = run.situation.world
     if world.alive(record.member) and not world.member(record.member).raft.leader:
         template = "{who} {who:stop} watching on S{member}, which has no leader."
