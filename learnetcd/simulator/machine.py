@@ -120,6 +120,7 @@ class Machine:
         "flags",
         "has_data",
         "has_lied",
+        "has_torn_write",
         "held",
         "id",
         "incarnation",
@@ -161,6 +162,8 @@ class Machine:
         self.disk_fault = SOUND
         self._true_disk: Disk | None = None
         """The disk's true contents, while it is falsely acknowledging syncs."""
+        self.has_torn_write = False
+        """Whether the fault `TORN` has stopped the member since its last start."""
         self.has_lied = False
         """Whether it has ever crashed while its disk was lying."""
         self.disk_ms = setup.disk_ms
@@ -342,6 +345,7 @@ class Machine:
             raise WriteFailedError("its disk is full")
         if self.disk_fault == TORN:
             self.disk_fault = SOUND
+            self.has_torn_write = True
             unsynced = self.disk.written - self.disk.synced
             raise WriteFailedError("it lost power during a write", kept=unsynced // 2)
 
@@ -362,6 +366,7 @@ class Machine:
     def start(self, now: int, tracer: Tracer) -> list[Effect]:
         """Start the member from its disk. Raises `CorruptDiskError` if the contents are invalid."""
         stored = self.disk.recovered()
+        self.has_torn_write = False
         self.member = Member(
             self.id,
             self.config,

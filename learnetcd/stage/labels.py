@@ -13,7 +13,12 @@ from learnetcd.simulator.language.storyboard import Labels
 from learnetcd.stage.board import Board, Card, Row, Text, Tone
 from learnetcd.stage.model import Frame
 
-INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
+INTERNAL = {
+    "expire by ": "TTL check",
+    "0/members/": "member",
+    "0/listings/": "member",
+    "0/version=": "version",
+}
 """Short names for the entries that etcd writes by itself, by the start of their text."""
 
 CHANGE = re.compile(r"([+-]S\d(?: [+-]S\d)*)( learner)?")

@@ -154,8 +154,11 @@ def _confirmed_read(span: Span) -> Meter | None:
     meter = None
     for step in span.steps:
         for member, event in step.events:
-            if isinstance(event, ReadIndexGiven) and not event.verdict.facts.lease:
-                meter = read_meter(member, member_name(member), event.verdict.facts)
+            if not isinstance(event, ReadIndexGiven):
+                continue
+            facts = event.verdict.facts
+            if facts.confirmed and not facts.lease:
+                meter = read_meter(member, member_name(member), facts)
     return meter
 
 

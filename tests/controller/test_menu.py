@@ -133,3 +133,6 @@ def test_a_learner_is_called_one_before_it_has_received_the_log():
     controller = with_leader()
     run(controller, "learner S4", "isolate S4", "run 100 ms")
     assert find_items("crash S4", menu_items(controller))[0].text == "crash the learner S4"
+    assert controller.stage.view().beat.after.members[3].role == "learner"
+    run(controller, "promote S4")
+    assert "etcd would refuse" in controller.notice

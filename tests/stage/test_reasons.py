@@ -15,6 +15,7 @@ from tests.stage.test_captions import WRITTEN, play
 
 LEASED = "v3 lease S1 grant 2 id:7; v3 put S1 k=1 lease:7"
 CREATE = "v3 txn S1 if version(k)=0 then put k=1"
+TORN = "disk S3 torn; put S1 x=1; run 100 ms; restart S3"
 LYING = "disk S1 lying; partition 12|3; put S1 x=1; run 100 ms"
 LEARNER = "change S1 +S4 learner; start S4; run 500 ms; partition 14|23; put S1 x=1"
 S3_BEHIND = "partition 12|3; put S1 x=2; run 100 ms; crash S1; heal"
@@ -55,6 +56,11 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         (f"{CREATE}; {CREATE}", "executes transaction 2", "A comparison fails"),
         ("crash S2; disk S3 slow 400; put S1 x=1", "sends put x=1", "400 ms on S3"),
         ("lose disk S2; start S2; run 200 ms", "impossible state", "no longer has"),
+        ("cut 2>1 3>1; run 300 ms", "replies are lost", "out of contact with S2 and S3"),
+        (TORN, "without the torn end", "fails its checksum"),
+        (f"rule torn-tail off; {TORN}", "will lose power", "changes nothing here"),
+        ("disk S3 slow 400; put S1 x=1; run 50 ms; crash S3", "crashes", "S3 loses entry 2"),
+        (LEARNER, "1 learner", "S4 is a learner"),
         ("transfer S1 S2", "take over", "TimeoutNow"),
         (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
         (f"{LEARNER}; settle; time out S4", "does not start", "voter"),
@@ -99,6 +105,20 @@ def test_the_advice_for_a_faulty_disk_works(fault, repair):
     assert repair in advice
     assert all(can_follow(record, words) for words in advice)
     assert not can_follow(record, "restarting S3")
+
+
+@pytest.mark.parametrize(
+    ("script", "ending"),
+    [
+        ("cut 2>1 3>1", "prevent an election. Try healing"),
+        ("disk S3 lying; put S1 x=1; run 100 ms; crash S3", "Try crashing the leader"),
+    ],
+)
+def test_a_dead_end_has_a_way_out(script, ending):
+    stage = play(f"{WRITTEN}; {script}")
+    captions = " ".join(stage.next().beat.caption for _ in range(5))
+    assert ending in captions
+    assert "restarting S3" not in captions
 
 
 def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():

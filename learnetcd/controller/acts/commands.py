@@ -15,7 +15,9 @@ from learnetcd.controller.arguments import (
     parse_number,
 )
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.errors import LEARNER_NOT_READY
 from learnetcd.errors import UserError
+from learnetcd.etcd.api.member_changes import check_promote
 from learnetcd.session import demonstrations
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Cut, Heal
@@ -110,8 +112,11 @@ def _change_membership(controller: Controller, action: str, rest: str) -> None:
         leader = world_queries.leader_of_latest_term(world)
         if leader and not world_queries.raft_of(world, leader).configuration.is_learner(member):
             raise UserError(f"S{member} is not a learner. Add one, and step until that commits.")
+        notice = f"To promote S{member}, Raft adds it again, this time as a voter."
+        if leader and check_promote(world.member(leader), member) == LEARNER_NOT_READY:
+            notice = f"S{member} has not caught up. Raft promotes it anyway, but etcd would refuse."
         session.add_member(member)
-        controller.notice = f"To promote S{member}, Raft adds it again, this time as a voter."
+        controller.notice = notice
 
 
 def _change_links(controller: Controller, action: str, rest: str) -> None:

@@ -34,7 +34,7 @@ def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -
         case decisions.Crash() as crash:
             return _crash(crash, who, span)
         case decisions.Restart(member=member):
-            return _restart(member, span.after)
+            return _restart(member, span)
         case decisions.StartMember():
             return say("{who} starts with an empty disk.", disks.EMPTY_DISK, who=who)
         case decisions.Pause() if _loses_quorum(span):
@@ -102,7 +102,8 @@ def _network_action(step: Step, span: Span) -> Caption | None:
             sentence = "This partition leaves no side with a majority" + _consequence(span.after)
             return Caption(sentence, _no_quorum(span.after), label="partition")
         case decisions.Cut():
-            reason = faults.PARTITION.given(membership.describe_learners(span.after))
+            leader = GroundTruth(span.after).leader
+            reason = faults.PARTITION.given(membership.describe_learners(span.after, leader))
             return Caption(_describe_partition(span.after), reason, label="partition")
         case decisions.Heal():
             return _heal(span)
@@ -144,10 +145,12 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
         template = "The leader {who} crashes, so its heartbeats stop."
     else:
         template = "{who} crashes. Only the data on its disk survives."
+    reason = reason.given(disks.describe_unsynced_loss(span.before, span.after, crash.member))
     return say(template, reason, who=who, verb=verb, label=label)
 
 
-def _restart(member: int, world: World) -> Caption:
+def _restart(member: int, span: Span) -> Caption:
+    world = span.after
     who = CaptionSubject(member)
     if not world.alive(member):
         return say("{who} cannot restart from its disk.", NO_REASON, who=who)
@@ -158,6 +161,9 @@ def _restart(member: int, world: World) -> Caption:
     if "vote-memory" in raft.config.rules.broken:
         template = "{who} restarts as a {role}, with its term and log, but no vote."
         reason = reason._replace(states=("vote-memory",))
+    elif span.before.machine(member).has_torn_write:
+        template = "{who} restarts as a {role}, without the torn end of its WAL."
+        reason = disks.torn_write(world, member)._replace(topic="restart")
     return say(template, reason, who=who, role=role, label=f"{who.name} restarts")
 
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import discard, member_name
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks.disk_faults import FULL, SOUND
 from learnetcd.simulator.world import World
@@ -45,6 +47,9 @@ def _repair(world: World, member: int) -> Advice | None:
         return None
     if world.alive(member):
         return Advice(f"resuming {name}") if world.paused(member) else None
+    if _has_lost_counted_entries(world, member):
+        note = f"{name} lacks entries that this leader has counted, so it would stop again."
+        return Advice("crashing the leader", note)
     restart = decisions.Restart(member)
     if _starts(world, member, restart):
         return Advice(f"restarting {name}")
@@ -56,6 +61,16 @@ def _repair(world: World, member: int) -> Advice | None:
         note = f"{name} cannot start from its disk, so a new member has to replace it."
         return Advice(f"removing {name}", note)
     return None
+
+
+def _has_lost_counted_entries(world: World, member: int) -> bool:
+    """Whether a member has less than it acknowledged. Only a new leader would count again."""
+    truth = GroundTruth(world)
+    if not truth.leader or not truth.risk:
+        return False
+    role = world.member(truth.leader).raft.role
+    progress = role.progress.get(member) if isinstance(role, Leader) else None
+    return progress is not None and progress.match_index > truth.logs[member].last_index
 
 
 def _starts(world: World, member: int, *steps: decisions.Decision) -> bool:

@@ -62,11 +62,26 @@ def _describe_rest(span: Span) -> Caption:
     if not GroundTruth(world).has_quorum:
         reason = faults.NO_QUORUM._replace(topic="stalled").given(faults.describe_best_reach(world))
         return say("Without a majority, nothing more can commit.", reason)
+    if blocker := _blocking_leader(world):
+        template = "{leader} cannot commit, but its heartbeats prevent an election."
+        reason = faults.UNANSWERED.given(faults.describe_reach(world, blocker))
+        return say(template, reason._replace(topic="stalled"), leader=CaptionSubject(blocker))
     if cause or world_queries.has_candidate(world):
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
         template = "{leader} leads the majority, and nothing more will change."
         return say(template, faults.IDLE, leader=leader)
     return say("Nothing more will happen, except heartbeats.", faults.IDLE)
+
+
+def _blocking_leader(world: World) -> int:
+    """A leader without a majority that all members hear, and that never steps down; or 0."""
+    leader = GroundTruth(world).leader
+    if not leader or world.config(leader).check_quorum or world_queries.can_commit(world):
+        return 0
+    for member in world_queries.running_members(world):
+        if member.raft.leader != leader or faults.describe_silence(world, leader, member.id):
+            return 0
+    return leader
 
 
 def _describe_defeats(world: World, candidate: int) -> str:
@@ -88,7 +103,8 @@ def _is_at_rest(world: World) -> bool:
     """
     if _expects_input(world):
         return False
-    if GroundTruth(world).has_quorum and not world_queries.can_commit(world):
+    needs_leader = GroundTruth(world).has_quorum and not world_queries.can_commit(world)
+    if needs_leader and not _blocking_leader(world):
         return False
     wait_ms = max(world.config(member).election_wait_ms for member in world.member_ids)
     until = max((due.at for due in world.choices()), default=world.now) + wait_ms

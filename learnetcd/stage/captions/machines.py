@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from learnetcd.simulator import decisions
 from learnetcd.simulator.disks import disk_faults
+from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import Reason, disks, elections, faults, replication
@@ -43,8 +44,7 @@ def machine_caption(step: Step, who: CaptionSubject, span: Span) -> Caption | No
         case decisions.FailDisk(member=member, fault=disk_faults.SOUND):
             return say("{who:'s} disk works again.", disks.repaired(span.before, member), who=who)
         case decisions.FailDisk(member=member, fault=fault):
-            reason = Reason("disk-fault", disk_faults.describe_fault(member, fault))
-            return say(DISK_FAULTS[fault], reason, who=who)
+            return say(DISK_FAULTS[fault], _fault_reason(span.after, member, fault), who=who)
         case decisions.Note(sentence=sentence):
             for words, reason in NOTE_REASONS.items():
                 if words in sentence:
@@ -52,3 +52,13 @@ def machine_caption(step: Step, who: CaptionSubject, span: Span) -> Caption | No
         case decision if type(decision) in REASONS:
             return Caption(step.sentence, REASONS[type(decision)])
     return None
+
+
+def _fault_reason(world: World, member: int, fault: str) -> Reason:
+    """A failed write is described as safe only while the rules that make it so are on."""
+    if world.config(member).rules.broken:
+        if fault == disk_faults.TORN:
+            return disks.torn_write(world, member)._replace(topic="disk-fault")
+        if fault == disk_faults.FULL:
+            return disks.failed_write(world, member)._replace(topic="disk-fault")
+    return Reason("disk-fault", disk_faults.describe_fault(member, fault))

@@ -14,7 +14,7 @@ from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_n
 from learnetcd.stage.frames import message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
-from learnetcd.stage.sentence import Noun, compose
+from learnetcd.stage.sentence import Noun
 from learnetcd.stage.spans import Span, awaits_expiry
 
 LONG_COUNTDOWN_MS = 5_000
@@ -38,7 +38,7 @@ def idle_caption(span: Span) -> Caption:
     if span.after.now - span.before.now >= LONG_COUNTDOWN_MS and awaits_expiry(span.after):
         return Caption("Time passes, and nothing has expired yet.", leases.countdown(span.after))
     if heartbeats := _describe_heartbeats(span):
-        return Caption(heartbeats, elections.HEARTBEAT)
+        return heartbeats
     arrivals = [step.packet for step in span.steps if step.packet]
     drops = [step for step in span.steps if isinstance(step.decision, decisions.Drop)]
     if lost := [step.packet for step in drops if step.packet]:
@@ -100,7 +100,7 @@ def _describe_loss(packet: Packet, world: World) -> str:
     return faults.describe_cut(world, packet.sender, packet.receiver)
 
 
-def _describe_heartbeats(span: Span) -> str:
+def _describe_heartbeats(span: Span) -> Caption | None:
     """Describe the heartbeats of the leader that was heard last, if one was."""
     leader = 0
     followers: dict[int, list[int]] = {}
@@ -114,17 +114,36 @@ def _describe_heartbeats(span: Span) -> str:
                 leader = event.leader
                 followers.setdefault(leader, []).append(member)
     if not leader:
-        return ""
-    who = CaptionSubject(*followers[leader])
-    received = [packet for packet in packets if packet.receiver in who.members]
+        return None
+    received = [packet for packet in packets if packet.receiver in followers[leader]]
+    heartbeats = messages_noun("Heartbeats", received)
+    return _heartbeat_caption(heartbeats, leader, followers[leader], span.after)
+
+
+def _heartbeat_caption(
+    heartbeats: Noun, leader: int, receivers: list[int], world: World
+) -> Caption:
+    reason = elections.HEARTBEAT
+    if unheard := [member for member in receivers if (member, leader) in world.cuts]:
+        template = "{heartbeats} from {leader} reach {who}, whose replies are lost."
+        who = CaptionSubject(*unheard)
+        facts = faults.describe_reach(world, leader) or faults.describe_cut(
+            world, unheard[0], leader
+        )
+        reason = faults.UNANSWERED.given(facts)
+    elif voters := [member for member in receivers if _has_election_timer(world, member)]:
+        template = "{heartbeats} from {leader} reset the election {timers} of {who}."
+        who = CaptionSubject(*voters)
+    else:
+        template = "{heartbeats} from {leader} reach {who}."
+        who = CaptionSubject(*receivers)
     timers = "timers" if who.is_plural else "timer"
-    return compose(
-        "{heartbeats} from {leader} reset the election {timers} of {who}.",
-        heartbeats=messages_noun("Heartbeats", received),
-        leader=CaptionSubject(leader),
-        timers=timers,
-        who=who,
-    )
+    sender = CaptionSubject(leader)
+    return say(template, reason, heartbeats=heartbeats, leader=sender, timers=timers, who=who)
+
+
+def _has_election_timer(world: World, member: int) -> bool:
+    return world.alive(member) and world.member(member).raft.configuration.is_voter(member)
 
 
 def _describe_message(packet: Packet, world: World) -> str:

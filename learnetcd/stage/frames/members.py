@@ -102,8 +102,11 @@ def with_membership(
         return tuple(members)
     newest = max(informed, key=lambda view: view.applied_index)
     started = []
+    learners = world.member(newest.id).raft.configuration.learners
     for member in members:
-        if member.paused or member.id in configured[newest.id]:
+        if member.id in learners and member.role == "follower":  # it has not heard of that yet
+            started.append(replace(member, role="learner"))
+        elif member.paused or member.id in configured[newest.id]:
             started.append(member)
         else:
             started.append(replace(member, membership=_non_member_label(member, newest)))

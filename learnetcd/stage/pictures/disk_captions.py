@@ -62,6 +62,14 @@ def _describe_progress(
     events = contents.member_events(situation, member)
     kinds = {type(event) for event in events}
     if storage.MemberStarted in kinds:
+        if situation.before.machine(member).has_torn_write:
+            reason = disks.torn_write(situation.world, member)._replace(topic="restart")
+            return say(
+                "{member} starts and reads its {wal}, up to the torn end.",
+                reason,
+                member=name,
+                wal=WAL,
+            )
         if new.replaced_index:
             template = "{member} starts and reads its {snapshot} and its {wal}."
             return say(template, disks.RECOVERY, member=name, snapshot=SNAPSHOT, wal=WAL)

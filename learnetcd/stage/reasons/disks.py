@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from learnetcd.core.tracing import join_member_names, member_name
-from learnetcd.simulator.disks.disk_faults import FULL, LYING, SOUND
+from learnetcd.core.tracing.replication import describe_entries
+from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.simulator.disks.disk_faults import FLIPPED, FULL, LYING, SOUND
 from learnetcd.simulator.world import World
 from learnetcd.stage.pictures.wal import read_wal
 from learnetcd.stage.reasons.reason import Reason
@@ -92,11 +94,32 @@ def lying_disk(member: int, topic: str = "lying-disk") -> Reason:
     return Reason(topic, rule, "Raft Figure 2")
 
 
+def torn_write(world: World, member: int) -> Reason:
+    """What the fault `torn` does. Unlike `crash S1 torn 3`, it leaves no bytes to misread."""
+    if "torn-tail" in world.config(member).rules.broken:
+        rule = (
+            'The rule "torn-tail" is off, but that changes nothing here: this fault loses whole '
+            "records, and leaves no part of one."
+        )
+        return Reason("crash", rule)
+    return TORN
+
+
+def describe_unsynced_loss(before: World, after: World, member: int) -> str:
+    """Say which entries a crash has taken from a member's log; "" if none."""
+    had = GroundTruth(before).logs[member].last_index
+    kept = GroundTruth(after).logs[member].last_index
+    if kept >= had or after.machine(member).disk_fault == FLIPPED:
+        return ""
+    entries = describe_entries(kept + 1, had)
+    return f"{member_name(member)} loses {entries}, which had not reached its disk."
+
+
 def failed_write(world: World, member: int) -> Reason:
     """Why a member stops in the middle of a write."""
     name = member_name(member)
     if world.machine(member).disk_fault != FULL:
-        return TORN.given(f"{name} has lost power while writing to its WAL.")
+        return torn_write(world, member).given(f"{name} has lost power while writing to its WAL.")
     rule = "A member must save each vote and entry, so etcd stops when it cannot write its WAL."
     return Reason("crash", rule).given(f"{name}'s disk is full.")
 

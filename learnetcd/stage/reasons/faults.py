@@ -18,9 +18,9 @@ CRASH = Reason(
 )
 RESTART = Reason(
     "restart",
-    "A member's role is not stored, so it never restarts as the leader. Once a leader reaches it, "
-    "it receives whatever it missed.",
+    "A member's role is not stored, so it never restarts as the leader.",
     "Raft §5.5",
+    guarantee="Once a leader reaches it, it receives whatever it missed.",
 )
 PAUSE = Reason(
     "pause",
@@ -108,6 +108,12 @@ STALLED = Reason(
     "stalled",
     "A member that hears from no leader cannot tell why, so it keeps starting elections.",
     "Raft §5.2",
+)
+UNANSWERED = Reason(
+    "heartbeat",
+    "A follower that hears the leader starts no election, even if its replies never arrive. The "
+    "leader cannot count that follower's copies.",
+    "Thesis §6.2",
 )
 IDLE = Reason(
     "idle",

@@ -72,7 +72,10 @@ def missing(lease: int) -> Reason:
 def expired(lease: int) -> Reason:
     """Why a leader revokes a lease."""
     facts = f"No renewal of lease {lease_label(lease)} reached the leader within its TTL."
-    rule = "The leader revokes it through the log, so that all members delete the same keys."
+    rule = (
+        "Each new leader counts that time from the start. The revocation goes through the log, "
+        "so that all members delete the same keys."
+    )
     return Reason("expire", rule, LESSOR).given(facts)
 
 

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.core.tracing.membership import ChangeRefused
-from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.reason import Reason
 
@@ -33,7 +32,7 @@ LEADER_REMOVED = Reason(
 
 def changed(world: World, member: int) -> Reason:
     """What a change that a member has applied means for majorities."""
-    return CHANGE.given(describe_voters(world, member))
+    return CHANGE.given(describe_voters(world, member), describe_learners(world, member))
 
 
 def change_refused(event: ChangeRefused) -> Reason:
@@ -56,10 +55,9 @@ def learner(member: int, world: World, leader: int) -> Reason:
     return reason.given(f"{member_name(member)} is a learner.", describe_voters(world, leader))
 
 
-def describe_learners(world: World) -> str:
-    """Say which members the leader does not count; "" if there are none."""
-    leader = GroundTruth(world).leader
-    learners = world.member(leader).raft.configuration.learners if leader else ()
+def describe_learners(world: World, member: int) -> str:
+    """Say whom a member does not count; "" if it knows of no learner."""
+    learners = world.member(member).raft.configuration.learners if world.alive(member) else ()
     return " ".join(f"{member_name(one)} is a learner, so it does not count." for one in learners)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from learnetcd.core.tracing import (
 )
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.decisions import StartMember
+from learnetcd.simulator.invariants.checker import catalogue
 from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.disks import EMPTY_DISK
@@ -84,7 +86,7 @@ def rule_switched(name: str, *, is_on: bool) -> Reason:
 
 def violation(found: Violation, span: Span) -> Reason:
     """What the invariant checker has found, and what made that possible."""
-    facts = str(found)
+    facts = re.sub(r"entry (\d+)@(\d+)", r"entry \1 of term \2", str(found))
     if not facts.endswith("?"):
         facts += "."
     for topic in GUARDED:
@@ -95,7 +97,8 @@ def violation(found: Violation, span: Span) -> Reason:
     culprit = _culprit(span.after, found.name)
     if not culprit and found.sentence.startswith("tocommit"):
         culprit = "The leader counts on entries that this member acknowledged, but no longer has."
-    return Reason("violation", culprit, "Raft Figure 3").given(facts)
+    citations = {invariant.id: invariant.citation for invariant in catalogue()}
+    return Reason("violation", culprit, citations.get(found.invariant, "")).given(facts)
 
 
 def lost_commit(world: World) -> Reason:

@@ -34,6 +34,7 @@ TRANSACTION = Reason(
     "in between.",
     COMPARE.citation,
 )
+UNCHANGED = Reason("unchanged", "Only a committed write or an expiry changes a key.")
 LOST_UPDATE = Reason(
     "write",
     "A plain put overwrites whatever is there. A write that first compares the key with what the "

@@ -142,6 +142,16 @@ def has_not_committed(now, leader, term):
     return raft and raft.term == term != raft.log.term_at(raft.log.commit_index)
 
 
+@premise("reset the election timers? of <members>")
+def have_election_timers(now, members):
+    return all(now.raft(one) and now.raft(one).configuration.is_voter(one) for one in members)
+
+
+@premise("from <member> reach <members>, whose replies are lost")
+def cannot_reply(now, leader, members):
+    return all(is_cut(now, member, leader) for member in members)
+
+
 @premise("With CheckQuorum")
 def checks_quorum(now):
     return any(raft.config.check_quorum for raft in now.rafts())

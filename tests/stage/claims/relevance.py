@@ -66,7 +66,11 @@ CONCERNS = [
     Concern("disk has lied", "disk|WAL|commits"),
     Concern("loses its memory|system's cache", "crashes|shuts down", "Crash"),
     Concern("Elections and commits need", "No majority|no side|Without a majority"),
-    Concern("between two sectors|cannot write its WAL", "fails|torn", "Crash MemberStopped"),
+    Concern(
+        "between two sectors|cannot write its WAL",
+        "fail|torn|power",
+        "Crash MemberStopped FailDisk Restart",
+    ),
     Concern("its next write|now reports fsyncs|WAL is corrupt", "disk|power|WAL", "FailDisk"),
     Concern("writes reach its disk|had no such fault", "disk works", "FailDisk"),
     Concern("only as fast as", "fsync", "SlowDisk"),
@@ -88,6 +92,8 @@ CONCERNS = [
     Concern("lost message|message is lost", "lost|cannot reach", "Drop"),
     Concern("delay, reorder or duplicate", "delayed|duplicates", "Hold Release Duplicate"),
     Concern("keeps starting elections", "tries again", "ElectionStarted"),
+    Concern("replies never arrive", "replies are lost|prevent an election"),
+    Concern("or an expiry changes a key", "no key changes"),
     Concern("a leader stays until", "nothing more"),
     Concern("Without the rule", "safety rule", "SetRule"),
     # Membership
@@ -132,7 +138,7 @@ CONCERNS = [
     Concern('"sync-before-(reply|counting)" is off', "receive|acknowledge|commit|sync|WAL"),
     Concern('"(read-quorum|own-entry-before-read)" is off', READS),
     Concern('"leaders-clock" is off', "expire"),
-    Concern('"torn-tail" is off', "torn|fails"),
+    Concern('"torn-tail" is off', "torn|fails|power"),
 ]
 
 

@@ -25,7 +25,7 @@ from learnetcd.stage.pictures.keys.surprises import unacknowledged_writes
 from learnetcd.stage.pictures.keys.versions import Version, key_text
 from learnetcd.stage.reasons import NO_REASON, leases, requests
 from learnetcd.stage.reasons.replication import APPLY
-from learnetcd.stage.reasons.store import LOST_UPDATE
+from learnetcd.stage.reasons.store import LOST_UPDATE, UNCHANGED
 from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.text import count
 
@@ -71,7 +71,10 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
     if leader and "elected" in kinds and run.store.member.v3.store.leases.by_id:
         yield Caption(f"S{leader} becomes the leader, and restarts every lease.", leases.RESTARTED)
     if leader and kinds <= ROUTINE:
-        yield Caption("Time passes, and no key changes.", leases.countdown(run.situation.world))
+        reason = leases.countdown(run.situation.world)
+        if reason is NO_REASON:
+            reason = UNCHANGED
+        yield Caption("Time passes, and no key changes.", reason)
 
 
 def _describe_unacknowledged_write(run: Run) -> Caption | None:
