@@ -177,7 +177,7 @@ class ChapterPrinter:
         """Return a suggestion's question and code, and add its answer to the answers."""
         answer = answer_with_output(self.chapter, suggestion)
         link = self.add_answer("Prediction", blocks(f"{suggestion.question}\n\n{answer}"))
-        reference = call("aside", _end_with_link("The answer is on ", link))
+        reference = call("aside", _end_with_link("Check your prediction on ", link))
         return blocks(suggestion.prompt) + listing(suggestion.cell.code, "python") + reference
 
     def source(self, symbol: str) -> str:
