@@ -100,6 +100,12 @@ def test_a_task_agrees_with_its_story_even_after_wrong_steps(name):
     assert not shown & {kubectl.NO_NODES, kubectl.NO_CONTROLLERS, kubectl.NO_ROLLOUT}
 
 
+def test_the_picture_shows_a_read_that_times_out_behind_the_partition():
+    bridge = after_the_symptom(TASKS["stale-read-task-1"])
+    type_line(bridge, "Dashboard$ get orders --endpoints=S3")
+    assert "Dashboard" in bridge.stage.stage.view().beat.caption
+
+
 def test_every_rollback_that_the_page_recommends_works():
     text = (story.HERE / "text/conflict.md").read_text("utf-8")
     commands = re.findall(r"`(kubectl (?!get)[^`]+)`", text)

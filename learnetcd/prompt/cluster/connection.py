@@ -203,6 +203,9 @@ class Connection:
         A leader serves reads only after committing such an entry. In the paper's Raft, it appends
         none by itself, so the first read after an election would time out.
         """
+        is_cut_off = self.world.cuts and not world_queries.reaches_a_quorum(self.world, member)
+        if is_cut_off and self.world.config(member).simulate_server:
+            return  # the read waits at the member, where the pictures can show it
         leader = yield from self.find_leader(member, deadline)
         if not calls.lacks_first_entry(self.world, leader):
             return

@@ -96,7 +96,8 @@ def parse(text: str) -> Pod:
 def _pod_or_error(text: str) -> Pod | str:
     """Return an error as text, so that it is cached too: the kubelet rereads files each second."""
     try:
-        return _to_pod(next(yaml_files.documents(text), None) or {})
+        document = next(yaml_files.documents(text), None)
+        return _to_pod(document or {})
     except ManifestError as error:
         return str(error)
     except yaml_files.YamlError as error:

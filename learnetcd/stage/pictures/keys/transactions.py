@@ -66,6 +66,8 @@ def _condition_note(run: Run, exchange: Exchange, compares: Sequence[Compare]) -
         return Text(_fit(condition, suffix=" ✓"))
     reason = _failure_reason(run, compares, _compared_revision(exchange))
     suffix = f" ({reason})" if reason else ""
+    if len(f"✕ {condition}{suffix}") > NOTE_WIDTH:
+        condition = condition.replace(" revision ", " rev ")  # rather than cut off the number
     # The cross comes first: between two numbers, it would read as a product.
     return Text(_fit(f"✕ {condition}", suffix), style="refusal")
 
