@@ -1,12 +1,16 @@
 """Requirements of WCAG 2.1 AA that axe cannot check: graphics, zoom, and the order of Tab."""
 
+import json
 import re
 
 import pytest
 from playwright.sync_api import expect
 
 from learnetcd.bench.site import serve_folder
+from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session
+from learnetcd.widgets.playground_bridge import PlaygroundBridge
+from learnetcd.widgets.scripts import script
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.conftest import PAGE_ERRORS
@@ -81,6 +85,20 @@ def test_a_student_at_400_percent_zoom_reaches_the_cluster_and_the_options(page,
         save_screenshot(page, "zoomed cluster")
         for member in members.all():
             assert member.evaluate(IS_UNCOVERED)
+
+
+def test_the_playground_announces_a_crash_and_the_new_leader(page):
+    bridge = PlaygroundBridge(Sandbox.open())
+    states = [bridge.state(), bridge.execute({"do": "crash", "member": 1})]
+    states += [bridge.execute({"do": "advance", "value": 400}) for _ in range(10)]
+    page.add_script_tag(
+        content=f"""const states = {json.dumps(states)};
+        const sandbox = new ({script("stage/sandbox.js")}).Sandbox(states[0], null, () => {{}});
+        document.body.append(sandbox.element);
+        for (const state of states) sandbox.show(state);"""
+    )
+    sentences = page.get_by_role("log", name="Changes in the cluster").locator("p")
+    expect(sentences).to_have_text(["S1 crashed.", re.compile("S[23] is the leader of term 2")])
 
 
 @pytest.fixture

@@ -26,9 +26,6 @@ def test_the_playground_measures_a_shared_cluster_and_ticks_a_level(site: str, p
     page.get_by_role("button", name="Crash S1").click()
     expect(page.locator(".crashed .name")).to_have_text("S1")
     link = page.evaluate("location.href")  # `page.url` learns of a change later
-    announced = page.get_by_role("log", name="Changes in the cluster")
-    expect(announced).to_contain_text("S1 crashed.")
-    expect(announced).to_contain_text("is the leader of term", timeout=PYTHON_MS)
 
     page.get_by_role("button", name="Break it").click()
     page.get_by_role("button", name="Level 2:").click()
