@@ -116,7 +116,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
         if exercise:
             name = prose.section_link(name, prose.exercise_heading(chapter, exercise))
         if progress.for_exercise(id_).done:
-            rows.append(f"✓ {name}")
+            rows.append(f"✓ {name}" if id_ in required else f"✓ {name} (optional)")
         elif not can_run_here(exercise):
             rows.append(f"○ {name} (not required, because it cannot run on this platform)")
         elif id_ not in required:
