@@ -120,11 +120,6 @@ def shell_command(*words: str) -> str:
     return subprocess.list2cmdline(words) if IS_WINDOWS else shlex.join(words)
 
 
-def is_root() -> bool:
-    """Whether this process belongs to Unix's superuser."""
-    return IS_UNIX and os.geteuid() == 0
-
-
 def hand_over(
     command: Sequence[str], environment: Mapping[str, str], background: Callable[[], None]
 ) -> int:

@@ -21,10 +21,9 @@ from contextlib import chdir, suppress
 from importlib.util import find_spec
 from pathlib import Path
 
-from learnetcd import platforms
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
-from learnetcd.platforms import hand_over, is_root, shell_command
+from learnetcd.platforms import hand_over, shell_command
 from learnetcd.text import count
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder
@@ -65,12 +64,7 @@ def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
     command = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={lessons_dir}"]
     url = first_notebook_url(lessons_dir)
     command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
-    if is_root():  # usual in a container, but Jupyter refuses to run without this flag
-        command.append("--allow-root")
-    if platforms.IS_UNIX and not sys.stdout.isatty():
-        # Jupyter would then start login shells, and some systems' profiles reset the PATH.
-        settings = {"shell_command": [os.environ.get("SHELL") or "sh"]}
-        command.append(f"--ServerApp.terminado_settings={settings!r}")
+    command.append("--allow-root")  # root is the usual user in a container
     if args.no_browser:
         command.append("--no-browser")
     if args.port is not None:
