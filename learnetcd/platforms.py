@@ -185,15 +185,15 @@ def limit_resources(memory_bytes: int, file_bytes: int, cpu_s: int | None = None
     """Limit this process. Once its CPU time is used up, it ends with `CPU_LIMIT_EXIT_CODE`."""
     if IS_WINDOWS:
         _watch_resources(memory_bytes, file_bytes, cpu_s)
-        return
-    limits = {resource.RLIMIT_AS: memory_bytes, resource.RLIMIT_FSIZE: file_bytes}
-    if cpu_s is not None:
-        limits[resource.RLIMIT_CPU] = cpu_s
-    for kind, maximum in limits.items():
-        _, hard = resource.getrlimit(kind)
-        maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)
-        with suppress(ValueError, OSError):  # the platform doesn't support this limit
-            resource.setrlimit(kind, (maximum, hard))
+    else:
+        limits = {resource.RLIMIT_AS: memory_bytes, resource.RLIMIT_FSIZE: file_bytes}
+        if cpu_s is not None:
+            limits[resource.RLIMIT_CPU] = cpu_s
+        for kind, maximum in limits.items():
+            _, hard = resource.getrlimit(kind)
+            maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)
+            with suppress(ValueError, OSError):  # the platform doesn't support this limit
+                resource.setrlimit(kind, (maximum, hard))
 
 
 def _watch_resources(memory_bytes: int, file_bytes: int, cpu_s: int | None) -> None:

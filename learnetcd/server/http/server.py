@@ -272,7 +272,7 @@ def as_tls_listener(plain: socket.socket) -> SecuredListener:
 
 def listen_at_path(path: Path) -> socket.socket:
     """Listen on a Unix socket. Like etcd, replace one left by an earlier server."""
-    assert not IS_WINDOWS, "only real members listen at a path"
+    assert sys.platform != "win32", "only real members listen at a path"
     if path.is_socket():
         path.unlink()
     listener = socket.socket(socket.AF_UNIX)
