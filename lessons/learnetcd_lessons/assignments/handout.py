@@ -59,6 +59,8 @@ learnetcd lesson {chapter:<16} read a chapter
 learnetcd lesson check            check everything that counts
 ```
 
+On Windows, replace the first line with `py -m venv .venv` and `.venv\\Scripts\\activate`.
+
 For an answer sheet, the check only tells you whether it is complete. Your programs may import the
 standard library and the modules that their original files import. A program that uses other code
 from learnetcd earns no points. Hand in files, not notebooks, and only one version of each.
