@@ -66,10 +66,11 @@ def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
     """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
         output = render_graphs_as_images(outputs(chapter)[part])
-        page_cell = notebook.written_cell(part, output)
+        page_cell = notebook.code_cell(part.code, *notebook.cell_outputs(output))
         if part.is_collapsed:
-            del page_cell["source"][0]  # its caption asks the reader to run it
-            page_cell["metadata"] = {"tags": ["hide-input"]}
+            page_cell["metadata"]["tags"] = ["remove-input"]
+        if isinstance(output.value, Figure):
+            page_cell["metadata"]["mystnb"] = {"image": {"alt": output.value.text}}
         return page_cell
     return notebook.markdown_cell(part_text(chapter, part))
 

@@ -118,7 +118,7 @@ def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
 
 def test_a_followers_acknowledgment_leads_to_the_commit(notebook_run):
     run = Results(2, notebook_run(2))
-    names = [event.name for event in run["path"]]
+    names = [event.name for event in run["route"]]
     assert names[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
     synced = re.findall(r'"(S.) WalSynced" -> "S. EntryCommitted"', run["graph"].source)
     assert len(set(synced)) >= 2
@@ -126,7 +126,7 @@ def test_a_followers_acknowledgment_leads_to_the_commit(notebook_run):
 
 def test_a_follower_forwards_a_write_and_does_not_commit_it(results):
     run = results(2)
-    at_leader = {event.name for event in run["path"]}
+    at_leader = {event.name for event in run["route"]}
     at_follower = set(run.tried("at_a_follower").text.split())
     assert at_follower - at_leader == {"ProposalForwarded"}
     assert at_leader - at_follower == {"EntryCommitted"}
@@ -181,6 +181,11 @@ def test_the_honest_copy_saves_the_write_in_only_some_runs(notebook_run):
     run = Results(6, notebook_run(6))
     ((_, *losses),) = run.numbers("all_return")
     assert 0 < sum(losses) < sum(steps.count(("ok", "old")) for steps in run["one_liar"])
+
+
+def test_a_lying_leader_loses_a_write_too(notebook_run):
+    (steps,) = notebook_run(6).names["outages"](["S1"], ["S1", "S3"], seeds=[0])
+    assert ("ok", "old") in steps
 
 
 def test_two_more_copies_shut_out_the_rival(results):

@@ -2,10 +2,14 @@
 
 import ast
 import re
+from symtable import symtable
 
 from learnetcd import Cluster
+from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.lesson import Cell, Prose, Suggestion
+from learnetcd_lessons.jupyter.notebook import exercise_cells
+from learnetcd_lessons.terminal.output import code_cells
 
 MAX_NEW_METHODS = 6
 
@@ -45,3 +49,17 @@ def test_each_method_is_introduced_before_its_first_use():
                 assert new <= introduced, f"chapter {chapter.number}: {new - introduced}"
         assert len(new) <= MAX_NEW_METHODS, f"chapter {chapter.number}: {new}"
         unused -= new
+
+
+def assigned_names(code):
+    symbols = symtable(code, "<cell>", "exec").get_symbols()
+    return {symbol.get_name() for symbol in symbols if symbol.is_assigned()}
+
+
+def test_no_exercise_overwrites_a_variable_of_the_text():
+    for chapter in chapters():
+        written = assigned_names("\n".join(cell.code for cell in code_cells(chapter)))
+        for exercise in chapter.exercises:
+            if written and not isinstance(exercise, Predict):
+                for cell in exercise_cells(chapter, exercise):
+                    assert not written & assigned_names("".join(cell["source"])), exercise.name

@@ -75,8 +75,9 @@ def test_all_terms_claims_and_beliefs_have_anchors(pages: dict[str, Page]):
 
 def test_cells_show_what_they_printed_and_scenes_their_runs(published: Path):
     text = (published / "03_leader_election.html").read_text()
-    assert "150 to 150     10000" in text
-    assert text.count('src="_images/') == 3  # the roles, the plot and the slowest run
+    assert "timeout (150, 155): median" in text
+    assert 'alt="5 ms of randomness' in text
+    assert text.count('src="_images/') == 3  # the roles, the logs and the plot
     assert 'data-run="first-leader"' in text
 
 
