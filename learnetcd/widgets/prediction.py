@@ -69,10 +69,18 @@ class Predictions(HasStill, Widget):
                 is_correct = letter == ascii_uppercase[self.question["right"]]
                 self._answers[number] = (letter, is_correct)
             case {"number": int(number)}:
-                self.question = self._question(number)
+                self.question = self._question(self._first_unsolved(number))
             case {"resend": True}:
                 self.send_state("question")
         self.update_still()
+
+    def _first_unsolved(self, start: int) -> int:
+        """Skip the questions that have a correct answer, if another one is left after them."""
+        for number in range(start, self.question["count"] + 1):
+            _, is_correct = self._answers.get(number, ("", False))
+            if not is_correct and number != self.question["number"]:
+                return number
+        return start
 
     def still(self) -> list[Markup]:
         """The reader's answers so far, and the open question."""

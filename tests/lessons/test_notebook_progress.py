@@ -53,6 +53,14 @@ def test_a_prediction_counts_once_its_wrong_answer_is_corrected(lesson_folder):
     assert state.first_score == f"{count - 1} of {count}"
 
 
+def test_the_next_question_is_one_that_is_still_open(lesson_folder):
+    lesson = Lesson(3, lesson_folder)
+    lesson.saver.save_answer("3.1", 2, correct_letter("3.1", 2))
+    widget = lesson.predict("next_leader")
+    widget._handle_custom_msg({"number": 2}, [])
+    assert widget.question["number"] == 3
+
+
 def test_the_parts_list_every_chapter_in_order():
     listed = [number for part in course.PARTS for number in part.numbers]
     assert listed == [chapter.number for chapter in chapters()]

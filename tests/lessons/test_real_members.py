@@ -55,6 +55,7 @@ def test_the_cells_print_what_the_chapter_says(number, open_lesson, capsys):
     for block, code in terminal_cells(lesson.chapter):
         exec(code, {"lesson": lesson})
         printed = capsys.readouterr().out
+        assert "Warning" not in printed
         lines = printed.splitlines()
         for step in parse_steps(block.text):
             for expected in filter(None, step.output.get(step.terminal, [])):
@@ -67,7 +68,7 @@ def test_the_survivors_of_a_killed_member_serve_its_key(open_lesson, capsys):
     lesson.terminal("etcdctl put x kept\nm1$ ^\\")
     assert "m1 was killed" in capsys.readouterr().out
     lesson.terminal("etcdctl --endpoints=127.0.0.1:2381 get x")
-    assert "x\nkept\n" in capsys.readouterr().out
+    assert "get x\nx\nkept\n" in capsys.readouterr().out
 
 
 def test_a_cell_that_runs_early_or_again_starts_from_the_earlier_blocks(open_lesson, capsys):

@@ -37,7 +37,16 @@ STARTS_MEMBER = re.compile(r"(?:etcd|learnetcd serve|learnetcd cluster(?: --memb
 SCRIPT = """\
 set -a
 source "$1"
-: "${ETCDCTL_ENDPOINTS:=$2}"
+default_endpoint=$2
+: "${ETCDCTL_ENDPOINTS:=$default_endpoint}"
+learnetcd() (
+    # etcdctl warns if it gets both the flag and the variable.
+    if [[ $* == *--endpoints* && $ETCDCTL_ENDPOINTS == "$default_endpoint" ]]; then
+        unset ETCDCTL_ENDPOINTS
+    fi
+    command learnetcd "$@"
+)
+etcdctl() { learnetcd etcdctl "$@"; }
 eval "$3"
 { export -p; printf 'cd %q\\n' "$PWD"; } > "$1"
 """
