@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from learnetcd.core.member.api_v3.v3_descriptions import describe_response, describe_response_body
@@ -9,18 +10,27 @@ from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.v3_linearizability import StoreModel, contents_of
-from learnetcd.simulator.histories.v3_operation import V3Operation
+from learnetcd.simulator.histories.v3_operation import V3Operation, leased_puts
+from learnetcd.stage.labels import lease_label, with_lease_labels
 
 
 def describe_v3_operation(operation: V3Operation) -> str:
     """Describe an operation, including its client and response."""
-    request = f"{operation.client} {request_text(operation.asked)}"
+    request = f"{operation.client} {_describe_request(operation)}"
     if operation.told is not None:
         return f"{request} → {describe_response(operation.told)}"
     message = operation.asked.message
     if operation.client == "expiry" and isinstance(message, LeaseRevokeRequest):
-        return f"lease {message.ID:x} expires at revision {operation.revision}"
+        return f"lease {lease_label(message.ID)} expires at revision {operation.revision}"
     return f"{request} → unacknowledged, but applied at revision {operation.revision}"
+
+
+def _describe_request(operation: V3Operation) -> str:
+    """The request, with its leases spelled as on the stage."""
+    text = with_lease_labels(request_text(operation.asked))
+    for put in leased_puts(operation.asked.message):
+        text = re.sub(rf"\blease {put.lease}\b", f"lease {lease_label(put.lease)}", text)
+    return text
 
 
 def explain_v3_misfit(order: Sequence[V3Operation], misfit: V3Operation) -> str:

@@ -1,6 +1,6 @@
 """The pictures of a program's run, which show what each of its clients knew."""
 
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import partial
 from random import Random
 
@@ -64,6 +64,37 @@ def test_a_paused_holder_stays_in_view_and_its_late_write_is_marked():
     board = stage_of(cluster).view().beat.board
     assert markers(board) == {("client Ann", "wrote, no lock")}
     assert "expired" in [tile.text for tile in board.tiles]
+
+
+def test_a_skipped_revision_stays_marked_until_the_client_reads_again():
+    async def watch_briefly(after):
+        with trio.move_on_after(0.1), closing(ann.watch("x", after=after)) as changes:
+            await anext(changes)
+
+    cluster = Cluster(1)
+    cluster.put("x", "0")
+    ann = cluster.client("Ann")
+    cluster.run_program(ann.get, "x")
+    skipped = cluster.put("x", "1")
+    for _ in range(2):
+        cluster.run_program(watch_briefly, skipped)
+        assert markers(stage_of(cluster).view().beat.board) == {("client Ann", "missed")}
+    cluster.run_program(ann.get, "x")
+    cluster.run_program(watch_briefly, skipped)
+    assert not markers(stage_of(cluster).view().beat.board)
+
+
+def test_only_a_request_that_fails_is_drawn_as_rejected():
+    cluster = Cluster(1)
+    ann = cluster.client("Ann")
+    cluster.run_program(ann.delete, "x")
+    assert "rejected" not in cluster.draw("history").text
+    with pytest.raises(RequestError):
+        cluster.run_program(partial(ann.put, "x", "1", lease=7))
+    cluster.run_program(ann.get, "x")
+    assert "rejected" in cluster.draw("history").text
+    assert "uses lease 7" in cluster.draw("store").text
+    assert "Ann" in cluster.draw("operations").svg
 
 
 @pytest.mark.parametrize(("name", "fault"), [("lock", "paused"), ("election", "cut")])

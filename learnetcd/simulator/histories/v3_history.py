@@ -123,7 +123,7 @@ def _completed_operation(
         is_write = _reports_change(response)
     called = _exact_time(world, record.asked_at, record.asked_in)
     returned = _exact_time(world, record.answered_at, record.answered_in)
-    client = f"c{record.request_id}"
+    client = _label(world, record)
     return V3Operation(client, called, returned, record.request, response, revision, is_write)
 
 
@@ -141,12 +141,19 @@ def _open_operation(world: World, write: AppliedWrite, record: ClientRecord | No
     """The operation of a write that no response accounts for."""
     request = write.command.request
     if record is not None and record.request == request:
-        client = f"c{record.request_id}"
+        client = _label(world, record)
         called = _exact_time(world, record.asked_at, record.asked_in)
     else:
         client = "expiry" if isinstance(request.message, LeaseRevokeRequest) else "another client"
         called = _exact_time(world, write.time_ms, write.step)
     return V3Operation(client, called, None, request, None, write.revision, is_write=True)
+
+
+def _label(world: World, record: ClientRecord) -> str:
+    """`c4`, or `Ann's c4` for the client of a program."""
+    if record.client in world.clients.states:
+        return f"{record.client}'s c{record.request_id}"
+    return f"c{record.request_id}"
 
 
 def _exact_time(world: World, time_ms: int, step: int) -> float:

@@ -248,7 +248,9 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
             ends = _value_id(old), f"call {call.id}"
             yield Arrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
     elif call.is_rejected:
-        yield Marker(id_, row, column, "cross", "rejected")
+        # A failed comparison, or a v3 delete of a missing key, is no error.
+        label = "no change" if call.record.outcome == "done" else "rejected"
+        yield Marker(id_, row, column, "cross", label)
     elif point:
         label = f"from {member}" if call.is_read else "takes effect"
         yield Marker(id_, row, column, "dot", label, "good")

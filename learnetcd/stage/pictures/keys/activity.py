@@ -155,7 +155,7 @@ class ClientActivityDrawing:
         if watch.is_compacted:
             self._draw_failure(watch)
             self._draw_cursor(watch, last_seen, "bad")
-        elif record.outcome == "told":  # a one-time v2 watch has received its event
+        elif record.outcome == "told" or self._is_closed_by_program(watch):  # "told": once, in v2
             self._notes.append(Text("watch ended", "muted"))
             self._draw_cursor(watch, last_seen, "muted")
         elif not (record.watches and run.situation.world.alive(record.member)):
@@ -165,6 +165,12 @@ class ClientActivityDrawing:
             self._notes.append(Text(f"waits for {run.store.unit} {last_seen + 1}", "bad"))
         else:
             self._draw_open_watch(watch)
+
+    def _is_closed_by_program(self, watch: Exchange) -> bool:
+        world = self._run.situation.world
+        record = watch.record
+        is_program = record.client in world.clients.states
+        return is_program and not record.watches and world.alive(record.member)
 
     def _draw_open_watch(self, watch: Exchange) -> None:
         """Draw a connected watch, which has normally come as far as its member's store."""
@@ -211,7 +217,9 @@ class ClientActivityDrawing:
             self._evidence.append(id_)
 
         start = watch.first_watched_revision
-        is_resumed = not missed and any(revision < start for revision in received)
+        watches = [other for other in self._client.exchanges if other.kind == "watch"]
+        earlier = (event for other in watches if other.keys == watch.keys for event in other.seen)
+        is_resumed = not missed and any(event.revision < start for event in earlier)
         if is_resumed and axis.first < start <= reached + 1 and not watch.is_compacted:
             column = axis.column(start - 1)
             self.parts.append(Marker(f"{row} resumed", row, column, "divider", "resumed", "muted"))

@@ -141,20 +141,25 @@ def first_unreported_revision(store: Versions, watch: Exchange) -> int:
 
 
 def missed_events(store: Versions, client: Client, first: int) -> list[Version]:
-    """The changes from revision `first` on that fell between a client's last news and its watch."""
+    """The changes from revision `first` on that a client's watches have skipped since its read."""
     watch = client.watch
     if watch is None or watch.keys is None or watch.is_compacted:
         return []
-    earlier = [
-        exchange
-        for exchange in client.exchanges[: client.exchanges.index(watch)]
-        if exchange.kind in ("read", "watch") and exchange.keys == watch.keys and exchange.revision
-    ]
-    if not earlier:
-        return []
-    known = max(last_seen_revision(exchange) for exchange in earlier)
-    gap = range(max(first, known + 1), min(watch.first_watched_revision, store.revision + 1))
-    return [change for at in gap for change in store.changes_at(at) if change.key in watch.keys]
+    skipped: list[int] = []
+    known = 0
+    for exchange in client.exchanges[: client.exchanges.index(watch) + 1]:
+        if exchange.keys != watch.keys or not exchange.revision:
+            continue
+        if exchange.kind == "read":
+            skipped = [at for at in skipped if at > last_seen_revision(exchange)]
+        elif exchange.kind != "watch":
+            continue
+        elif known:
+            start = min(exchange.first_watched_revision, store.revision + 1)
+            skipped = [at for at in skipped if at < start]
+            skipped += range(max(first, known + 1), start)
+        known = max(known, last_seen_revision(exchange))
+    return [change for at in skipped for change in store.changes_at(at) if change.key in watch.keys]
 
 
 def last_seen_revision(exchange: Exchange) -> int:

@@ -172,6 +172,12 @@ def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
     keys = range_text(watch.keys)
     if watch.requested_revision:
         keys += f" from {run.store.unit} {watch.requested_revision}"
+    first = max(1, run.store.revision - beliefs.RECENT_REVISIONS)
+    if missed := beliefs.missed_events(run.store, _sender_of(run, watch), first):
+        template = "{who} {who:start} watching {keys}, having missed {unit} {revision}."
+        return compose(
+            template, who=who, keys=keys, unit=run.store.unit, revision=missed[-1].revision
+        )
     if not watch.seen:
         return compose("{who} {who:start} watching {keys}.", who=who, keys=keys)
     events = count(len(watch.seen), "event")

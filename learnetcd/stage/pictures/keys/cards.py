@@ -13,6 +13,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
+from learnetcd.simulator.histories.v3_operation import leased_puts
 from learnetcd.stage.board import Card, Text
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.contents import build_card
@@ -72,6 +73,21 @@ def _lease(run: Run, client: Client) -> list[Text]:
     if keys == 1:
         return [belief, Text(f"its key: {key_text(leases.keys_of(lease)[0])}")]
     return [belief, Text(count(keys, "key"))]
+
+
+def _missing_lease(run: Run, client: Client) -> list[Text]:
+    """The client's latest write names a lease that does not exist."""
+    finished = (exchange for exchange in client.exchanges if not exchange.record.is_open)
+    writes = [exchange for exchange in finished if exchange.kind not in ("read", "watch")]
+    if not writes or writes[-1].message is None or "lease not found" not in writes[-1].error:
+        return []
+    if client.name not in run.situation.world.clients.states:  # only a program goes on using it
+        return []
+    for put in leased_puts(writes[-1].message):
+        if put.lease not in run.store.member.v3.store.leases:
+            belief = _code(f"uses lease {shorten(lease_label(put.lease), 6)}")
+            return [belief, Text("but it does not exist", "bad")]
+    return []
 
 
 def _lost_update(run: Run, client: Client) -> list[Text]:
@@ -158,6 +174,7 @@ TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
     # These outlast a request.
     _lock,
     _lease,
+    _missing_lease,
     _lost_update,
     _watch,
     # These describe the last request.
