@@ -68,6 +68,8 @@ WRONG_STEPS = {
         "get orders",
         "watch orders --rev=19",
         "^C",
+        "Warehouse$ watch orders --rev=18",
+        "^C",
         "Warehouse$ get orders; watch orders",
         "^C",
         "Warehouse$ watch orders --rev=20",
@@ -129,7 +131,7 @@ def test_every_rollback_that_the_page_recommends_works():
             "k rollout undo deploy/shop",
             "grep -v resourceVersion shop.yaml | kubectl replace -f -",
         ),
-        ("too-old-task-1", "Warehouse$ watch orders --rev=18", "^C"),
+        ("too-old-task-1", "Warehouse$ get orders; watch orders --rev=19", "^C"),
     ],
 )
 def test_a_goal_is_reached_only_while_the_repair_lasts(name, repair, relapse):

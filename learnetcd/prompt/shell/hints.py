@@ -32,7 +32,7 @@ RUNS_AS_ROOT = "The members run as root here. On a real machine, etcd's user mus
 ONE_USER = "Everything runs as root here, so -u has no effect."
 NO_CONTAINERS = "There are no containers here, so the command runs directly."
 SIMULATED_CLOCK = "The clock is simulated, and every run starts at the same time."
-GOING_BACK = "To try again, go back to an earlier step and type a different command there."
+GOING_BACK = "To try again, go back to an earlier step, until your command itself has disappeared."
 SHELL_BUILTINS = re.compile(
     r"\.|unalias|break|builtin|command|continue|declare|eval|exec|exit|getopts|let|local"
     r"|mapfile|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"

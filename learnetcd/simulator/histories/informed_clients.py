@@ -31,17 +31,12 @@ def knows(world: World, client: str, key: bytes) -> bool:
 
 
 def follows(world: World, client: str, key: bytes) -> bool:
-    """Whether a client's open watch names a revision that leaves no gap after its last news.
-
-    Revisions that have been compacted do not count as a gap.
-    """
-    stores = [member.v3.store for member in running_members(world)]
-    oldest = max((store.keys.compact_revision for store in stores), default=0)
+    """Whether a client's open watch names a revision that leaves no gap after its last news."""
     known_revision = 0
     for record in _reads_and_watches(world, client, key):
         match record.request, record.answer:
             case V3Request(WatchCreateRequest(start_revision=start)), _:
-                if record.watches and 0 < start <= max(known_revision + 1, oldest):
+                if record.watches and 0 < start <= known_revision + 1:
                     return True
                 for kv in _received(record):
                     known_revision = kv.mod_revision

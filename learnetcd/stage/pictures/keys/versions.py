@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 from itertools import islice
 
+from learnetcd.core.kubernetes.values import MAGIC
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.namespace import CLIENTS, is_client_key, to_client_event, to_client_node
 from learnetcd.core.mvcc.key_range import KeyRange
@@ -21,6 +22,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import applied_index, last_index, leader_of_latest_term
+from learnetcd.stage.pictures.kubernetes.texts import summarize
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.text import bytes_to_text, count, printable, shorten, text_to_bytes
 
@@ -43,7 +45,9 @@ def key_text(key: bytes) -> str:
 
 
 def value_text(value: bytes) -> str:
-    """A value, short and printable. A binary value is shown as its size."""
+    """A value, short and printable. A binary one is shown as its size, unless it is an object."""
+    if value.startswith(MAGIC) and (summary := summarize(value).text):
+        return shorten(summary, VALUE_WIDTH)
     start = bytes_to_text(value[: 8 * VALUE_WIDTH])  # a character may take several bytes
     text = start[: VALUE_WIDTH + 1]  # the extra one tells `shorten` that there is more
     if text.isprintable():
