@@ -72,7 +72,7 @@ def test_without_matplotlib_only_the_plot_is_missing(monkeypatch):
 def test_the_terminal_shows_the_numbers_without_the_plotting_code():
     text = messages.chapter_text(REPLICATION, None)
     assert re.search(r"\{0: \d+, 1: \d+", text)
-    assert "A write waits only for the fastest majority" in text
+    assert "Slow followers matter only" in text
     assert "matplotlib" not in text
 
 

@@ -121,7 +121,7 @@ def test_a_followers_acknowledgment_leads_to_the_commit(notebook_run):
     names = [event.name for event in run["route"]]
     assert names[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
     synced = re.findall(r'"(S.) WalSynced" -> "S. EntryCommitted"', run["graph"].source)
-    assert len(set(synced)) >= 2
+    assert len(set(synced)) == 2, "the leader and one follower"
 
 
 def test_a_follower_forwards_a_write_and_does_not_commit_it(results):
