@@ -82,6 +82,8 @@ class Memory:
         """
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
+        # A leader that has compacted its log is long past its election.
+        counting |= {member.id for member in frame.members if member.snapshot_index}
 
         def is_visible(victory: ElectionWin) -> bool:
             has_rival = list(leaders.values()).count(victory.term) > 1

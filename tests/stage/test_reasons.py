@@ -144,6 +144,14 @@ def test_a_removed_member_is_in_no_partition_and_has_no_mark():
     assert beat.after.marks == ()
 
 
+def test_a_leader_that_has_removed_itself_is_never_shown_as_crashed():
+    stage = play(f"{WRITTEN}; crash S2; change S1 -S1; run 200 ms")
+    statuses = {beat.after.members[0].status for beat in stage.beats()}
+    assert "removed" in statuses
+    assert "crashed" not in statuses
+    check_reasons(stage.session.history, stage.beats())
+
+
 def test_a_promotion_has_that_name_on_its_card():
     stage = play(f"{WRITTEN}; change S1 +S4 learner; start S4; settle; change S1 +S4; settle")
     assert stage.view().beat.after.clients[-1].request == "promote S4"

@@ -425,6 +425,13 @@ def test_a_long_command_from_the_menu_replays_its_main_beats():
     assert "←" in player.controller.notice
 
 
+def test_a_member_that_stops_during_a_typed_command_is_reported():
+    player = Player(Controller(Session(new_cluster())))
+    for line in ("elect S1", "settle", "disk S3 full", "etcdctl put d 1"):
+        player.run_line(line)
+    assert "S3 stops" in player.controller.notice
+
+
 def test_why_after_a_rejected_command_is_about_that_command():
     app = on_stage()
     text = play(app, "right", *in_menu("restart S1"), "question_mark")

@@ -69,7 +69,11 @@ def lost_quorum_caption(span: Span) -> Caption | None:
     """The caption of a beat whose side effect is that no majority is left; otherwise None."""
     for step in span.steps:
         has_exited = isinstance(step.decision, decisions.Crash) and step.decision.is_removed
-        if (has_exited or step.has(ConfigurationChanged)) and _loses_quorum(span):
+        if has_exited and _loses_quorum(span):
+            who = CaptionSubject(world_queries.member_of(step.decision))
+            template = "The removed {who} exits. No majority is left" + _consequence(span.after)
+            return say(template, _no_quorum(span.after), who=who)
+        if step.has(ConfigurationChanged) and _loses_quorum(span):
             sentence = "With the new membership, no majority is left" + _consequence(span.after)
             return Caption(sentence, _no_quorum(span.after))
         if step.has(disk_faults.MemberStopped) and _loses_quorum(span):

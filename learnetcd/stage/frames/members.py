@@ -106,6 +106,8 @@ def with_membership(
     for member in members:
         if member.id in learners and member.role == "follower":  # it has not heard of that yet
             started.append(replace(member, role="learner"))
+        elif _has_exited(member, world) and newest.applied_index < newest.last_index:
+            started.append(replace(member, membership="removed"))  # the others lag behind it
         elif member.paused or member.id in configured[newest.id]:
             started.append(member)
         else:
@@ -113,6 +115,11 @@ def with_membership(
     missing = set(configured[newest.id]) - set(world.member_ids)
     unstarted = (Member(id_, member_name(id_), membership=NOT_STARTED) for id_ in missing)
     return tuple(sorted([*started, *unstarted], key=lambda member: member.id))
+
+
+def _has_exited(member: Member, world: World) -> bool:
+    """Whether a member has stopped after applying its own removal."""
+    return not member.up and member.id in world.machine(member.id).removed_ids
 
 
 def _non_member_label(member: Member, newest: MemberView) -> str:

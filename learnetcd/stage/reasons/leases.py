@@ -46,6 +46,12 @@ def granted(lease: int, ttl: int) -> Reason:
     return Reason("lease", rule, LESSOR).given(f"Lease {lease_label(lease)} has a TTL of {ttl} s.")
 
 
+def ended_since_grant(lease: int) -> Reason:
+    """Why a client gets a lease that no longer exists."""
+    facts = f"The grant succeeded, but a later entry has already ended lease {lease_label(lease)}."
+    return Reason("lease", "A response reports only its own entry's result.", LESSOR).given(facts)
+
+
 def renewed(lease: int, ttl: int) -> Reason:
     """What a keep-alive does."""
     return IN_MEMORY.given(f"The countdown of lease {lease_label(lease)} starts again at {ttl} s.")

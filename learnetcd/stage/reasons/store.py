@@ -73,10 +73,16 @@ def v3_result(
         case kv.RangeRequest() as get, _ if get.revision > 0:
             rule = "The store keeps each key's old versions until they are compacted."
             return Reason("read", rule).given(f"The read asks for revision {get.revision}.")
+        case _, lease.LeaseGrantResponse(ID=id_) if _lacks_lease(world, record.member, id_):
+            return leases.ended_since_grant(id_)
         case kv.CompactionRequest() as compaction, _:
             return compacted(compaction.revision)
         case _:
             return _lease_result(request, response)
+
+
+def _lacks_lease(world: World, member: int, lease_id: int) -> bool:
+    return world.alive(member) and lease_id not in world.member(member).v3.store.leases
 
 
 def _lease_at(world: World, member: int, key: bytes, revision: int) -> int:

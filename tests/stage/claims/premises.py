@@ -326,6 +326,7 @@ def is_detached(now, key, lease):
     return had_it and is_attached(now, key, 0)
 
 
+@premise("has already ended lease <lease>")
 @premise("Lease <lease> has expired, was revoked, or was never granted")
 def is_missing(now, lease):
     for member in map(now.world.member, now.world.alive_ids):

@@ -105,7 +105,7 @@ CONCERNS = [
     Concern("A learner receives", "acknowledge", "EntriesAccepted MatchAdvanced"),
     # Leases
     Concern("never granted", f"{FAILS}|no lease", ANSWERED),
-    Concern("has a TTL of", "lease|OK", ANSWERED),
+    Concern("has a TTL of|The grant succeeded", "lease|OK", ANSWERED),
     Concern("how much time a lease has left", "lease|TTL|responds|renewal"),
     Concern("countdowns again", "restarts every lease", "BecameLeader"),
     Concern("The put attaches|it detaches", SUCCEEDS, ANSWERED),

@@ -320,6 +320,17 @@ class Player:
         before = self.controller.session.view()
         if self.move(lambda: self.controller.prompt.enter(line)) and not self.controller.on_call:
             self._replay_since(before)
+            self._report_hidden_crash(before.step)
+
+    def _report_hidden_crash(self, since: int) -> None:
+        """Say that a member stopped in the middle of a command that is not replayed."""
+        if self._replay:
+            return
+        view = self.stage.view()
+        for number, stop in enumerate(view.stops[: view.number]):
+            if stop.step > since and stop.kind == "crash":
+                (beat,) = self.stage.beats(number, number)
+                self.controller.notice = f"During that command: {beat.caption}"
 
     def run_command(self, command: str) -> None:
         """Run a command from the menu. If it spans several beats, replay them, and say so."""
