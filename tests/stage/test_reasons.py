@@ -61,6 +61,11 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
         (f"rule torn-tail off; {TORN}", "will lose power", "changes nothing here"),
         ("disk S3 slow 400; put S1 x=1; run 50 ms; crash S3", "crashes", "S3 loses entry 2"),
         (LEARNER, "1 learner", "S4 is a learner"),
+        (
+            "change S1 +S4 learner; start S4; partition 123|4; settle; change S1 +S4",
+            "applies promote",
+            "etcd would have refused",
+        ),
         ("transfer S1 S2", "take over", "TimeoutNow"),
         (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
         (f"{LEARNER}; settle; time out S4", "does not start", "voter"),

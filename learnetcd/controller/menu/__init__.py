@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 from learnetcd.controller.menu import cluster, members, network, shortcuts
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.session.session import Session
+from learnetcd.simulator.world_queries import remaining_ids
 
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
@@ -46,7 +47,7 @@ def menu_items(controller: Controller) -> list[MenuItem]:
 
 def _command_items(session: Session, key: str) -> Iterator[MenuItem]:
     world = session.history.timeline.world
-    for member in world.member_ids:
+    for member in remaining_ids(world):
         yield from members.member_items(world, member)
         yield from network.link_items(world, member)
         yield from cluster.request_items(world, member, session.user_api, key)

@@ -73,7 +73,7 @@ def link_items(world: World, member: int) -> Iterator[MenuItem]:
     name = member_name(member)
     who = member_phrase(world, member)
     item = partial(MenuItem, Group.NETWORK, member=member)
-    peers = [peer for peer in world.member_ids if peer != member]
+    peers = [peer for peer in world_queries.remaining_ids(world) if peer != member]
     if any((member, peer) not in world.cuts for peer in peers):
         keywords = "partition cut off disconnect unplug network"
         yield item(f"isolate {name}", f"isolate {who}", keywords)

@@ -18,7 +18,7 @@ from learnetcd.stage.reasons.faults import (
     describe_reach,
     describe_silence,
 )
-from learnetcd.stage.reasons.membership import LEADER_REMOVED, joint
+from learnetcd.stage.reasons.membership import LEADER_REMOVED, describe_outdated_membership, joint
 from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.sentence import Noun, compose
 from learnetcd.stage.spans import Span
@@ -220,7 +220,7 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
     reason = joint("elected", world, winner)
     if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
         votes = f"{len(event.voters)} of {len(everyone)} votes, a majority,"
-        reason = reasons.ELECTED
+        reason = reasons.ELECTED.given(describe_outdated_membership(world, winner))
     template = "{who} has {votes} and becomes the leader of term {term}."
     return say(template, reason, who=who, votes=votes, term=event.term, label=label)
 

@@ -66,11 +66,22 @@ def _describe_rest(span: Span) -> Caption:
         template = "{leader} cannot commit, but its heartbeats prevent an election."
         reason = faults.UNANSWERED.given(faults.describe_reach(world, blocker))
         return say(template, reason._replace(topic="stalled"), leader=CaptionSubject(blocker))
+    deposed = _describe_deposed_leader(world)
     if cause or world_queries.has_candidate(world):
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
         template = "{leader} leads the majority, and nothing more will change."
-        return say(template, faults.IDLE, leader=leader)
-    return say("Nothing more will happen, except heartbeats.", faults.IDLE)
+        return say(template, faults.IDLE.given(deposed), leader=leader)
+    return say("Nothing more will happen, except heartbeats.", faults.IDLE.given(deposed))
+
+
+def _describe_deposed_leader(world: World) -> str:
+    """Say that a member still acts as the leader of an earlier term, or return ""."""
+    truth = GroundTruth(world)
+    for member in world.alive_ids:
+        if world_queries.role_name(world, member) == "leader" and truth.is_deposed(member):
+            name = member_name(member)
+            return f"{name} has not heard of the later term, so it still believes that it leads."
+    return ""
 
 
 def _blocking_leader(world: World) -> int:

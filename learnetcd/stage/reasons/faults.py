@@ -7,7 +7,8 @@ from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.disks import describe_slow_disks
-from learnetcd.stage.reasons.reason import Reason
+from learnetcd.stage.reasons.membership import describe_outdated_membership
+from learnetcd.stage.reasons.reason import Reason, join_sentences
 
 CRASH = Reason(
     "crash",
@@ -150,10 +151,11 @@ def describe_reach(world: World, member: int) -> str:
         needed = majority(len(voters))
         missing = [one for one in voters if not world_queries.are_in_contact(world, member, one)]
         if missing and len(voters) - len(missing) < needed:
-            return (
+            reach = (
                 f"{member_name(member)} is out of contact with {join_member_names(missing)}, "
                 f"and a majority is {needed} of {len(voters)}."
             )
+            return join_sentences(reach, describe_outdated_membership(world, member))
     return ""
 
 

@@ -8,6 +8,7 @@ from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.core.tracing.membership import ChangeRefused
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.reasons.reason import Reason
 
 CHANGE = Reason(
@@ -58,7 +59,21 @@ def learner(member: int, world: World, leader: int) -> Reason:
 def describe_learners(world: World, member: int) -> str:
     """Say whom a member does not count; "" if it knows of no learner."""
     learners = world.member(member).raft.configuration.learners if world.alive(member) else ()
+    if learners and (outdated := describe_outdated_membership(world, member)):
+        return outdated
     return " ".join(f"{member_name(one)} is a learner, so it does not count." for one in learners)
+
+
+def describe_outdated_membership(world: World, member: int) -> str:
+    """Say that a member counts other voters than one that has applied more, or return ""."""
+    if not world.alive(member):
+        return ""
+    own = world.member(member)
+    newest = max(running_members(world), key=lambda running: running.applied_index)
+    is_behind = own.applied_index < newest.applied_index
+    if not is_behind or own.raft.configuration.voters == newest.raft.configuration.voters:
+        return ""
+    return f"{member_name(member)} has not applied the latest change of voters."
 
 
 def describe_pending_change(world: World) -> str:

@@ -27,8 +27,10 @@ from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.server import removals
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import role_name
+from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.reasons import disks, faults, leases, membership, store
-from learnetcd.stage.reasons.reason import NO_REASON, Reason
+from learnetcd.stage.reasons.reason import NO_REASON, Reason, join_sentences
 from learnetcd.stage.steps import Step
 
 WRITE = Reason(
@@ -179,17 +181,16 @@ def _describe_delay(record: ClientRecord, world: World) -> str:
     """Say what keeps a response from its client; "" if nothing does."""
     if not world.clients.state_of(record.client).can_receive(record.member):
         return f"Responses from {member_name(record.member)} do not reach {record.client}."
-    if obstacle := _describe_obstacle(world, record.member):
-        return obstacle
+    obstacle = _describe_obstacle(world, record.member)
     match request_kind(record.request):
         case "read" | "lease":
-            return _describe_missing_commit(world)
-        case "write" | "membership" | "quorum-read":
+            return join_sentences(_describe_missing_commit(world, record.member), obstacle)
+        case "write" | "membership" | "quorum-read" if not obstacle:
             leader = world.member(record.member).raft.leader
             own_disk = disks.describe_slow_disks(world, [record.member])
             return faults.describe_missing_majority(world, leader) or own_disk
         case _:
-            return ""
+            return obstacle
 
 
 def _describe_obstacle(world: World, member: int) -> str:
@@ -208,10 +209,10 @@ def _describe_obstacle(world: World, member: int) -> str:
     )
 
 
-def _describe_missing_commit(world: World) -> str:
-    """Say that the leader cannot serve reads yet (Raft §8), or return ""."""
-    leader = GroundTruth(world).leader
-    if not leader:
+def _describe_missing_commit(world: World, member: int) -> str:
+    """Say that a member's leader cannot serve reads yet (Raft §8), or return ""."""
+    leader = world.member(member).raft.leader if world.alive(member) else 0
+    if role_name(world, leader) != "leader":
         return ""
     raft = world.member(leader).raft
     has_committed = raft.log.term_at(raft.log.commit_index) == raft.term
@@ -248,7 +249,8 @@ def _rejection(record: ClientRecord, world: World) -> Reason:
 def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason:
     request = record.request
     if isinstance(request, MembershipRequest):
-        return membership.changed(world, record.member)
+        change = membership.changed(world, record.member)
+        return change.given(_describe_early_promotion(record, world))
     if isinstance(request, V3Request) and (
         reason := store.v3_result(record, request.message, world, steps)
     ):
@@ -256,6 +258,14 @@ def _result(record: ClientRecord, world: World, steps: Sequence[Step]) -> Reason
     if is_read(request):
         return _path(record, world)
     return store.WRITE
+
+
+def _describe_early_promotion(record: ClientRecord, world: World) -> str:
+    for member, log in GroundTruth(world).logs.items():
+        name = member_name(member)
+        if not log.last_index and request_summary(record, world) == f"promote {name}":
+            return f"{name}'s log is empty, so etcd would have refused to promote it."
+    return ""
 
 
 def _watch(record: ClientRecord, world: World) -> Reason:

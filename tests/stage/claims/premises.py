@@ -263,6 +263,13 @@ def has_unapplied_change(now, index, member):
     return type(raft.log.entry(index).payload).__name__ == "ConfigChange"
 
 
+@premise("<member> has not applied the latest change of voters")
+def has_old_voters(now, member):
+    own = now.raft(member)
+    ahead = [raft for raft in now.rafts() if own and raft.log.applied_index > own.log.applied_index]
+    return any(raft.configuration.voters != own.configuration.voters for raft in ahead)
+
+
 @premise("For <member>, a majority is <number> of <members>")
 def has_voters(now, member, needed, voters):
     raft = now.raft(member)
