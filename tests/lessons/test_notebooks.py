@@ -211,6 +211,7 @@ def test_the_lab_command_execs_jupyterlab(tmp_path: Path, monkeypatch: pytest.Mo
     assert [path.name for path in tmp_path.glob("*/*.ipynb")] == [notebook.file_name(chapters()[0])]
     assert executed[0][1:4] == ["-m", "jupyterlab", f"--ServerApp.root_dir={tmp_path}"]
     assert executed[0][-2:] == ["--no-browser", "--port=8931"]
+    assert "shell_command" in executed[0][-3], "a login shell would lose our PATH"
 
 
 def test_the_labs_terminals_find_our_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):

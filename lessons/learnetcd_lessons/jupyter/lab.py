@@ -21,6 +21,7 @@ from contextlib import chdir, suppress
 from importlib.util import find_spec
 from pathlib import Path
 
+from learnetcd import platforms
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
 from learnetcd.platforms import hand_over, shell_command
@@ -65,6 +66,10 @@ def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
     url = first_notebook_url(lessons_dir)
     command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
     command.append("--allow-root")  # root is the usual user in a container
+    if platforms.IS_UNIX and not sys.stdout.isatty():
+        # Jupyter would then start login shells, and some systems' profiles reset the PATH.
+        settings = {"shell_command": [os.environ.get("SHELL") or "sh"]}
+        command.append(f"--ServerApp.terminado_settings={settings!r}")
     if args.no_browser:
         command.append("--no-browser")
     if args.port is not None:
