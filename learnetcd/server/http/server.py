@@ -272,7 +272,8 @@ def as_tls_listener(plain: socket.socket) -> SecuredListener:
 
 def listen_at_path(path: Path) -> socket.socket:
     """Listen on a Unix socket. Like etcd, replace one left by an earlier server."""
-    assert sys.platform != "win32", "only real members listen at a path"
+    if IS_WINDOWS:
+        raise OSError("Python has no Unix sockets on Windows")
     if path.is_socket():
         path.unlink()
     listener = socket.socket(socket.AF_UNIX)
