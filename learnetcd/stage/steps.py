@@ -225,6 +225,12 @@ class Tracer:
                 return is_late or event.member == member
             case elections.VoteCounted():
                 return event.voter == member or not event.granted
+            case clients.RequestTimedOut():
+                # A forwarded request still waits at an old leader after a new one has served it.
+                record = self.world.clients.get(event.request_id)
+                if record is None or record.member == member:
+                    return False
+                return record.answered_in != self.world.step
             case storage.LogSynced():
                 return not self._shows_disks
             case _:
