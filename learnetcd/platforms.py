@@ -5,10 +5,12 @@
 
 Simulated clusters run everywhere. Real members, the teacher's grader and the benchmarks need Unix,
 and `tests/platforms/windows.ini` lists their modules. Libraries are imported where they are used,
-because a browser lacks them.
+because a browser lacks them, and because every command imports this module.
 
 Left out: terminals, which `learnetcd_tui` handles.
 """
+
+from __future__ import annotations
 
 import _thread
 import os
@@ -16,7 +18,6 @@ import select
 import shlex
 import shutil
 import signal
-import subprocess
 import sys
 import threading
 import time
@@ -24,8 +25,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from types import FrameType
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
+
+if TYPE_CHECKING:
+    import subprocess
 
 IS_BROWSER = sys.platform == "emscripten"
 IS_UNIX = not IS_BROWSER and hasattr(os, "fork")
@@ -117,7 +122,11 @@ def wait_for_input(timeout_s: float) -> bool:
 
 def shell_command(*words: str) -> str:
     """Quote a command for the user's shell. Windows' `cmd` has no single quotes."""
-    return subprocess.list2cmdline(words) if IS_WINDOWS else shlex.join(words)
+    if IS_WINDOWS:
+        import subprocess
+
+        return subprocess.list2cmdline(words)
+    return shlex.join(words)
 
 
 def hand_over(
@@ -126,6 +135,8 @@ def hand_over(
     """Run a program that receives Ctrl+C in place of this one, and call `background` beside it."""
     sys.stdout.flush()  # before a child inherits the buffer, and `execve` discards it
     if IS_WINDOWS:  # its `execve` would return to the shell while the program still runs
+        import subprocess
+
         threading.Thread(target=background, daemon=True).start()
         with _handling(signal.SIGINT, lambda *_: None):
             return subprocess.call(command, env=environment)
