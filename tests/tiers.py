@@ -58,9 +58,12 @@ QUICK = (
     "tui/test_docs.py",
     "tui/test_snapshots.py",
     "test_architecture.py",
+    "test_compatibility.py::test_every_class",
     "test_text.py",
     "test_units.py",
+    "test_versions.py",
     "test_waiting",
+    "test_yaml_files.py",
     # The README's uses, each as a real program.
     "cluster/test_v3_survival.py",
     "python_api/test_manual.py",

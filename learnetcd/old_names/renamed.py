@@ -436,7 +436,11 @@ RENAMED: dict[str, dict[str, str]] = {
         "suggest_fault(play)": "demo",
         "what_breaks_it": "suggest_fault",
     },
-    "learnetcd.recipes.demo.demo_runner": {"Stage": "DemoRunner"},
+    "learnetcd.recipes.demo.demo_runner": {
+        "BodyOnTheWay": "DelayedBody",
+        "Stage": "DemoRunner",
+        "Way": "Link",
+    },
     "learnetcd.recipes.demo.demos": {
         "DemoResult.__init__(kept)": "held",
         "DemoResult.__init__(promise)": "guarantee",

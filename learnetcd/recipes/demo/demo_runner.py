@@ -26,6 +26,8 @@ from learnetcd.client import (
     OutcomeUnknownError,
 )
 from learnetcd.errors import unwrap_exception_group
+from learnetcd.recipes.demo.link import DelayedBody as DelayedBody  # also importable from here
+from learnetcd.recipes.demo.link import Link as Link
 
 ResultT = TypeVar("ResultT")
 FAULTS = ("killed", "paused", "cut", "leader")
