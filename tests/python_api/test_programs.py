@@ -237,3 +237,18 @@ def test_running_the_cluster_from_a_program_says_what_to_await(cluster, call):
 def test_a_mistake_is_a_user_error(cluster, code):
     with pytest.raises(UserError):
         exec(code, {"cluster": cluster, "ann": cluster.client("Ann"), "trio": trio})
+
+
+def test_a_client_leaves_the_member_that_its_watch_found_without_a_leader():
+    async def main():
+        cut_off = cluster.followers[0]
+        ann = cluster.client("Ann", cut_off)
+        cluster.isolate(cut_off)
+        await cluster.client("Bob", cluster.leader).put("x", "2")
+        await anext(ann.watch("x", after=revision))
+        with trio.fail_after(1):
+            return (await ann.get("x")).value
+
+    cluster = Cluster(3, profile="etcd-3.5")
+    revision = cluster.put("x", "1")
+    assert cluster.run_program(main) == "2"

@@ -51,7 +51,7 @@ class Watch:
         self.after = after
         """The revision up to which all changes have been received."""
         self._caller = caller
-        # A watch fails over independently, so that other requests stay with their member.
+        # A copy, so that cancelling a watch leaves other requests with their member.
         self._members = copy(caller.members)
         self._key_range = key_range
         self._previous = previous
@@ -104,6 +104,7 @@ class Watch:
             return await self._next_response(self._stream)
         except Exception:
             self.close()
+            self._caller.members.fail_over(url)  # the client's next request would fail there too
             raise
 
     async def _next_response(self, stream: Stream[WatchResponse]) -> WatchResponse:
