@@ -13,6 +13,7 @@ from learnetcd.simulator.decisions import Submit
 from learnetcd.stage import Stage
 from learnetcd.stage.board import Board, Row
 from tests.board_checks import defects_of_run
+from tests.tiers import IS_LONG
 
 HEADER = "title: A test\nclaim: It works.\npicture: store\n"
 LOCK = "v3 txn S1 if version(lock)=0 then put lock={} lease:{}"
@@ -95,11 +96,56 @@ def tiles(board: Board, key: str) -> list[tuple[str, str, str]]:
             "Bob: v3 watch S3 x; cut 12|3; Ann: v3 put S1 x=a",
             ("bad", "watches x", "unaware of revision 2"),
         ),
+        (
+            f"{BOTH_READ}; v3 delete S1 x; v3 put S1 y=1; v3 compact S1 4",
+            ("bad", "has x=a", "stale since revision 3"),
+        ),
+        (
+            f"{BOTH_READ}; Bob: v3 delete S1 x prefix; Bob: v3 watch S1 x",
+            ("plain", "has no x", "up to date"),
+        ),
         ("Bob: v3 lease S1 grant 2 id:7; run 3 s", ("bad", "has lease 7", "but it has ended")),
     ],
 )
 def test_client_card_is_red_exactly_when_its_value_is_stale(play, commands, expected):
     assert card(last_board(play(commands)), "Bob") == expected
+
+
+@pytest.mark.parametrize("seed", range(200 if IS_LONG else 10))
+def test_a_watchers_card_agrees_with_its_last_listing_and_the_whole_history(play, seed):
+    chance = Random(seed)
+    commands = ["v3 put S1 k/a=2"]
+    states = [{}, {}, {"k/a": "2"}]  # by revision
+    for _ in range(2):
+        commands.append("Bob: v3 get S1 k/ prefix")
+        listed_at = len(states) - 1
+        for _ in range(chance.choice([0, 1, 3, 12])):
+            key = chance.choice(["k/a", "k/b", "other"])
+            state = {**states[-1], key: str(len(states))}
+            if key in states[-1] and chance.random() < 0.6:
+                commands.append(f"v3 delete S1 {key}")
+                del state[key]
+            else:
+                commands.append(f"v3 put S1 {key}={state[key]}")
+            if chance.random() < 0.3:
+                commands.append(f"v3 compact S1 {len(states)}")
+            states.append(state)
+    commands.append("Bob: v3 watch S1 k/ prefix")
+    _, belief, status = card(last_board(play(";".join(commands))), "Bob")
+    cache = {key: value for key, value in states[listed_at].items() if key != "other"}
+    if "stale" not in status:
+        assert cache.items() <= states[-1].items()
+        return
+    key, _, value = belief.split()[-1].partition("=")
+    assert cache.get(key, "") == value != states[-1].get(key, "")
+    since = next(at for at in range(listed_at, len(states)) if states[at].get(key, "") != value)
+    assert status in (f"stale since revision {since}", "but that is stale")
+
+
+def test_a_missed_key_keeps_its_row_among_many(play):
+    others = "; ".join(f"v3 put S1 {key}=1" for key in "abcd")
+    board = last_board(play(f"{BOTH_READ}; v3 put S1 x=b; {others}; Bob: v3 watch S1 x"))
+    assert ("3", "b", "filled") in tiles(board, "x")
 
 
 def test_a_lost_update_shows_on_both_cards(play):

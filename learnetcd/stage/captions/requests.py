@@ -114,6 +114,11 @@ def _response_template(record: ClientRecord, response: str) -> str:
     return "{member} responds to {request}: {response}."
 
 
+def describe_absence(world: World, member: int) -> str:
+    """Why a member refuses connections, as the predicate of a sentence."""
+    return "has been removed" if removals.is_removed(world, member) else "is down"
+
+
 def describe_request(record: ClientRecord, world: World) -> str:
     """A request in words that fit into a sentence: `put x=1`, `the renewal`."""
     text = short_request(request_summary(record, world))
@@ -165,9 +170,7 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
     if step.has(clients.LocalReadAnswered):
         return "{member} serves {request} from its local store: {response}."
     if record.is_connection_refused:
-        if removals.is_removed(world, record.member):
-            return SENDS + ", which has been removed."
-        return SENDS + ", which is down."
+        return SENDS + f", which {describe_absence(world, record.member)}."
     if record.outcome != "pending":
         return "{member} responds to {request} at once: {response}."
     if not world.member(record.member).raft.leader:

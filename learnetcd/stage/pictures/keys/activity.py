@@ -108,7 +108,7 @@ class ClientActivityDrawing:
         if not read.requested_revision and read.revision < store.revision:
             label = f"read from S{read.record.member}"
             self._evidence.append(f"member {read.record.member}")
-            if any(beliefs.superseding_revision(store, version) for version in read.seen):
+            if any(beliefs.is_superseded(store, version) for version in read.seen):
                 tone = "bad"
         self._draw_arrows(read.seen, label, tone, is_outgoing=False)
 

@@ -6,6 +6,8 @@ no author has to say that a client is wrong.
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.mvcc.key_range import key_range
 from learnetcd.core.wire.rpcpb.kv import (
@@ -27,6 +29,7 @@ from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.versions import (
+    SCAN_LIMIT,
     Version,
     Versions,
     changes_since,
@@ -49,6 +52,9 @@ def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
         for version in (*exchange.seen, *exchange.written):
             known.pop(version.key, None)  # so that it moves to the end
             known[version.key] = version
+        written = {version.key for version in exchange.written}
+        for key in exchange.absent_keys(known.keys() - written):
+            known[key] = Version(key, exchange.revision, None)
     watches = (exchange for exchange in exchanges if exchange.kind == "watch")
     for watch in watches:  # an open watch also reports what happens after later requests
         for version in watch.seen:
@@ -58,22 +64,26 @@ def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
     return known
 
 
+def is_superseded(store: Versions, version: Version) -> bool:
+    """Whether a key has changed since this version."""
+    latest = latest_version(store, version.key)
+    if latest is None:  # if it was deleted, the tombstone is gone too
+        return version.value is not None and store.revision > version.revision
+    is_still_missing = version.value is None and latest.value is None
+    return latest.revision > version.revision and not is_still_missing
+
+
 def superseding_revision(store: Versions, version: Version) -> int:
-    """The revision that replaced a version, or 0 if it is still true."""
-    history = list(store.history(version.key))
-    if version.value is None and (not history or history[0].value is None):
-        return 0
-    if not history:  # it was deleted, and the tombstone is gone too
-        return store.revision if store.revision > version.revision else 0
-    newer = [other.revision for other in history if other.revision > version.revision]
-    if not newer:
-        return 0
-    next_retained = newer[-1]  # the history lists the newest first
-    first = max(version.revision + 1, store.revision - RECENT_REVISIONS)
-    for revision in range(first, next_retained):
+    """The revision that replaced a superseded version, or 0 if that is no longer known."""
+    for newer, older in pairwise(store.history(version.key)):
+        if older.revision <= version.revision:
+            return newer.revision
+    for revision in range(version.revision + 1, version.revision + SCAN_LIMIT):
         if any(change.key == version.key for change in store.changes_at(revision)):
-            return revision  # compaction has discarded it
-    return next_retained
+            return revision
+        if not store.remembers(revision):
+            break
+    return 0
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -17,6 +17,7 @@ from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.captions.phrases import Caption, say
+from learnetcd.stage.captions.requests import describe_absence
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
@@ -128,8 +129,9 @@ def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
         return say(template, reason, who=who, lost=lost)
     record = exchange.record
     if record.is_connection_refused:
-        template = "{who:'s} connection is refused, because S{member} is down."
-        sentence: str = compose(template, who=who, member=record.member)
+        template = "{who:'s} connection is refused, because S{member} {absence}."
+        absence = describe_absence(run.situation.world, record.member)
+        sentence: str = compose(template, who=who, member=record.member, absence=absence)
     else:
         sentence = _describe_request(run, who, exchange)
     return run.situation.request_caption(sentence, record)
@@ -147,7 +149,10 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
         template = "S{member} crashes, so {who} {who:get} no response."
         return compose(template, who=who, member=record.member)
     if record.outcome == "unknown" and is_read(record.request):
-        return compose("{who} {who:get} no response from S{member}.", who=who, member=record.member)
+        template = "{who} {who:get} no response from S{member}."
+        if is_program and record.answer and not record.answer.error:
+            template = "{who} {who:disconnect} before S{member}'s response arrives."
+        return compose(template, who=who, member=record.member)
     if record.outcome == "unknown":
         template = "{who} {who:get} no response, and cannot know whether the request took effect."
         return compose(template, who=who)
@@ -174,10 +179,9 @@ def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
         keys += f" from {run.store.unit} {watch.requested_revision}"
     first = max(1, run.store.revision - beliefs.RECENT_REVISIONS)
     if missed := beliefs.missed_events(run.store, _sender_of(run, watch), first):
-        template = "{who} {who:start} watching {keys}, having missed {unit} {revision}."
-        return compose(
-            template, who=who, keys=keys, unit=run.store.unit, revision=missed[-1].revision
-        )
+        gap = f"{run.store.unit} {missed[0].revision}" if len(missed) == 1 else "several changes"
+        template = "{who} {who:start} watching {keys}, having missed {gap}."
+        return compose(template, who=who, keys=keys, gap=gap)
     if not watch.seen:
         return compose("{who} {who:start} watching {keys}.", who=who, keys=keys)
     events = count(len(watch.seen), "event")
@@ -194,9 +198,7 @@ def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
     may_be_stale = is_local or missed_change(run.situation.world, read.record)
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
-    elif may_be_stale and any(
-        beliefs.superseding_revision(run.store, version) for version in compared
-    ):
+    elif may_be_stale and any(beliefs.is_superseded(run.store, version) for version in compared):
         ending = f" on S{read.record.member}, but that is out of date."
     else:
         ending = "."

@@ -164,7 +164,7 @@ def _comparison(run: Run, client: Client) -> list[Text]:
 def _earlier_belief(run: Run, client: Client) -> list[Text]:
     """The last request has told the client nothing, so it believes what it did before."""
     known = _newest(list(beliefs.knowledge(client.exchanges).values()))
-    if known and not any(known[-1] in exchange.seen for exchange in client.exchanges):
+    if known and any(known[-1] in exchange.written for exchange in client.exchanges):
         return _written_versions(run, known)
     outcome = client.exchanges[-1].record.outcome
     return _known_versions(run, known) or [Text(OUTCOMES.get(outcome, "no response"))]
@@ -202,14 +202,15 @@ def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
 def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
     """Describe the version that has been stale for the longest, if any is."""
     stale = [
-        (since, version)
+        (beliefs.superseding_revision(run.store, version), version)
         for version in known[-MAX_KEYS:]
-        if (since := beliefs.superseding_revision(run.store, version))
+        if beliefs.is_superseded(run.store, version)
     ]
     if not stale:
         return []
     since, version = min(stale, key=lambda pair: pair[0])
-    return [_code(f"has {version}"), Text(f"stale since {run.store.unit} {since}", "bad")]
+    status = f"stale since {run.store.unit} {since}" if since else "but that is stale"
+    return [_code(f"has {version}"), Text(status, "bad")]
 
 
 def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
@@ -223,8 +224,10 @@ def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
     now = latest_version(run.store, version.key)
     if now and now.is_expiry and now.revision > version.revision:
         return [belief, Text("but it has expired", "bad")]
-    if since := beliefs.superseding_revision(run.store, version):
-        return [belief, Text(f"replaced at {run.store.unit} {since}", "muted")]
+    if beliefs.is_superseded(run.store, version):
+        since = beliefs.superseding_revision(run.store, version)
+        status = f"replaced at {run.store.unit} {since}" if since else "replaced later"
+        return [belief, Text(status, "muted")]
     return [belief, ACKNOWLEDGED]
 
 

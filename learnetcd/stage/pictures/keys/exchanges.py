@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Literal
 
@@ -65,6 +66,20 @@ class Exchange:
     def first_watched_revision(self) -> int:
         """The first revision that a watch covers."""
         return self.requested_revision or self.revision + 1
+
+    def absent_keys(self, keys: Collection[bytes]) -> Iterator[bytes]:
+        """Those of the keys that a complete v3 listing left out, or that a v3 delete covered."""
+        for operation in _executed_operations(self.message, self.response):
+            match operation:
+                case kv.RangeRequest(revision=0) as get, kv.RangeResponse() as result if (
+                    result.count == len(result.kvs) <= SCAN_LIMIT
+                ):
+                    covered = key_range(get.key, get.range_end)
+                    listed = {pair.key for pair in result.kvs}
+                    yield from (key for key in keys if key in covered and key not in listed)
+                case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse():
+                    covered = key_range(delete.key, delete.range_end)
+                    yield from (key for key in keys if key in covered)
 
 
 def range_text(keys: KeyRange | None) -> str:
@@ -208,25 +223,30 @@ def _read_and_written_versions(
     """What a response says was read, and what it says was written."""
     seen: list[Version] = []
     written: list[Version] = []
-    match message, response:
-        case kv.RangeRequest() as get, kv.RangeResponse() as result:
-            if not (get.keys_only or get.count_only):
-                seen += map(version_of_kv, result.kvs[:SCAN_LIMIT])
-            if not (result.count or get.range_end):
-                seen.append(Version(get.key, get.revision or revision, None))
-        case kv.PutRequest() as put, kv.PutResponse():
-            written.append(Version(put.key, revision, put.value, lease=put.lease))
-        case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse() as deletion:
-            if deletion.deleted and not delete.range_end:
-                written.append(Version(delete.key, revision, None))
-        case kv.TxnRequest() as txn, kv.TxnResponse() as outcome:
-            branch = txn.success if outcome.succeeded else txn.failure
-            # Not strict: a branch that is cut short has more responses than operations.
-            for op, part in zip(branch[:SCAN_LIMIT], outcome.responses, strict=False):
-                inner = part.response_put or part.response_range or part.response_delete_range
-                reads, writes = _read_and_written_versions(
-                    op.request, inner or part.response_txn, revision
-                )
-                seen += reads
-                written += writes
+    for operation in _executed_operations(message, response):
+        match operation:
+            case kv.RangeRequest() as get, kv.RangeResponse() as result:
+                if not (get.keys_only or get.count_only):
+                    seen += map(version_of_kv, result.kvs[:SCAN_LIMIT])
+                if not (result.count or get.range_end):
+                    seen.append(Version(get.key, get.revision or revision, None))
+            case kv.PutRequest() as put, kv.PutResponse():
+                written.append(Version(put.key, revision, put.value, lease=put.lease))
+            case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse() as deletion:
+                if deletion.deleted and not delete.range_end:
+                    written.append(Version(delete.key, revision, None))
     return seen, written
+
+
+def _executed_operations(
+    message: Message | None, response: Message | None
+) -> Iterator[tuple[Message | None, Message | None]]:
+    """A request with its response or, for a transaction, those of the branch that it took."""
+    if isinstance(message, kv.TxnRequest) and isinstance(response, kv.TxnResponse):
+        branch = message.success if response.succeeded else message.failure
+        # Not strict: a branch that is cut short has more responses than operations.
+        for op, part in zip(branch[:SCAN_LIMIT], response.responses, strict=False):
+            inner = part.response_put or part.response_range or part.response_delete_range
+            yield from _executed_operations(op.request, inner or part.response_txn)
+    else:
+        yield message, response

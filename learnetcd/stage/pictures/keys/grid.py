@@ -81,11 +81,12 @@ def recent_axis(run: Run, first_write: int) -> Axis:
 
 
 def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
-    """The keys that get a row, and how many do not: first those just read, then those changed."""
+    """The keys that get a row, and how many do not."""
     store = run.store
     seen = run.exchanges[-1].seen if run.exchanges else ()
     read = [version for version in seen if latest_version(store, version.key)]
-    candidates = (*read[:2], *reversed(changes), *store.current(KeyRange(b"", None)))
+    important = (*read[:2], *changes[-1:], *_missed_or_held(run, changes))
+    candidates = (*important, *reversed(changes), *store.current(KeyRange(b"", None)))
     keys = list(dict.fromkeys(version.key for version in candidates))
     if len(keys) <= room:
         return keys, 0
@@ -93,6 +94,16 @@ def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[b
     latest = (latest_version(store, key) for key in shown)
     existing = sum(version.value is not None for version in latest if version)
     return shown, max(store.key_count - existing, len(keys) - len(shown))
+
+
+def _missed_or_held(run: Run, changes: Sequence[Version]) -> Iterator[Version]:
+    """The changes that a client has missed, and the locks that are held, which cards refer to."""
+    for client in run.clients:
+        if changes:
+            yield from beliefs.missed_events(run.store, client, changes[0].revision)
+        lock = beliefs.last_acquired_lock(run.store, client)
+        if lock and lock.is_held and not lock.is_waiting:
+            yield lock.version
 
 
 def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -> Iterator[Part]:

@@ -138,6 +138,11 @@ class V3Versions:
         most_complete = max(copies, key=len)
         return [version_of_kv(record.kv) for record in most_complete]
 
+    def remembers(self, revision: int) -> bool:
+        """Whether compaction has left `changes_at` complete for a revision."""
+        sources = (self._keys, *self._earlier)
+        return any(keys.compact_revision < revision <= keys.revision for keys in sources)
+
     def history(self, key: bytes) -> Iterator[Version]:
         """The latest retained versions of a key, newest first."""
         return (version_of_kv(record.kv) for record in islice(self._keys.history(key), SCAN_LIMIT))
@@ -172,11 +177,15 @@ class V2Versions:
 
     def changes_at(self, revision: int) -> list[Version]:
         """The event with this index, if it is recent and about a client's key."""
-        history = self._store.history
-        if not max(1, history.start_index) <= revision <= history.last_index:
+        if not self.remembers(revision):
             return []
-        event = history.event(revision)
+        event = self._store.history.event(revision)
         return [version_of_event(to_client_event(event))] if is_client_key(event.node.key) else []
+
+    def remembers(self, revision: int) -> bool:
+        """Whether the event with this index is among the recent ones."""
+        history = self._store.history
+        return max(1, history.start_index) <= revision <= history.last_index
 
     def history(self, key: bytes) -> Iterator[Version]:
         """The current version of a key and its recent events, newest first."""
