@@ -359,12 +359,16 @@ class Outline:
             memory_after = parts[-1].memory_after
         last_id = world.clients.last_id
         names = {id_: name for id_, name in self._client_names.items() if id_ <= last_id}
+        steps = tuple(step for part in parts for step in part.span.steps)
         line = self._typed_line_at(world.step) or range(0)
+        # A line that causes nothing, such as `help`, joins the beat of the one before it.
+        last_cause = max((step.number for step in steps if step.cause), default=world.step)
+        captioned_line = self._typed_line_at(last_cause) or line
         recent = world.clients.latest(MAX_TYPED_REQUESTS)
         situation = BeatContext(
             world=world,
             before=before,
-            steps=tuple(step for part in parts for step in part.span.steps),
+            steps=steps,
             earlier=tuple(passage.situation.world for passage in earlier[-REMEMBERED_BEATS:]),
             client_names={**names, **self.storyboard.client_names},
             member=self._member,
@@ -373,7 +377,7 @@ class Outline:
             typed_requests=frozenset(
                 record.request_id for record in recent if record.asked_in in line
             ),
-            typed_since=line.start,
+            typed_since=captioned_line.start,
             furthest=memory_after.furthest,
             furthest_before=memory.furthest,
         )

@@ -18,6 +18,7 @@ CREATE = "v3 txn S1 if version(k)=0 then put k=1"
 TORN = "disk S3 torn; put S1 x=1; run 100 ms; restart S3"
 LYING = "disk S1 lying; partition 12|3; put S1 x=1; run 100 ms"
 LEARNER = "change S1 +S4 learner; start S4; run 500 ms; partition 14|23; put S1 x=1"
+DEPOSED = "partition 1|23; elect S2; settle"
 S3_BEHIND = "partition 12|3; put S1 x=2; run 100 ms; crash S1; heal"
 
 
@@ -66,6 +67,7 @@ def test_a_response_has_the_reason_for_its_result(picture, script, caption, reas
             "applies promote",
             "etcd would have refused",
         ),
+        (f"{DEPOSED}; change S2 -S3; run 500 ms; put S1 x=3", "stale leader", "S1 has not applied"),
         ("transfer S1 S2", "take over", "TimeoutNow"),
         (f"{LEASED}; run 3 s; crash S2; restart S2; run 300 ms", "replaying", "After a start"),
         (f"{LEARNER}; settle; time out S4", "does not start", "voter"),
@@ -124,6 +126,12 @@ def test_a_dead_end_has_a_way_out(script, ending):
     captions = " ".join(stage.next().beat.caption for _ in range(5))
     assert ending in captions
     assert "restarting S3" not in captions
+
+
+def test_an_idle_cluster_with_two_leaders_explains_the_deposed_one():
+    stage = play(f"{WRITTEN}; {DEPOSED}")
+    reasons = [stage.next().beat.why for _ in range(5)]
+    assert "S1 has not heard of the later term" in reasons[-1]
 
 
 def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():

@@ -280,7 +280,7 @@ def _explain_response(narrator: TimelineNarrator, record: ClientRecord) -> list[
     assert response is not None, "only answered requests come here"
     if response.outcome is Outcome.UNKNOWN:
         if is_read(request):
-            return [("-", "the read has no result, and it is safe to send it again", "")]
+            return [("-", "the request has no result, and it is safe to send it again", "")]
         if response.error is None:
             closed = f"the connection to {name} closed, so the client cannot know the outcome"
             return [("-", closed, "Raft §8")]

@@ -95,7 +95,10 @@ def _command(step: Step, who: CaptionSubject, client: Actor, span: Span) -> Capt
         case decisions.Cancel(request_id=request_id):
             record = span.before.clients.get(request_id)
             reason = requests.disconnected(record, span.after) if record else NO_REASON
-            return say("{client} {client:disconnect} from {who}.", reason, client=client, who=who)
+            template = "{client} {client:disconnect} from {who}."
+            if record and record.watches:
+                template = "{client} {client:stop} watching on {who}."
+            return say(template, reason, client=client, who=who)
         case _:
             return None
 

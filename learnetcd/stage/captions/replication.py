@@ -45,7 +45,7 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
             facts = f"{follower} finds that {event.verdict.because()}."
             return say(template, reasons.LOG_MATCHING.given(facts), who=who)
         case replication.NextIndexMovedBack(member=follower):
-            template = "{who} retries from an earlier entry of {follower:'s} log."
+            template = "{who} retries with {follower}, starting from an earlier entry."
             return say(template, reasons.LOG_MATCHING, who=who, follower=CaptionSubject(follower))
         case _:
             return _storage_caption(event, who, world)

@@ -30,7 +30,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle, Tone
 from learnetcd.stage.captions.phrases import Caption, describe_entry
-from learnetcd.stage.captions.requests import describe_request, describe_response
+from learnetcd.stage.captions.requests import describe_absence, describe_request, describe_response
 from learnetcd.stage.labels import clip
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents
@@ -109,7 +109,8 @@ class RequestPath:
     def _trace_request(self, record: ClientRecord) -> None:
         request = describe_request(record, self.world)
         if record.is_connection_refused:
-            self.caption = f"{self.name} is down, so the connection for {request} is refused."
+            absence = describe_absence(self.world, record.member)
+            self.caption = f"{self.name} {absence}, so the connection for {request} is refused."
             return
         response = contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id

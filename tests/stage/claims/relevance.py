@@ -98,7 +98,7 @@ CONCERNS = [
     Concern("Without the rule", "safety rule", "SetRule"),
     # Membership
     Concern("A membership change is", "membership|promote|add|remove|change|[+-]S|OK"),
-    Concern("A removed member", "removed", "Crash"),
+    Concern("A removed member", "removed", "Crash Submit"),
     Concern("its own removal", "no longer a voter", "LeaderSteppedDown"),
     Concern("must not overlap", "no-op instead", "ChangeRefused"),
     Concern("During joint consensus", "the old and the new"),

@@ -12,7 +12,7 @@ from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.history import Present
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
-from learnetcd.stage.captions.requests import describe_request
+from learnetcd.stage.captions.requests import describe_absence, describe_request
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.single_key import sole_put
 from learnetcd.stage.pictures.calls.verdicts import Point, State
@@ -42,6 +42,13 @@ def call_text(call: Call) -> str:
     if call.request.method is Method.PUT:
         return f"put {state_text(call.key, call.request.value)}"
     return f"{call.request.method.value.lower()} {fit(call.key)}"
+
+
+def _has_comparison(call: Call) -> bool:
+    match call.record.request:
+        case V3Request(TxnRequest(compare=comparisons)):
+            return bool(comparisons)
+    return False
 
 
 def describe_member_fault(world: World, member: int) -> str:
@@ -81,6 +88,8 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
         local = "serializable" if call.is_v3 else "local"
         kinds = {ReadKind.LOCAL: local, ReadKind.QUORUM: "quorum"}
         request = f"{kinds.get(call.request.read, 'linearizable')} read"
+    elif request.startswith("put ") and _has_comparison(call):
+        request = "conditional put"
     trouble = describe_fault_during_call(situation, call)
     has_failed = not point.is_valid if point else call.has_unknown_outcome
     if trouble and not describe_member_fault(situation.world, call.record.member):
@@ -105,9 +114,8 @@ def build_call_caption(
     bar = (f"call {call.id}",)
     member = f"S{call.record.member}"
     words = call_text(call) if call.request else describe_request(call.record, world)
-    match call.record.request:
-        case V3Request(TxnRequest(compare=comparisons)) if comparisons and call.request:
-            words = f"conditional {words}"
+    if call.request and _has_comparison(call):
+        words = f"conditional {words}"
     request = Noun(words, "entry", bar)
     if call.is_pending:
         template = "{client} {client:send} {request} to {member}, and {client:wait}."
@@ -121,8 +129,9 @@ def build_call_caption(
         )
         return compose(template, client=client, request=request)
     if call.record.is_connection_refused:
-        template = "{member} is down, so the connection for {request} is refused."
-        return compose(template, member=member, request=request)
+        template = "{member} {absence}, so the connection for {request} is refused."
+        absence = describe_absence(world, call.record.member)
+        return compose(template, member=member, absence=absence, request=request)
     if call.may_have_exceeded_quota:
         template = "{member} reports a full database, but {request} may have taken effect."
         return compose(template, member=member, request=request)
