@@ -108,6 +108,29 @@ def test_the_picture_shows_a_read_that_times_out_behind_the_partition():
     assert "Dashboard" in bridge.stage.stage.view().beat.caption
 
 
+def test_a_command_that_sends_nothing_leaves_the_last_response_in_the_picture():
+    bridge = after_the_symptom(TASKS["failover-task-1"])
+    type_line(bridge, "get orders")
+    (client,) = bridge.stage.stage.view().beat.after.clients
+    type_line(bridge, "help")
+    assert bridge.stage.stage.view().beat.after.clients == (client,)
+
+
+@pytest.mark.parametrize(
+    ("name", "line", "advice"),
+    [
+        ("failover-task-1", "member remove 1; start S1", "removed member"),
+        ("quorum-task-1", "restart S1 --force-new-cluster; sleep 3", "forced cluster"),
+    ],
+)
+def test_a_shortcut_misses_the_goal_and_gets_advice(name, line, advice):
+    bridge = after_the_symptom(TASKS[name])
+    type_line(bridge, line)
+    (goal,) = bridge.stage.stage.goals()
+    assert not goal.is_reached
+    assert advice in goal.why
+
+
 def test_every_rollback_that_the_page_recommends_works():
     text = (story.HERE / "text/conflict.md").read_text("utf-8")
     commands = re.findall(r"`(kubectl (?!get)[^`]+)`", text)
@@ -155,6 +178,7 @@ def test_the_incident_happens_to_the_same_shop():
     bridge = BrowserBridge(played(story.parts()[-1].blocks[1].scene()))
     assert type_line(bridge, "get orders") == {"": "orders\n430\n"}
     assert "space exceeded" in type_line(bridge, "kubectl scale deploy shop --replicas=4")[""]
+    assert " 05:15:" in type_line(bridge, "logs S1 -n 1")[""]
     assert "10/10" in type_line(bridge, "kubectl get deploy")[""]
     type_line(bridge, "kubectl delete deploy shop")
     (data_goal,) = (goal for goal in bridge.stage.stage.goals() if "is lost" in goal.text)

@@ -21,6 +21,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
 
@@ -35,6 +36,8 @@ HERE = Path(__file__).parent
 NAMES = ("failover", "quorum", "stale-read", "conflict", "too-old", "two-leaders", "no-space")
 SETUP = "setup: worker on"
 """The header line that lets the shop's Pods run."""
+NOON = datetime(2025, 11, 27, 12, tzinfo=UTC)
+"""The noon before the sale."""
 FENCE = re.compile(
     r"^```\{(task|scene|question|handover|history)\} ?(.*?)\n(.*?)^```$", re.M | re.S
 )
@@ -168,9 +171,17 @@ def _read_part(name: str, chapter: int, history: list[str]) -> Part:
         if kind == "history":
             history += [f"start: {line}; settle" for line in body.splitlines()]
         else:
-            blocks.append(_parse_fence(id_, kind, argument, body.strip(), tuple(history)))
+            header = (f"setup: wall-clock {_wall_clock_ms(time)}", *history)
+            blocks.append(_parse_fence(id_, kind, argument, body.strip(), header))
         position = fence.end()
     return Part(name, time, symptom, chapter, (*blocks, text[position:]))
+
+
+def _wall_clock_ms(time: str) -> int:
+    """Convert a time of the night, such as `05:15`, to milliseconds since 1970."""
+    hours, minutes = map(int, time.split(":"))
+    moment = NOON + timedelta(hours=(hours - NOON.hour) % 24, minutes=minutes)
+    return round(moment.timestamp() * 1000)
 
 
 def _parse_fence(id_: str, kind: str, argument: str, body: str, history: tuple[str, ...]) -> Block:

@@ -13,14 +13,15 @@ from learnetcd.prompt.shell.scheduler import Job
 
 HELP = """\
 Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
-  put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
-  lease grant 5    lock shop    elect main me    member list    endpoint status
+Keys: put x 1, get x --rev=2, del x, txn -i, watch x, compaction 3
+Leases: lease grant 5, lock shop, elect main me
 `sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
-Diagnose: logs S1    ps    ls    alarm list    curl 127.0.0.1:2379/metrics
-Repair: stop S1    start S1 FLAGS    etcd --help    defrag    move-leader 2
-  member add    member remove    snapshot save FILE    etcdutl snapshot restore
-Kubernetes: kubectl get pods    kubectl help
-Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
+Diagnose: endpoint status, alarm list, logs S1, ps, ls, curl 127.0.0.1:2379/metrics
+Members: member list, member add, member remove, move-leader 2
+Repair: stop S1, start S1 FLAGS, etcd --help, defrag
+Backups: snapshot save FILE, etcdutl snapshot restore
+Kubernetes: kubectl get pods, kubectl help
+Faults: crash S1, restart S1, pause S1, resume S1, partition 1|23, heal
 """
 READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
 FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
