@@ -120,7 +120,7 @@ def test_a_command_that_sends_nothing_leaves_the_last_response_in_the_picture():
     ("name", "line", "advice"),
     [
         ("failover-task-1", "member remove 1; start S1", "removed member"),
-        ("quorum-task-1", "restart S1 --force-new-cluster; sleep 3", "forced cluster"),
+        ("quorum-task-1", "restart S1 --force-new-cluster; start S2 S3; sleep 5", "forced cluster"),
     ],
 )
 def test_a_shortcut_misses_the_goal_and_gets_advice(name, line, advice):

@@ -89,6 +89,18 @@ def test_a_forced_new_cluster_discards_an_uncommitted_write(profile):
     assert cluster.get("x") == "committed"
 
 
+@EVERY_PROFILE
+def test_the_old_members_exit_once_they_reach_a_forced_cluster(profile):
+    cluster = Cluster(3, profile=profile)
+    cluster.put("x", "1")
+    cluster.etcdctl("partition 1|23; restart S1 --force-new-cluster; sleep 5")
+    assert cluster["S2"].running
+    cluster.heal()
+    cluster.run(ms=100)
+    assert [member.name for member in cluster.members if member.running] == ["S1"]
+    assert not cluster["S2"].running
+
+
 @EVERY_WAY_TO_ADD
 def test_a_new_member_belongs_to_the_forced_cluster_that_added_it(add):
     cluster = Cluster(3)

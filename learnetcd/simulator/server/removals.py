@@ -42,6 +42,8 @@ def is_removed(world: World, member: int) -> bool:
         return False
     if not world.member(member).raft.log.last_index:
         return False  # with an empty disk, it is a new member on the same machine
+    if _is_forced_out(world, member):
+        return True
     origin = world.machine(member).origin
     witnesses = [
         world.member(peer)
@@ -55,6 +57,19 @@ def is_removed(world: World, member: int) -> bool:
     if latest is None or member in latest.raft.configuration.members:
         return False
     return any(member in world.machine(witness.id).removed_ids for witness in witnesses)
+
+
+def _is_forced_out(world: World, member: int) -> bool:
+    """Whether a member reaches a peer that has dropped it with `--force-new-cluster`."""
+    origin = world.machine(member).origin
+    peers = world.member(member).raft.configuration.members
+    machines = (world.machine(peer) for peer in peers if world.can_reach(member, peer))
+    return any(
+        machine.origin.has_id_of(origin)
+        and machine.origin.forced_in > origin.forced_in
+        and member in machine.removed_ids
+        for machine in machines
+    )
 
 
 def _is_changing(witness: Member, member: int) -> bool:
