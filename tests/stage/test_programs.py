@@ -84,6 +84,36 @@ def test_a_skipped_revision_stays_marked_until_the_client_reads_again():
     assert not markers(stage_of(cluster).view().beat.board)
 
 
+def test_a_lock_that_is_released_without_a_response_can_be_acquired_again():
+    async def main():
+        ann = cluster.client("Ann")
+        lease = await ann.grant(60)
+        claim = put("lock", "Ann", lease=lease.id)
+        await ann.txn(when=[Key("lock").version == 0], then=[claim])
+        cluster.cut("S1", ann, one_way=True)
+        with trio.move_on_after(0.1):
+            await ann.delete("lock")
+        assert "thinks it has lock" not in cluster.draw("store").text
+        cluster.heal()
+        await ann.txn(when=[Key("lock").version == 0], then=[claim])
+
+    cluster = Cluster(1)
+    cluster.wait_for_leader()
+    cluster.run_program(main)
+    assert markers(stage_of(cluster).view().beat.board) == {("client Ann", "wrote, not told")}
+    assert "may take effect" not in cluster.draw("history").text
+
+
+def test_the_history_marks_a_stale_read_of_a_range():
+    cluster = Cluster(3)
+    cluster.put("x", "old")
+    ann = cluster.client("Ann", cluster.followers[0])
+    cluster.isolate(cluster.followers[0])
+    cluster.put("x", "new")
+    cluster.run_program(partial(ann.get, "x", prefix=True, serializable=True))
+    assert "stale, from" in cluster.draw("history").text
+
+
 def test_only_a_request_that_fails_is_drawn_as_rejected():
     cluster = Cluster(1)
     ann = cluster.client("Ann")

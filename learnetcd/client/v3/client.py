@@ -142,6 +142,11 @@ class Client:
         self, key: Text, *, after: int, prefix: bool = False, previous: bool = False
     ) -> Watch:
         """Iterate over changes to a key, or all keys with a prefix, after revision `after`."""
+        if after is None:
+            raise TypeError(
+                "`after` must be a revision, not None. To watch from now on, read first, "
+                "and pass the result's `revision`."
+            )
         return Watch(self._caller, requests.key_range(key, prefix), after, previous)
 
     async def compact(self, revision: int) -> None:

@@ -15,6 +15,7 @@ from operator import attrgetter
 
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
+from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
 from learnetcd.stage.captions.phrases import Caption, say
@@ -200,6 +201,7 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
 def _open_write_notes(chart: Chart, lane: Sequence[Call]) -> tuple[Text, ...]:
     """What can still become of the writes that have neither a response nor an effect."""
     writes = [call for call in lane if call.is_indeterminate_write and call not in chart.point_of]
+    writes = [call for call in writes if not call.has_written]
     if not writes:
         return ()
     if all(call.had_no_effect for call in writes):
@@ -235,7 +237,7 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
     member = f"S{call.record.member}"
     id_ = f"point {call.id}"
     column = chart.columns.points[point] if point else last
-    end = column if point else chart.columns.now
+    end = column if point or call.has_written else chart.columns.now
     if call.is_indeterminate_write and end > last and not call.had_no_effect:
         yield Line(f"open end {call.id}", row, last, end, "active")
     is_marked_at_end = (point or call.has_written) and column <= last
@@ -256,6 +258,8 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
         yield Marker(id_, row, column, "dot", label, "good")
     elif call.has_written:
         yield Marker(id_, row, column, "dot", "takes effect", "good")
+    elif missed_change(chart.situation.world, call.record):  # such as a read of a leased key
+        yield Marker(id_, row, column, "cross", f"stale, from {member}", "bad")
     elif call.record.outcome == "done":
         yield Marker(id_, row, column, "dot", "not checked", "muted")
 

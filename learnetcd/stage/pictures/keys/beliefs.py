@@ -14,6 +14,7 @@ from learnetcd.core.wire.rpcpb.kv import (
     Compare,
     CompareResult,
     CompareTarget,
+    DeleteRangeRequest,
     TxnRequest,
     TxnResponse,
 )
@@ -25,6 +26,7 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.simulator.histories.v3_operation import parts_of
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
@@ -269,8 +271,13 @@ def tests_absence(compare: Compare) -> bool:
 
 
 def _releases_lock(exchange: Exchange, lock: Version) -> bool:
+    """Whether a client has given up a lock, even if it got no response."""
+    is_unanswered = exchange.record.outcome == "unknown"
     if isinstance(exchange.message, LeaseRevokeRequest):
-        return exchange.is_done and lock.lease == exchange.message.ID
+        return (exchange.is_done or is_unanswered) and lock.lease == exchange.message.ID
+    if is_unanswered and exchange.message:
+        parts = parts_of(exchange.message)
+        return any(isinstance(part, DeleteRangeRequest) and part.key == lock.key for part in parts)
     return any(version.key == lock.key and version.value is None for version in exchange.written)
 
 

@@ -151,7 +151,7 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
     if record.outcome == "unknown" and is_read(record.request):
         template = "{who} {who:get} no response from S{member}."
         if is_program and record.answer and not record.answer.error:
-            template = "{who} {who:disconnect} before S{member}'s response arrives."
+            template = "{who} {who:stop} waiting, with no response from S{member} so far."
         return compose(template, who=who, member=record.member)
     if record.outcome == "unknown":
         template = "{who} {who:get} no response, and cannot know whether the request took effect."

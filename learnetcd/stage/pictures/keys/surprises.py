@@ -50,6 +50,9 @@ def _writes_without_lock(run: Run, client: Client) -> bool:
     lock = beliefs.last_acquired_lock(run.store, replace(client, exchanges=tuple(earlier)))
     if lock is None or lock.knows_of_loss:
         return False
+    latest = beliefs.last_acquired_lock(run.store, client)
+    if latest and latest.version in write.written:
+        return False  # this write acquires a lock
     return any(
         version.value is None and lock.version.revision < version.revision < write.revision
         for version in run.store.history(lock.version.key)
