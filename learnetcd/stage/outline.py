@@ -384,7 +384,13 @@ class Outline:
         previous = earlier[-1] if earlier else None
         is_free_play = not caption and self._is_free_play(world.step)
         return Passage(
-            parts, situation, PICTURES.get(picture), previous, caption, is_free_play=is_free_play
+            parts,
+            situation,
+            PICTURES.get(picture),
+            previous,
+            caption,
+            is_free_play=is_free_play,
+            gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
         )
 
     @property

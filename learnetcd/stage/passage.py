@@ -78,6 +78,7 @@ class Passage:
         caption: Caption | None,
         *,
         is_free_play: bool = False,
+        gives_advice: bool = True,
     ) -> None:
         """`picture` is None for Raft, and `caption` is None unless the author wrote one.
 
@@ -89,6 +90,7 @@ class Passage:
         self._picture = picture
         self._caption = caption
         self._is_free_play = is_free_play
+        self._gives_advice = gives_advice
         self._previous = previous if picture else None
         self._earlier_jargon: frozenset[str] = frozenset()
         if previous and not picture:
@@ -204,7 +206,7 @@ class Passage:
             return None
         if not all(map(is_uneventful, self.situation.steps)):
             return None
-        caption = ending_caption(self.parts[-1].span, rounds)
+        caption = ending_caption(self.parts[-1].span, rounds, gives_advice=self._gives_advice)
         if caption is None:
             return None
         return build_text(

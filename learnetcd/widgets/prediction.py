@@ -54,7 +54,7 @@ class Predictions(HasStill, Widget):
     def _summary(self) -> str:
         if not self._answers:
             return ""
-        parts = ["Your answers"]
+        parts = ["Your earlier answers"]
         for number, (letter, is_correct) in sorted(self._answers.items()):
             mark = "✓" if is_correct else "✕"
             parts.append(f"{number}: {letter} {mark}")

@@ -78,6 +78,32 @@ def test_an_unsolved_level_reports_its_progress_in_plain_words():
     assert Stage(session).goals()[0].note == "Nothing is broken yet. You have used 1 of 8 commands."
 
 
+def test_the_feedback_is_about_the_step_that_is_shown():
+    chapter, exercise = exercise_by_id("3.2")
+    session = pages.open_exercise_session(exercise, pages.WorkSaver(chapter, None))
+    stage = Stage(session)
+    at_start = stage.goals()[0].note
+    session.act("time out S1")
+    assert stage.goals()[0].note != at_start
+    session.seek(0)
+    assert stage.goals()[0].note == at_start
+
+
+def test_an_exercise_that_starts_after_an_outage_says_so():
+    chapter, exercise = exercise_by_id("6.4")
+    session = pages.open_exercise_session(exercise, pages.WorkSaver(chapter, None))
+    assert Stage(session).view().beat.caption == "All members are down."
+
+
+def test_an_exercise_gets_no_advice_that_its_task_may_forbid():
+    chapter, exercise = exercise_by_id("3.2")
+    session = pages.open_exercise_session(exercise, pages.WorkSaver(chapter, None))
+    session.act("elect S1")
+    stage = Stage(session)
+    captions = [stage.next().beat.caption for _ in range(8)]
+    assert captions[-1] == "Nothing more will happen, except heartbeats."
+
+
 def test_a_transcripts_goals_are_not_part_of_its_text():
     (part,) = lesson.parse("```{terminal} alone\ngoal: Write ? request put\n$ etcdctl get x\n```")
     assert part.goals == (Goal("Write", "request put"),)

@@ -53,7 +53,7 @@ FAULT_LABELS = {
 STARTUP_FAULTS = {
     FULL: "its disk is full. Free some space first with `disk {me} sound`",
     FLIPPED: "a record in its WAL is corrupt. It can start only with an empty disk "
-    "(`start {me} empty`), and must not vote until it has caught up",
+    "(`start {me} empty`), which is safe only after you remove it and add it again",
 }
 """The faults that prevent a member from starting, with the reason for each."""
 

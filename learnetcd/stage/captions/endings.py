@@ -39,13 +39,13 @@ def is_uneventful(step: Step) -> bool:
     return step.cause.kind in ELECTION_KINDS and not isinstance(step.decision, decisions.Campaign)
 
 
-def ending_caption(span: Span, rounds: int) -> Caption | None:
+def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | None:
     """The caption after this many uneventful rounds; None if something may still happen."""
     world = span.after
     if not _is_at_rest(world):
         return None
     caption = _describe_rest(span)
-    if choices := suggestions(world):
+    if gives_advice and (choices := suggestions(world)):
         advice = choices[rounds % len(choices)]  # they take turns
         sentence = Sentence(caption.sentence, f" Try {advice.action}.")
         return Caption(sentence, caption.reason.given(advice.note))
@@ -124,7 +124,12 @@ def _is_at_rest(world: World) -> bool:
         step = tracer.step(decision)
         if not is_uneventful(step) or _may_depose_a_leader(step, tracer.world):
             return False
-    return True
+    return _log_positions(tracer.world) == _log_positions(world)  # a slow disk may still catch up
+
+
+def _log_positions(world: World) -> list[tuple[int, int]]:
+    logs = (member.raft.log for member in world_queries.running_members(world))
+    return [(log.durable_index, log.applied_index) for log in logs]
 
 
 def _expects_input(world: World) -> bool:

@@ -25,7 +25,8 @@ from learnetcd.stage.frames.violations import describe_consequence, violation_te
 from learnetcd.stage.model import MAX_CAPTION_WORDS, Frame
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason
-from learnetcd.stage.reasons.elections import HEARTBEAT, START
+from learnetcd.stage.reasons.elections import HEARTBEAT, LEADERLESS, START
+from learnetcd.stage.reasons.faults import CRASH
 from learnetcd.stage.reasons.safety import violation
 from learnetcd.stage.sentence import Actor, Sentence
 from learnetcd.stage.spans import Span
@@ -70,6 +71,12 @@ def opening_text(frame: Frame) -> BeatText:
         sentence = f"{leader.name} is the leader of term {leader.term}."
         reason = HEARTBEAT
         focus = (leader.id,)
+    elif frame.members and not any(member.up for member in frame.members):
+        sentence = "All members are down."
+        reason = CRASH
+    elif any(member.paused or not member.up for member in frame.members):
+        sentence = "There is no leader, and not all members are running."
+        reason = LEADERLESS
     return BeatText(
         "start", sentence, "start", reason.rule, reason.citation, focus, topic=reason.topic
     )

@@ -13,7 +13,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.grading.run_grader import grade_run
+from learnetcd_lessons.grading.run_grader import grade_run, matching_initial_run
 
 
 class ExerciseGoal:
@@ -34,16 +34,36 @@ class ExerciseGoal:
         self._run = Run(session.history.timeline.setup, ())
         self._best: ExerciseResult | None = None
         self._status: GoalStatus | None = None
+        self._earlier: dict[int, GoalStatus] = {}
+        """The status at earlier steps of that run."""
 
     def __call__(self) -> GoalStatus:
         """Grade the run, save it if it is the best so far, and return the goal's status.
 
         A goal stays reached when the learner goes back or plays on.
         """
-        decisions = tuple(self._session.history.timeline.decisions())
+        timeline = self._session.history.timeline
+        status = self._grade(tuple(timeline.decisions()))
+        if status.is_reached or timeline.step == len(self._run.decisions):
+            return status
+        if timeline.step not in self._earlier:
+            self._earlier[timeline.step] = self._feedback_at(timeline.step) or status
+        return self._earlier[timeline.step]
+
+    def _feedback_at(self, step: int) -> GoalStatus | None:
+        """What is missing at a step to which the learner has gone back, if anything is."""
+        opening = matching_initial_run(self._chapter, self._exercise, self._run)
+        run = Run(self._run.setup, self._run.decisions[: max(step, len(opening.decisions))])
+        result = grade_run(self._chapter, self._exercise, run)
+        if result.passed:
+            return None
+        return GoalStatus(self._exercise.title, False, self._progress(result, run))
+
+    def _grade(self, decisions: tuple[Decision, ...]) -> GoalStatus:
         if self._status and decisions == self._run.decisions:
             return self._status
         self._replay(decisions)
+        self._earlier.clear()
         result = grade_run(self._chapter, self._exercise, self._run)
         title = self._exercise.title
         if result.passed and self._is_shortest(result):
@@ -51,7 +71,7 @@ class ExerciseGoal:
             warning = self._save(result, self._session)
             self._status = GoalStatus(title, True, f"{result.sentence} {warning}".strip())
         elif self._status is None or self._best is None:
-            self._status = GoalStatus(title, False, self._progress(result))
+            self._status = GoalStatus(title, False, self._progress(result, self._run))
         return self._status
 
     def resume(self, acts: int) -> None:
@@ -70,14 +90,14 @@ class ExerciseGoal:
             return True
         return (result.acts or 0) < (self._best.acts or 0)
 
-    def _progress(self, result: ExerciseResult) -> str:
+    def _progress(self, result: ExerciseResult, run: Run) -> str:
         """The grader's feedback, or plainer words while there is no violation to discuss."""
         # `run_grader.check_invariant_violated` uses these words until the invariant is violated.
         if isinstance(self._exercise, BreakIt) and " still hold" in result.sentence:
             used = result.acts or 0
             limit = self._exercise.max_commands
             state = "Nothing is broken yet."
-            if violation := frame_from_world(self._run.world).violation:
+            if violation := frame_from_world(run.world).violation:
                 state = f"{violation}. Can you use that to reach the goal?"
             advice = " Go back to find a shorter way." if used >= limit else ""
             return f"{state} You have used {used} of {limit} commands.{advice}"

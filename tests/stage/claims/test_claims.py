@@ -28,7 +28,7 @@ def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
     assert audit_run(seed, tmp_path, Explorer).total() > 100
 
 
-@pytest.mark.parametrize("seed", [100036, 102018, 104245, 106483, 109371])
+@pytest.mark.parametrize("seed", [100036, 102018, 104245, 106483, 109371, 110298])
 def test_a_run_that_once_had_a_false_claim_is_clean(seed, tmp_path):
     assert audit_run(seed, tmp_path, reader_for(seed)).total() > 100
 
