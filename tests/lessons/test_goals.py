@@ -66,6 +66,13 @@ def test_a_typed_command_counts_once_and_waiting_is_free():
     assert Run(recording.setup, recording.decisions).command_count == opening + 1
 
 
+def test_a_command_that_times_out_counts_once():
+    chapter, exercise = exercise_by_id("7.4")
+    session = pages.open_exercise_session(exercise, pages.WorkSaver(chapter, None))
+    Prompt(session).run("time out S1\nsleep 1\npartition 1|23\netcdctl --endpoints=S1 put x 1")
+    assert "You have used 3 of" in Stage(session).goals()[0].note
+
+
 def test_the_playgrounds_levels_are_the_break_it_exercises():
     kinds = {case.id: type(case.values[1]) for case in ON_STAGE}
     assert {level["id"] for level in levels()} == {id_ for id_ in kinds if kinds[id_] is BreakIt}

@@ -24,7 +24,7 @@ from learnetcd.core.tracing.elections import CandidateIgnored, VoteRefused
 from learnetcd.core.tracing.replication import CommitHeldBack, EntryCommitted, ProposalDropped
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Campaign, Decision, Note, PassTime, TypeLine
+from learnetcd.simulator.decisions import Campaign, Cancel, Decision, Note, PassTime, TypeLine
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.scene_commands import SceneCommand
@@ -304,4 +304,8 @@ def is_learner_action(world: World, decision: Decision) -> bool:
         return False
     if isinstance(decision, Note) and decision.typed_command:
         return False
+    if isinstance(decision, Cancel):
+        record = world.clients.get(decision.request_id)
+        if record and record.client:
+            return False  # a named client, such as etcdctl, disconnects when it times out
     return not world_queries.is_automatic(world, decision)

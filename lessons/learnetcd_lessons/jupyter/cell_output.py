@@ -28,7 +28,9 @@ class CellOutput:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
-        paragraph = f'<p style="white-space: pre-wrap">{html.escape(self.text)}</p>'
+        # Without these classes, Jupyter typesets the text between two prompts' `$` as mathematics.
+        attributes = 'class="tex2jax_ignore mathjax_ignore" style="white-space: pre-wrap"'
+        paragraph = f"<p {attributes}>{html.escape(self.text)}</p>"
         picture = self.figure.svg if self.figure else ""
         if self.page:
             style = "width: 100%; height: 620px; border: 0"
