@@ -152,6 +152,8 @@ class Member:
     """It has stepped down or crashed as the leader in this beat."""
     progress: tuple[Progress, ...] = ()
     """Empty unless it leads."""
+    outdated: bool = False
+    """It believes that it leads, but a later term has a leader."""
 
     @property
     def has_started(self) -> bool:
@@ -415,6 +417,8 @@ class StageView:
     switch: PictureSwitch | None = None
     has_left_scene: bool = False
     """The run has departed from the scene's script, so the remaining captions are not shown."""
+    rules: str = ""
+    """Whose rules the members follow: `Raft paper` or `etcd 3.5`; empty if that is unknown."""
 
 
 def map_frames(beat: Beat, change: Callable[[Frame], Frame]) -> Beat:
