@@ -38,9 +38,13 @@ class Wal:
         self.path = directory / "tiny.wal"
         self.directory = os.open(directory, os.O_RDONLY)
         try:
-            fcntl.flock(self.directory, fcntl.LOCK_EX | fcntl.LOCK_NB)  # until the process ends
+            fcntl.flock(self.directory, fcntl.LOCK_EX | fcntl.LOCK_NB)  # until `close` or exit
         except BlockingIOError:
             raise WalError(f"{directory} is in use by another member") from None
+
+    def close(self) -> None:
+        """Let another `Wal` use the directory. Nothing is written, so a crash is just as good."""
+        os.close(self.directory)
 
     def recover(self) -> list[Record]:
         """Read the records back, and repair the file if a crash interrupted the last write."""

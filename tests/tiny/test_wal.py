@@ -18,7 +18,7 @@ def wal(tmp_path):
     assert wal.recover() == []
     trio.run(wal.save, RECORDS)
     yield wal
-    os.close(wal.directory)
+    wal.close()
 
 
 def test_a_torn_tail_is_dropped_and_the_file_can_grow_again(wal, monkeypatch):
@@ -64,9 +64,14 @@ def test_two_members_cannot_share_a_directory(wal):
         Wal(wal.path.parent)
 
 
+def test_a_closed_directory_can_be_opened_again(tmp_path):
+    Wal(tmp_path).close()
+    Wal(tmp_path).close()
+
+
 def test_the_parents_of_a_new_directory_are_synced(tmp_path, monkeypatch):
     synced = set()
     monkeypatch.setattr(os, "fsync", lambda file: synced.add(os.fstat(file).st_ino))
     monkeypatch.chdir(tmp_path)
-    os.close(Wal(Path("tiny.etcd/m1")).directory)
+    Wal(Path("tiny.etcd/m1")).close()
     assert {tmp_path.stat().st_ino, Path("tiny.etcd").stat().st_ino} <= synced
