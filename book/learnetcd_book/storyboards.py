@@ -30,6 +30,7 @@ def storyboard_to_json(session: Session) -> dict[str, Any]:
         "captions": [astuple(caption) for caption in storyboard.captions],
         "client_names": list(storyboard.client_names.items()),
         "goals": [goal.source() for goal in storyboard.goals],
+        "shows_terms": storyboard.shows_terms,
         # The reader may change the run, so the storyboard keeps its own copy.
         "code": session.share_code(),
         "steps": len(storyboard.decisions),
@@ -45,6 +46,7 @@ def storyboard_from_json(fields: dict[str, Any]) -> Storyboard:
         client_names=dict(fields["client_names"]),
         decisions=tuple(read_code(fields["code"]).decisions[: fields["steps"]]),
         goals=tuple(map(parse_goal, fields.get("goals", ()))),
+        shows_terms=fields.get("shows_terms", True),
     )
 
 

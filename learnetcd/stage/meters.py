@@ -67,7 +67,7 @@ def vote_meters(
         elif len(granted) >= needed:
             result = "a majority"
         else:
-            result = f"needs {needed}"
+            result = shortfall(len(granted), needed)
         count = f"{len(granted)} of {slots} {group}".rstrip()
         text = f"{count} votes: {result}"
         meter = Meter("votes", owner, slots, needed, granted, denied, reached, text, group=group)
@@ -116,6 +116,7 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
     for group, members in voters.items():
         counted = _voters_among(members, yes, leader.id)
         slots = len(members)
+        needed = majority(slots)
         count = f"{len(counted)} of {slots}"
         if group:
             count += f" {group} members"
@@ -125,8 +126,9 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
             text = f"{count} confirm {name}: {outcome}"
         else:
             result = f"{count} confirmed"
+            if len(counted) < needed:
+                result += f", {shortfall(len(counted), needed)}"
             text = f"{name}: {result}"
-        needed = majority(slots)
         meter = Meter(
             "commit",
             leader.id,
@@ -146,11 +148,18 @@ def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:
     """The members that have confirmed the leader for a linearizable read."""
     yes = _voters_among(facts.voters, {leader, *facts.answered}, leader)
     slots = len(facts.voters)
-    result = f"{len(yes)} of {slots} confirm the leader"
-    text = f"read: {result}"
     needed = majority(slots)
+    result = f"{len(yes)} of {slots} confirm the leader"
+    if len(yes) < needed:
+        result += f", {shortfall(len(yes), needed)}"
+    text = f"read: {result}"
     meter = Meter("read", leader, slots, needed, yes, no=(), reached=facts.confirmed, text=text)
     return _with_words(meter, name, "confirmations", text, result)
+
+
+def shortfall(counted: int, needed: int) -> str:
+    """How far a count is from a majority: `needs 1 more`."""
+    return f"needs {needed - counted} more"
 
 
 def _with_words(meter: Meter, owner: str, counted: str, *wordings: str) -> Meter:
@@ -160,6 +169,9 @@ def _with_words(meter: Meter, owner: str, counted: str, *wordings: str) -> Meter
     count = f"{len(meter.yes)} of {meter.slots}"
     if meter.reached:
         wordings += (f"{count}: {OUTCOMES[meter.kind]}",)
+    elif len(meter.yes) < meter.needed:
+        missing = shortfall(len(meter.yes), meter.needed)
+        wordings += (f"{count}: {missing}", missing)
     distinct = dict.fromkeys(wordings)
     return replace(meter, heading=f"{owner} counts {counted}", wordings=(*distinct, count))
 

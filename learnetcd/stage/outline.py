@@ -391,6 +391,7 @@ class Outline:
             caption,
             is_free_play=is_free_play,
             gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
+            shows_terms=self.storyboard.shows_terms,
         )
 
     @property

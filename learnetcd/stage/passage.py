@@ -31,7 +31,7 @@ from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.steps import MINOR_KINDS
-from learnetcd.stage.subjects import focus_beat, jargon_in
+from learnetcd.stage.subjects import focus_beat
 
 NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
 """These kinds of part end a beat in every picture."""
@@ -79,6 +79,7 @@ class Passage:
         *,
         is_free_play: bool = False,
         gives_advice: bool = True,
+        shows_terms: bool = True,
     ) -> None:
         """`picture` is None for Raft, and `caption` is None unless the author wrote one.
 
@@ -92,19 +93,12 @@ class Passage:
         self._is_free_play = is_free_play
         self._gives_advice = gives_advice
         self._previous = previous if picture else None
-        self._earlier_jargon: frozenset[str] = frozenset()
-        if previous and not picture:
-            self._earlier_jargon = previous.jargon
+        self._shows_terms = shows_terms
         self._labels: Labels = ()
         self._written_subjects: Sequence[str] = ()
         if caption and caption.last == self.last:
             self._labels = caption.labels
             self._written_subjects = caption.subjects
-
-    @property
-    def jargon(self) -> frozenset[str]:
-        """The technical terms that the captions have used, up to and including this one."""
-        return self._earlier_jargon | jargon_in(self.text.caption)
 
     @cached_property
     def text(self) -> BeatText:
@@ -138,7 +132,7 @@ class Passage:
         beat = name_clients(self._build_beat(), self.situation.client_names)
         if self.board is None:
             beat = replace(beat, after=label_members(beat.after, self._labels))
-            beat = focus_beat(beat, self._written_subjects, self.jargon)
+            beat = focus_beat(beat, self._written_subjects, shows_terms=self._shows_terms)
         else:
             beat = self._with_board(beat, self.board)
         return _with_elapsed_time(beat) if self._is_free_play else beat

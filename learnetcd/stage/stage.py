@@ -42,7 +42,7 @@ from learnetcd.stage.frames import (
     latest_clients,
     message_id,
 )
-from learnetcd.stage.frames.marks import without_rule_marks
+from learnetcd.stage.frames.marks import rules_of, without_rule_marks
 from learnetcd.stage.goals import GoalTracker
 from learnetcd.stage.incident import incident_view
 from learnetcd.stage.live_board import with_progress
@@ -137,6 +137,7 @@ class Stage:
                 picture=picture,
                 switch=_build_picture_switch(picture, outline),
                 has_left_scene=outline.has_left_scene(step),
+                rules=rules_of(outline.origin.setup),
             )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -47,9 +47,6 @@ METERS: dict[type[TraceEvent], str] = {
 }
 """The kind of meter that shows a trace event."""
 
-_JARGON = {"term"}
-"""The concepts that the picture leaves out until a caption has mentioned them."""
-
 _ARRIVED_POSITION = 0.75
 """Where a delivered message is drawn on its link: 0 is the sender, and 1 the receiver."""
 
@@ -99,17 +96,10 @@ def entry_ids(members: Collection[int], first: int, last: int) -> tuple[str, ...
     return tuple(f"entry-{member}-{index}" for member in members for index in indexes)
 
 
-def jargon_in(caption: str) -> set[str]:
-    """The things that a caption introduces, and that the picture leaves out until then."""
-    # Strip punctuation, and plural or possessive endings.
-    words = {word.lower().rstrip(".,:;?!'s") for word in caption.split()}
-    return words & _JARGON
-
-
-def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Beat:
+def focus_beat(beat: Beat, listed: Sequence[str], *, shows_terms: bool) -> Beat:
     """Link a beat's caption to its picture, and leave out details that no caption mentions.
 
-    `listed` has the names in the author's `*` line, and `jargon` is that of all captions so far.
+    `listed` has the names in the author's `*` line.
     """
     beat = map_frames(beat, partial(_mark_changes, before=beat.before))
     after = replace(beat.after, arrived=_arrivals(beat, beat.after.members))
@@ -128,7 +118,7 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [_link_id(message.sender, message.receiver) for message in lost]
     drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
-    beat = map_frames(beat, lambda frame: _declutter(frame, subjects, jargon))
+    beat = map_frames(beat, partial(_declutter, subjects=subjects, shows_terms=shows_terms))
     return replace(
         beat,
         caption=colored(caption, looks),
@@ -193,8 +183,11 @@ def _with_changes(member: Member, before: Frame) -> Member:
     return replace(member, log=tiles, was_term=was_term, was_leader=was_leader)
 
 
-def _declutter(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
-    """The frame without the terms and finished commits that nothing refers to."""
+def _declutter(frame: Frame, subjects: Collection[str], *, shows_terms: bool) -> Frame:
+    """The frame without the finished commits that nothing refers to.
+
+    It has terms even without `shows_terms` if they are all that tells two leaders or logs apart.
+    """
     meters = []
     for meter in frame.meters:
         is_finished_commit = meter.kind == "commit" and meter.reached
@@ -203,5 +196,5 @@ def _declutter(frame: Frame, subjects: Collection[str], jargon: Collection[str])
     if len(meters) > 2:  # a view may have room for only two
         meters = [meter for meter in meters if meter.id in subjects] or meters
     has_rivals = sum(member.role == "leader" for member in frame.members) > 1
-    shows_terms = has_rivals or frame.diverges_at > 0 or "term" in jargon
+    shows_terms = shows_terms or has_rivals or frame.diverges_at > 0
     return replace(frame, meters=tuple(meters), shows_terms=shows_terms, lost=())

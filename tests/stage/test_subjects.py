@@ -61,7 +61,40 @@ def test_an_author_can_replace_the_subjects_and_user_text_stays_text():
     text += "* S2's log\n"
     beat = Stage(played(parse("mine", text))).beats()[-1]
     assert (beat.caption, beat.subjects) == ("{0} reaches S2.", ("entry-2-1",))
-    assert not beat.after.shows_terms
+
+
+@pytest.mark.parametrize(("header", "is_shown"), [("", True), ("terms: hidden\n", False)])
+def test_terms_are_shown_unless_the_scene_hides_them(header, is_shown):
+    text = f"claim: A.\n{header}start: elect S1\n\nput S1 x=1\nsettle\n"
+    beats = Stage(played(parse("mine", text))).beats()
+    assert {beat.after.shows_terms for beat in beats} == {is_shown}
+
+
+def test_a_leader_is_outdated_once_a_later_term_has_one():
+    beats = own_run("elect S1", "partition 1|23", "elect S2")
+    assert not any(member.outdated for member in beats["timeout"].after.members)
+    assert [member.outdated for member in beats["elected"].after.members] == [True, False, False]
+
+
+@pytest.mark.parametrize(
+    ("setup", "rules"),
+    [
+        ("profile paper", "Raft paper"),
+        ("profile etcd-3.5", "etcd 3.5"),
+        ("profile paper; knob pre_vote on", "Raft paper with PreVote"),
+        ("profile etcd-3.5; knob pre_vote off", "etcd 3.5 without PreVote"),
+    ],
+)
+def test_the_stage_names_the_rules_that_it_follows(setup, rules):
+    scene = parse("mine", f"claim: A.\nsetup: {setup}\n\nelect S1\n")
+    assert Stage(played(scene)).view().rules == rules
+
+
+def test_a_meter_says_how_many_more_it_needs():
+    scene = parse("mine", "claim: A.\nsetup: members 5\n\ntime out S1\n")
+    (meter,) = Stage(played(scene)).beats()[-1].after.meters
+    assert meter.text == "1 of 5 votes: needs 2 more"
+    assert meter.wording(20) == "1 of 5: needs 2 more"
 
 
 @pytest.mark.parametrize(

@@ -137,6 +137,8 @@ class Scene:
     goals: tuple[Goal, ...] = ()
     """What the stage invites the reader to try."""
     incident: Incident | None = None
+    shows_terms: bool = True
+    """Whether the stage draws the terms of members and entries."""
 
     @property
     def summary(self) -> str:
@@ -235,6 +237,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
         stage_title=header.stage_title(),
         goals=tuple(header.conditions["goal"]),
         incident=incident,
+        shows_terms=header.values.get("terms") != "hidden",
     )
 
 

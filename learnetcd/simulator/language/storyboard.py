@@ -80,6 +80,7 @@ class Storyboard:
     """Why some of the scene's captions are missing."""
     goals: tuple[Goal, ...] = ()
     """What the stage invites the reader to try."""
+    shows_terms: bool = True
 
     def for_run(self, decisions: Iterable[Decision]) -> Storyboard:
         """Return the part that applies to a run, which ends where the run leaves the script."""
@@ -108,7 +109,9 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
     commands = (*scene.start, *scene.commands)
     has_names = any(command.client for command in commands) and not scene.incident
     if not has_names and all(line.symbol != CAPTION for line in scene.body):
-        return Storyboard(scene.picture, scene.question, goals=scene.goals)
+        return Storyboard(
+            scene.picture, scene.question, goals=scene.goals, shows_terms=scene.shows_terms
+        )
     # The `start` commands become body lines, so that they can name clients too.
     opening = [
         SceneLine(number=0, symbol="", text=command.text, command=command)
@@ -127,6 +130,7 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
         tuple(run.decisions),
         tuple(builder.warnings),
         scene.goals,
+        scene.shows_terms,
     )
 
 

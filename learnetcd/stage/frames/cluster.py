@@ -19,7 +19,12 @@ from learnetcd.simulator.log_tables import history
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames.clients import client_from_view, clients_from_world, latest_clients
 from learnetcd.stage.frames.marks import marks_of
-from learnetcd.stage.frames.members import build_member, with_lost_entries, with_membership
+from learnetcd.stage.frames.members import (
+    build_member,
+    with_lost_entries,
+    with_membership,
+    with_outdated_leaders,
+)
 from learnetcd.stage.frames.messages import message_from_packet
 from learnetcd.stage.frames.violations import violation_text
 from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
@@ -87,13 +92,14 @@ def _build_frame(
         Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
         for a, b in combinations(sorted(ids), 2)
     )
+    drawn = [build_member(member, first, last, diverges_at) for member in members]
     placeholder = None
     if not last and all(member.role != "leader" for member in members):
         placeholder = empty_meter(sum(not member.learner for member in members))
     return Frame(
         step=0,
         now_ms=0,
-        members=tuple(build_member(member, first, last, diverges_at) for member in members),
+        members=with_outdated_leaders(drawn),
         links=links,
         groups=connected_components(ids, links),
         messages=(),

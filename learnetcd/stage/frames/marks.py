@@ -7,13 +7,36 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.tracing import member_name
 from learnetcd.session.build_views.history_view import describe_faulty_disks
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 from learnetcd.stage.model import Frame
 
 RULE_OFF = "rule off: "
+
+PROFILE_NAMES = {"paper": "Raft paper", "etcd-3.3": "etcd 3.3", "etcd-3.5": "etcd 3.5"}
+
+EXTENSIONS = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
+"""The settings that change who may lead, so that a profile's name alone would mislead."""
+
+
+def rules_of(setup: Setup) -> str:
+    """Whose rules a cluster follows: `etcd 3.5`, `Raft paper with PreVote`."""
+    profile = PROFILES[setup.profile]
+    config = setup.config(setup.members[0])
+    words = [PROFILE_NAMES[setup.profile]]
+    for preposition, is_on in (("with", True), ("without", False)):
+        names = [
+            name
+            for setting, name in EXTENSIONS.items()
+            if getattr(config, setting) == is_on != getattr(profile, setting)
+        ]
+        if names:
+            words += [preposition, " and ".join(names)]
+    return " ".join(words)
 
 
 def marks_of(world: World) -> tuple[str, ...]:

@@ -51,6 +51,16 @@ def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> M
     return with_timer(member, view)
 
 
+def with_outdated_leaders(members: Sequence[Member]) -> tuple[Member, ...]:
+    """Mark each leader whose term is below that of another leader."""
+    leaders = [member for member in members if member.role == "leader"]
+    latest = max((leader.term for leader in leaders), default=0)
+    outdated = {leader.id for leader in leaders if leader.term < latest}
+    return tuple(
+        replace(member, outdated=True) if member.id in outdated else member for member in members
+    )
+
+
 def with_timer(member: Member, view: MemberView) -> Member:
     """Give a member the election timer in a view of it, if that has one."""
     timer = view.timer

@@ -191,7 +191,7 @@ def meter(raft: Raft, ids: dict[str, int]) -> stage.Meter:
 
     if raft.role != "leader":
         voters = supporters(raft.votes)
-        text = f"{len(voters)} of {size} votes: needs {QUORUM}"
+        text = f"{len(voters)} of {size} votes: needs {QUORUM - len(voters)} more"
         return stage.Meter("votes", own_id, size, QUORUM, voters, no=(), reached=False, text=text)
     index = raft.log.last.index
     holders = supporters({peer for peer, match in raft.match_index.items() if match >= index})
