@@ -33,6 +33,9 @@ ASCII = str.maketrans(
         "┏": "#", "┓": "#", "┗": "#", "┛": "#", "╔": "+", "╗": "+", "╚": "+", "╝": "+",
         "▇": "#", "▁": "_", "★": "*", "♥": "*", "○": "o", "◉": "@", "◌": "o", "┫": "|",
         "▂": ".", "▃": "-", "▄": "-", "▅": "=", "▆": "=",
+        "▊": "|", "▎": "|", "▔": "-", "▀": "-", "▌": "|", "▐": "|", "▍": "|", "▋": "|", "▉": "|",
+        "╸": "-", "╺": "-", "▕": "|", "⏎": "<", "┄": ".", "┳": "#", "╤": "+", "╏": "!", "⋮": ":",
+        "▷": ">", "◁": "<", "◐": "o", "╷": "|", "‣": "-",
         **{chr(braille): "." for braille in range(0x2800, 0x2900)},
     }
 )  # fmt: skip
@@ -118,17 +121,23 @@ def emphasis(element: str, subjects: Collection[str]) -> str:
 
 @cache
 def style_of(names: str, light: bool) -> Style:
+    """Like `span_style`, on the default colors."""
+    return _parse_style(STYLES[""], light) + span_style(names, light)
+
+
+@cache
+def span_style(names: str, light: bool) -> Style:
     """Combine the styles for one or more names, with later names taking precedence."""
     if "receded" in names.split():
         # In reverse, so that the element's own style overrides the plain gray of "receded".
         definitions = [RECEDED.get(name, STYLES["dim"]) for name in reversed(names.split())]
     else:
         definitions = [STYLES[name] for name in names.split()]
-    styles = []
-    for definition in (STYLES[""], *definitions):
-        words = [_resolve_color(word, light) for word in definition.split()]
-        styles.append(Style.parse(" ".join(words)))
-    return Style.chain(*styles)
+    return Style.chain(Style(), *(_parse_style(definition, light) for definition in definitions))
+
+
+def _parse_style(definition: str, light: bool) -> Style:
+    return Style.parse(" ".join(_resolve_color(word, light) for word in definition.split()))
 
 
 def _resolve_color(word: str, light: bool) -> str:

@@ -1,0 +1,78 @@
+"""Shows the lines of `canvas`: as a picture, or as text for one of Textual's widgets."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+
+from rich.segment import Segment
+from rich.text import Text
+from textual import events
+from textual.geometry import Region
+from textual.message import Message
+from textual.strip import Strip
+from textual.widget import Widget
+
+from learnetcd_tui.canvas import Line, Target, fill
+from learnetcd_tui.theme import span_style
+
+Draw = Callable[[int, int], list[Line]]
+"""A function from a width and a height to lines."""
+
+
+class Drawing(Widget):
+    """A picture that fills its region. Only the rows that have changed are repainted."""
+
+    ALLOW_SELECT = False
+
+    @dataclass
+    class Clicked(Message):
+        """The user clicked on something in a picture."""
+
+        target: Target
+
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
+        self.lines: list[Line] = []
+        self._draw: Draw = lambda width, height: []
+
+    def show(self, draw: Draw) -> None:
+        """Draw with this function, now and whenever the size changes."""
+        self._draw = draw
+        width, height = self.size
+        if not (width and height):
+            return
+        old_lines = fill(self.lines, height)
+        self.lines = fill(draw(width, height), height)
+        changed = [y for y in range(height) if self.lines[y] != old_lines[y]]
+        if changed:
+            self.refresh(*(Region(0, y, width, 1) for y in changed))
+
+    def on_resize(self) -> None:
+        """Draw for the new size."""
+        self.show(self._draw)
+
+    def render_line(self, y: int) -> Strip:
+        """Render one row for Textual."""
+        base = self.rich_style
+        light = not self.app.current_theme.dark
+        line = self.lines[y] if y < len(self.lines) else Line()
+        segments = [Segment(span.text, base + span_style(span.style, light)) for span in line.spans]
+        return Strip(segments, line.width).adjust_cell_length(self.size.width, base)
+
+    def on_click(self, event: events.Click) -> None:
+        """Report the target under the pointer."""
+        offset = event.get_content_offset(self)
+        if offset is None or offset.y >= len(self.lines):
+            return
+        if target := self.lines[offset.y].target_at(offset.x):
+            self.post_message(self.Clicked(target))
+
+
+def to_text(lines: Iterable[Line], *, light: bool) -> Text:
+    """Join lines into styled text, in which Textual does not look for markup."""
+    rows = []
+    for line in lines:
+        spans = [(span.text, span_style(span.style, light)) for span in line.spans]
+        rows.append(Text.assemble(*spans))
+    return Text("\n").join(rows)
