@@ -1,0 +1,265 @@
+"""The etcdctl prompt: a transcript, and the line being typed.
+
+── Tab completes · ↑ history · Ctrl+C stops a job · Esc closes ──
+$ get color --rev=4
+color
+blue
+$ comp▏action
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from rich.cells import chop_cells
+from rich.text import Text
+from textual import events
+from textual.app import ComposeResult
+from textual.binding import Binding
+from textual.containers import HorizontalGroup, VerticalScroll
+from textual.message import Message
+from textual.widgets import Input, Label, Static
+
+from learnetcd.controller.controller import Controller
+from learnetcd.prompt import PromptLine
+from learnetcd.prompt.shell.shell import PS1
+from learnetcd.prompt.tables import fit_tables
+from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
+from learnetcd.text import printable, shorten
+from learnetcd_tui.canvas import wrap
+from learnetcd_tui.console.command_line import CommandLine
+from learnetcd_tui.theme import span_style
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.kubeadm.editing import OpenFile
+    from learnetcd_tui.console.editor import Editor
+
+KEYS = "Tab completes, ↑ history, PgUp scrolls, Ctrl+C stops a job, Esc closes"
+WELCOME = "Type an etcdctl command, such as `put x 1`, or `help`."
+STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}
+MAX_CANDIDATES = 40
+MAX_ROWS_PER_LINE = 50
+SCROLLBACK_LINES = 500
+"""The transcript grows by this many lines whenever the user has scrolled to its top."""
+FIXED_ROWS = 2
+"""The rule and the input."""
+FIXED_COLUMNS = 2
+"""The padding and the scroll bar."""
+
+
+class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
+    """Shows the prompt of a controller's session, and passes each entered line to `run_line`."""
+
+    DEFAULT_CSS = """
+    Console {
+        padding-left: 1;
+        border-top: solid $panel;
+        border-title-color: $text-muted;
+        scrollbar-size-vertical: 1;
+        scrollbar-gutter: stable;
+        & > Static { text-wrap: nowrap; text-overflow: fold; }
+        & #candidates { text-wrap: wrap; color: $text-muted; display: none; }
+        & Label { text-style: bold; color: $accent; }
+    }
+    """
+    BINDINGS = [
+        Binding("tab", "complete", show=False),
+        Binding("escape", "close", show=False),
+        Binding("pageup", "page_up", show=False),
+        Binding("pagedown", "page_down", show=False),
+    ]
+
+    class Closed(Message):
+        """The user has left the prompt."""
+
+    def __init__(self, controller: Controller, run_line: Callable[[str], None]) -> None:
+        super().__init__()
+        self.border_title = KEYS
+        self.wanted_rows = FIXED_ROWS
+        """The height that the latest command and its output need."""
+        self._controller = controller
+        self._run_line = run_line
+        self._transcript = Static()
+        self._candidates = Static(id="candidates", markup=False)
+        self._ps1_label = Label(markup=False)
+        self._input = CommandLine(controller)
+        self._lines: tuple[PromptLine, ...] = ()
+        self._ps1 = ""
+        self._scrollback = SCROLLBACK_LINES
+        self._drawn: tuple[object, ...] = ()
+        self._open_file: OpenFile | None = None
+        self._editor: Editor | None = None
+
+    def compose(self) -> ComposeResult:
+        """The input follows the last line of output, as in a terminal."""
+        yield self._transcript
+        yield self._candidates
+        yield HorizontalGroup(self._ps1_label, self._input)
+
+    def focus_input(self) -> None:
+        """Take the keys, from the next one on."""
+        self.screen.set_focus(self._input, scroll_visible=False)
+
+    def show(self, step: int | None = None, welcome: str = "") -> None:
+        """Show the current step, or an earlier one that is being replayed."""
+        prompt = self._controller.prompt
+        lines = prompt.lines_at(step)
+        if welcome or not lines:
+            lines = (PromptLine("hint", welcome or WELCOME), *lines[1:])
+        self._ps1 = prompt.ps1 if step is None else ""
+        self._draw_ps1()
+        if lines != self._lines:
+            self._lines = lines
+            self._scrollback = SCROLLBACK_LINES
+            self._scroll_to_input()
+        self._draw_transcript()
+        self._follow_open_file()
+
+    # --- drawing --------------------------------------------------------------------------------
+
+    def on_resize(self) -> None:
+        """Fit the tables to the new width, and keep the input in sight."""
+        self._draw_transcript()
+        self._scroll_to_input()
+
+    def _draw_transcript(self) -> None:
+        width = (self.outer_size.width or self.app.size.width) - FIXED_COLUMNS
+        light = not self.app.current_theme.dark
+        lines = self._lines[-self._scrollback :]
+        if (lines, width, light) == self._drawn:
+            return
+        self._drawn = (lines, width, light)
+        fitted = fit_tables(lines, width)
+        texts = [format_line(line, width, light=light) for line in fitted]
+        self._transcript.update(Text("\n").join(texts))
+        self.wanted_rows = FIXED_ROWS + count_rows(texts[latest_command(fitted) :], width)
+
+    def _draw_ps1(self) -> None:
+        terminal, _ = split_terminal(self._input.value)
+        ps1 = printable(self._ps1) if terminal is None else ""  # `Ann$ ` is its own prompt
+        if ps1 != self._ps1_label.content:
+            self._ps1_label.update(ps1)
+
+    def _scroll_to_input(self) -> None:
+        self.scroll_end(animate=False)
+
+    def watch_scroll_y(self, old_value: float, new_value: float) -> None:
+        """At the top, add earlier lines, which would slow down every command if always drawn."""
+        super().watch_scroll_y(old_value, new_value)
+        if new_value == 0 and self._scrollback < len(self._lines):
+            rows_below = self.max_scroll_y
+            self._scrollback += SCROLLBACK_LINES
+            self._draw_transcript()
+            self.call_after_refresh(lambda: self.scroll_to(y=self.max_scroll_y - rows_below))
+
+    # --- input ----------------------------------------------------------------------------------
+
+    def on_key(self, event: events.Key) -> None:
+        """Handle Enter and a terminal's control keys, before `Input` applies its own meanings."""
+        text = self._input.value
+        is_reading = self._controller.prompt.ps1 != PS1
+        match event.key:
+            case "enter":
+                self._enter()
+            case "ctrl+c" if selected := self.screen.get_selected_text():
+                self.app.copy_to_clipboard(selected)
+                self.screen.clear_selection()
+            case "ctrl+c" if text:
+                self._input.take()
+            case "ctrl+c":
+                self._run_line(INTERRUPT)
+            case "ctrl+z":
+                self._run_line(SUSPEND)
+            case "ctrl+d" if not text and is_reading:
+                self._run_line(END_OF_INPUT)
+            case "ctrl+d" if not text:
+                self.action_close()
+            case "ctrl+l" if not is_reading:
+                self._run_line("clear")
+            case _:
+                return
+        event.stop()
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Type each line, and press Enter for each line break."""
+        event.stop()
+        lines = re.split(r"\r\n?|\n", event.text)
+        for number, line in enumerate(lines):
+            if number > 0:
+                self._enter()
+            if self._editor:  # the previous line has opened it
+                self._editor.post_message(events.Paste("\n".join(lines[number:])))
+                return
+            self._input.insert_text_at_cursor(printable(line.replace("\t", " ")))
+
+    def on_input_changed(self, event: Input.Changed) -> None:
+        """Typing returns to the end of the transcript."""
+        event.stop()
+        self._draw_ps1()
+        if not self.is_vertical_scroll_end:
+            self._scroll_to_input()
+
+    def on_click(self) -> None:
+        """A click anywhere selects the input."""
+        self.focus_input()
+
+    def action_complete(self) -> None:
+        """Complete a word, or list the candidates."""
+        if candidates := self._input.complete():
+            self._candidates.update("  ".join(candidates[:MAX_CANDIDATES]))
+            self._scroll_to_input()
+        self._candidates.display = bool(candidates)
+
+    def action_close(self) -> None:
+        """Return the keys to the application."""
+        self.post_message(self.Closed())
+
+    def _enter(self) -> None:
+        self._candidates.display = False
+        text = self._input.take()
+        if text or self._controller.prompt.ps1 != PS1:
+            self._run_line(text)
+
+    # --- the editor -----------------------------------------------------------------------------
+
+    def _follow_open_file(self) -> None:
+        """Open the editor once for each file that the shell opens, and close it after an undo."""
+        file = self._controller.prompt.open_file
+        if file == self._open_file:
+            return
+        self._open_file = file
+        if self._editor and self._editor.is_active:
+            self._editor.close()
+        if file:
+            from learnetcd_tui.console.editor import Editor  # `TextArea` takes a while to import
+
+            self._editor = Editor(file, self._on_editor_closed)
+            self.app.push_screen(self._editor)
+
+    def _on_editor_closed(self, command: str) -> None:
+        self._editor = None
+        if command:
+            self._run_line(command)
+
+
+def format_line(line: PromptLine, width: int, *, light: bool) -> Text:
+    """Hints break between words. Output stays one line, so that it can be copied whole."""
+    style = span_style(STYLES[line.kind], light)
+    if line.kind == "hint":
+        return Text("\n".join(wrap(printable(line.text), width)), style)
+    text = Text(printable(shorten(line.ps1 + line.text, MAX_ROWS_PER_LINE * width)), style)
+    text.stylize(span_style("key", light), 0, len(line.label))
+    return text
+
+
+def latest_command(lines: Sequence[PromptLine]) -> int:
+    """Return the index of the latest command, or 0 if there is none."""
+    return max((index for index, line in enumerate(lines) if line.ps1.endswith(PS1)), default=0)
+
+
+def count_rows(texts: Sequence[Text], width: int) -> int:
+    """Count the rows of texts that break at the edge."""
+    lines = [line for text in texts for line in text.plain.split("\n")]
+    return sum(len(chop_cells(line, width)) or 1 for line in lines)

@@ -1,0 +1,166 @@
+"""An incident above the prompt: the alert, what clients see, the goals, and hints or the debrief.
+
+ ! database space exceeded
+ What clients see: writes fail
+ ▁▁▁▁▁▁▁▁▁▁××××××××××××××××××     ○ Writes succeed again
+
+Once the incident is solved, a *debrief* lists what helped and what did harm.
+"""
+
+from __future__ import annotations
+
+from itertools import zip_longest
+from math import log10
+
+from textual.app import ComposeResult
+from textual.containers import VerticalScroll
+from textual.widgets import Static
+
+from learnetcd.controller.on_call import OnCallView
+from learnetcd.playground.graph import ClientGraph
+from learnetcd_tui.canvas import Line, format_ms, wrap
+from learnetcd_tui.drawing import to_text
+
+BARS = "▁▂▃▄▅▆▇"
+SLOWEST_MS = 5000
+SLOW_MS = 100
+NOTE_STYLES = {
+    "helped": "good",
+    "harmed": "wall",
+    "price": "wall",
+    "needless": "warn",
+    "early": "warn",
+    "undone": "warn",
+}
+TALL_SCREEN_ROWS = 36
+RESERVED_ROWS = 8
+"""The title, the footer, and six rows of the console."""
+FIXED_COLUMNS = 2
+"""The margin and the scroll bar."""
+MAX_GRAPH_COLUMNS = 40
+
+
+class IncidentPanel(VerticalScroll, can_focus=False):
+    """As tall as its text. If that would crowd out the console, it scrolls."""
+
+    DEFAULT_CSS = """
+    IncidentPanel { height: auto; scrollbar-size-vertical: 1; scrollbar-gutter: stable; }
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._text = Static()
+        self._view: OnCallView | None = None
+        self._drawn: tuple[object, ...] = ()
+
+    def compose(self) -> ComposeResult:
+        """Mount the text."""
+        yield self._text
+
+    def show(self, view: OnCallView) -> None:
+        """Show a new hint, which is at the end, or else a new debrief from its start."""
+        previous = self._view
+        self._view = view
+        self._draw()
+        if previous is None or previous.notes == view.notes:
+            return
+        if view.notes and not view.is_solved:
+            self.scroll_end(animate=False)
+        else:
+            self.scroll_home(animate=False)
+
+    def on_resize(self) -> None:
+        """Draw for the new size."""
+        self._draw()
+
+    def _draw(self) -> None:
+        if self._view is None:
+            return
+        width, height = self.app.size
+        light = not self.app.current_theme.dark
+        lines = draw_incident(self._view, width - FIXED_COLUMNS, height)
+        self.styles.max_height = max(1, height - RESERVED_ROWS)
+        if (lines, light) != self._drawn:
+            self._drawn = (lines, light)
+            self._text.update(to_text(lines, light=light))
+
+
+def draw_incident(view: OnCallView, width: int, screen_height: int) -> list[Line]:
+    """All rows. On a short screen, the graph and the goals give way to the debrief."""
+    alert_style = "commit-fill" if view.is_solved else "bad"
+    lines = _paragraph(f" {view.title} ", view.text, alert_style, width)
+    if screen_height >= 20:
+        lines.append(Line())
+    if screen_height >= TALL_SCREEN_ROWS or not view.is_solved:
+        graph_rows = 2 if screen_height < 30 else 4
+        lines += _draw_graph_beside_goals(view, width, graph_rows)
+    for goal in view.goals:
+        if goal.why:
+            lines += _paragraph("Not yet:", goal.why, "warn", width)
+    for note in view.notes:
+        lines += _paragraph(note.label, note.text, NOTE_STYLES.get(note.kind, "key"), width)
+    return lines
+
+
+def _draw_graph_beside_goals(view: OnCallView, width: int, graph_rows: int) -> list[Line]:
+    goals = []
+    for goal in view.goals:
+        if goal.is_reached:
+            goals.append(Line(f"✓ {goal.text}", "good"))
+        else:
+            goals.append(Line(f"○ {goal.text}"))
+    spare = width - max((line.width for line in goals), default=0) - 3
+    graph_width = max(width // 3, min(spare, MAX_GRAPH_COLUMNS))
+    graph = _draw_graph(view.graph, graph_width, graph_rows)
+    return [
+        Line(" ").append(left).pad_to(graph_width + 4).append(right)
+        for left, right in zip_longest(graph, goals, fillvalue=Line())
+    ]
+
+
+def _paragraph(label: str, text: str, style: str, width: int) -> list[Line]:
+    """Wrap a text after its label. Dashes reserve the label's place, so that it stays whole."""
+    parts = f"{'-' * len(label)} {text}".split("\n")
+    first, *others = [row for part in parts for row in wrap(part, width)] or [""]
+    first_line = Line(" ").add(label, style).add(first[len(label) :])
+    return [first_line, *(Line(f" {row}") for row in others)]
+
+
+def _draw_graph(graph: ClientGraph, width: int, rows: int) -> list[Line]:
+    """A column for each slice of time, with its slowest write on a logarithmic scale."""
+    lines = [Line() for _ in range(rows)]
+    start = graph.now_ms - graph.span_ms
+    for column in range(width):
+        writes = [
+            write
+            for write in graph.writes
+            if (write.sent_ms - start) * width // (graph.span_ms + 1) == column
+        ]
+        if any(write.outcome == "failed" for write in writes):
+            glyphs = "×" * rows
+            style = "wall"
+        else:
+            slowest_ms = max((write.latency_ms for write in writes), default=0)
+            glyphs = _latency_bar(slowest_ms, rows) if writes else " " * rows
+            style = "warn" if slowest_ms > SLOW_MS else "good"
+        for line, glyph in zip(reversed(lines), glyphs, strict=True):
+            line.add(glyph, style)
+    return [Line("What clients see: ", "dim").add(_latest_outcome(graph)), *lines]
+
+
+def _latency_bar(latency_ms: float, rows: int) -> str:
+    """Return the glyphs of a vertical bar from the bottom up. It is never empty."""
+    fraction = log10(min(latency_ms, SLOWEST_MS) + 1) / log10(SLOWEST_MS)
+    level = max(1, round(fraction * rows * len(BARS)))
+    glyphs = ""
+    for row in range(rows):
+        filled = min(len(BARS), level - row * len(BARS))
+        glyphs += BARS[filled - 1] if filled > 0 else " "
+    return glyphs
+
+
+def _latest_outcome(graph: ClientGraph) -> str:
+    if any(write.outcome == "failed" for write in graph.writes[-4:]):
+        return "writes fail"
+    done = [write.latency_ms for write in graph.writes[-8:] if write.outcome == "done"]
+    return format_ms(done[-1]) if done else "no responses"

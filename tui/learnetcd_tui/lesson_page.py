@@ -1,0 +1,164 @@
+"""The open page of a lesson, and the verdict on the reader's last action."""
+
+from __future__ import annotations
+
+import re
+
+from markdown_it import MarkdownIt
+from markdown_it.token import Token
+from textual.app import ComposeResult
+from textual.containers import Vertical, VerticalScroll
+from textual.content import Content
+from textual.widgets import Markdown, Static
+from textual.widgets.markdown import MarkdownFence
+
+from learnetcd.text import printable, printable_lines
+from learnetcd.transcript_format import COMMAND
+from learnetcd_tui.guide import Guide, Page
+
+OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
+"""Matches the start of an answer option."""
+
+COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
+"""Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""
+
+CODE_WORD = re.compile(r"[^\s,]*,?\s*")
+"""The same for code and output, which may also break after a comma, since JSON has no spaces."""
+
+
+class LessonPage(Vertical):
+    """The text scrolls, and the verdict stays in sight below it."""
+
+    DEFAULT_CSS = """
+    LessonPage {
+        border-top: solid $panel;
+        border-title-color: $foreground;
+        border-title-style: bold;
+        & VerticalScroll { scrollbar-size-vertical: 1; scrollbar-gutter: stable; padding-left: 1; }
+        & #verdict { height: auto; max-height: 75%; border-top: solid $panel; color: $success; }
+        & Markdown { padding: 0; }
+        & Markdown > MarkdownBlock { margin: 0 0 1 0; }
+        & Markdown > MarkdownBlock:last-child { margin: 0; }
+        & Markdown MarkdownBlock > .code_inline { color: $primary; background: transparent; }
+        & CodeBlock { background: $surface; color: $foreground; }
+        & CodeBlock > Label { width: 100%; padding: 0; text-wrap: nowrap; text-overflow: fold; }
+    }
+    """
+
+    def __init__(self, guide: Guide) -> None:
+        super().__init__()
+        self._guide = guide
+        self._page: Page | None = None
+        self._markdown = PageMarkdown(parser_factory=build_parser)
+        self._verdict = Static(markup=False)
+        self._text_scroll = VerticalScroll(self._markdown, can_focus=False)
+        self._verdict_scroll = VerticalScroll(self._verdict, id="verdict", can_focus=False)
+        self._verdict_scroll.display = False
+
+    def compose(self) -> ComposeResult:
+        """The text, and the verdict."""
+        yield self._text_scroll
+        yield self._verdict_scroll
+
+    def on_mount(self) -> None:
+        """Show the first page."""
+        self.call_later(lambda: self.show(self._guide))
+
+    def show(self, guide: Guide) -> None:
+        """Show a guide's open page and verdict."""
+        self._guide = guide
+        if not self.is_mounted:
+            return
+        verdict = printable_lines(guide.verdict)
+        if verdict != self._verdict.content:
+            self._verdict.update(verdict)
+            self._verdict_scroll.display = bool(verdict)
+            self._verdict_scroll.scroll_home(animate=False, immediate=True)
+        if guide.page is not self._page:
+            self._page = guide.page
+            # In the application's queue, so that the next key waits for the page's height.
+            self.app.call_later(self._load, guide.page, guide.position + 1, len(guide.pages))
+
+    async def _load(self, page: Page, number: int, count: int) -> None:
+        if not self.is_attached:
+            return
+        self.border_title = Content(f"{number} of {count}: {printable(page.title)}")
+        await self._markdown.update(to_markdown(page))
+        self._text_scroll.scroll_home(animate=False, immediate=True)
+        await self.screen.wait_for_refresh()
+
+    def page_down(self) -> bool:
+        """Scroll by a screenful. Return False if the end was already visible."""
+        scroll = self._verdict_scroll if self._guide.verdict else self._text_scroll
+        if scroll.scroll_y >= scroll.max_scroll_y:
+            scroll = self._text_scroll
+        if scroll.scroll_y >= scroll.max_scroll_y or not scroll.size.height:
+            return False
+        scroll.scroll_relative(y=max(1, scroll.size.height - 1), animate=False, immediate=True)
+        return True
+
+
+class CodeBlock(MarkdownFence):
+    """Code that wraps, where Textual's block would hide the ends of its lines."""
+
+    @classmethod
+    def highlight(cls, code: str, language: str, ansi: bool = False, dark: bool = False) -> Content:
+        """Color Python. In anything else, only the shell's prompts stand out."""
+        if language == "python":
+            return super().highlight(code, language, ansi, dark)
+        return Content(code).highlight_regex(r"(?m)^\w*\$ ", style="bold $accent")
+
+    def __init__(self, markdown: Markdown, token: Token, code: str) -> None:
+        self._rows = code.split("\n")
+        super().__init__(markdown, token, self._wrap(markdown.size.width))
+
+    def on_resize(self) -> None:
+        """Wrap for the new width."""
+        if self.code != (code := self._wrap(self.size.width)):
+            self.code = code
+            self.set_content(self.highlight(code, self.lexer))
+
+    def _wrap(self, width: int) -> str:
+        return "\n".join(line for row in self._rows for line in code_lines(row, width))
+
+
+class PageMarkdown(Markdown):
+    """Markdown with our code blocks."""
+
+    BLOCKS = Markdown.BLOCKS | {"fence": CodeBlock, "code_block": CodeBlock}
+
+
+def build_parser() -> MarkdownIt:
+    """A parser that leaves `<key>` and bare addresses as they are."""
+    return MarkdownIt("commonmark", {"html": False})
+
+
+def to_markdown(page: Page) -> str:
+    """The page's text, in which each answer option is an item of a list."""
+    return OPTION.sub(r"- **\1** ", printable_lines(page.text.expandtabs()))
+
+
+def code_lines(row: str, room: int) -> list[str]:
+    """Wrap a line of code or terminal output with a hanging indent.
+
+    Commands are continued with a backslash, so that they can still be copied.
+    """
+    code = row.lstrip()
+    if COMMAND.match(row):
+        word_pattern = COMMAND_WORD
+        continuation = " \\"
+    else:
+        word_pattern = CODE_WORD
+        continuation = ""
+    words = word_pattern.findall(code) or [""]
+    longest = max(len(word.rstrip()) for word in words)
+    # Keep the indentation, as far as it leaves room for the longest word.
+    margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
+    lines = [margin]
+    for word in words:
+        has_words = bool(lines[-1].strip(" $"))  # more than the margin and the prompt
+        if has_words and len(lines[-1] + word.rstrip() + continuation) > room:
+            lines[-1] = lines[-1].rstrip() + continuation
+            lines.append(f"{margin}  ")
+        lines[-1] += word
+    return [line.rstrip() for line in lines]

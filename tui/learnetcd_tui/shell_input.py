@@ -1,0 +1,61 @@
+"""A text field with the editing keys of a shell (GNU Readline), whose words end at spaces."""
+
+from __future__ import annotations
+
+import re
+
+from textual.binding import Binding
+from textual.suggester import Suggester
+from textual.widgets import Input
+
+
+class ShellInput(Input):
+    """One row without a border, whose cursor does not blink."""
+
+    DEFAULT_CSS = """
+    ShellInput { width: 1fr; background: transparent; text-style: bold; }
+    ShellInput:focus { background-tint: transparent; }
+    ShellInput > .input--cursor { text-style: reverse; color: $foreground; background: $background }
+    ShellInput > .input--suggestion { text-style: not bold dim; color: $foreground; }
+    """
+    BINDINGS = [
+        Binding("ctrl+b", "cursor_left", show=False),
+        Binding("ctrl+f", "cursor_right", show=False),
+        Binding("ctrl+h", "delete_left", show=False),
+        Binding("ctrl+left,alt+left,alt+b", "previous_word", show=False),
+        Binding("ctrl+right,alt+right,alt+f", "next_word", show=False),
+        Binding("ctrl+w,alt+backspace,ctrl+backspace", "delete_previous_word", show=False),
+        Binding("alt+d,ctrl+delete", "delete_next_word", show=False),
+    ]
+
+    def __init__(self, *, suggester: Suggester | None = None, classes: str | None = None) -> None:
+        super().__init__(suggester=suggester, classes=classes, compact=True, select_on_focus=False)
+        self.cursor_blink = False
+
+    def set_text(self, text: str) -> None:
+        """Replace the line, and put the cursor at its end."""
+        self.value = text
+        self.cursor_position = len(text)
+
+    def action_previous_word(self) -> None:
+        """Move to the start of the word."""
+        self.cursor_position = self._word_start()
+
+    def action_next_word(self) -> None:
+        """Move to the end of the word."""
+        self.cursor_position = self._word_end()
+
+    def action_delete_previous_word(self) -> None:
+        """`x=1 ttl:5` becomes `x=1 `."""
+        self.delete(self._word_start(), self.cursor_position)
+
+    def action_delete_next_word(self) -> None:
+        """Delete up to the end of the word."""
+        self.delete(self.cursor_position, self._word_end())
+
+    def _word_start(self) -> int:
+        return self.value[: self.cursor_position].rstrip(" ").rfind(" ") + 1
+
+    def _word_end(self) -> int:
+        rest = re.sub(r"^ *[^ ]*", "", self.value[self.cursor_position :])
+        return len(self.value) - len(rest)
