@@ -157,7 +157,7 @@ def test_json_wraps_after_a_comma_and_code_keeps_its_indentation():
 
 def test_a_cell_is_followed_by_its_output():
     text = "\n".join(page.text for page in guide(chapter_by_number(4), None).pages)
-    assert "Output:\n\n    " in text
+    assert "Output:\n\n```text\n" in text
 
 
 def test_an_unrelated_run_is_not_graded():

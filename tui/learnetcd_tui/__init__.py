@@ -12,5 +12,5 @@ Modules, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `con
 a pane is displayed); `selection`, `prompt`, `guide` (what the application in `app/` uses); `main`,
 `options`, `terminal`, `tolerant_driver`, `terminal_app`, `recovery`, `saved_score`, `preferences`,
 `narrate` (startup, shutdown and the text-only mode); `dump`, `export`, `screencast`, `measure`;
-`line_editor`; `drawing`, `type_ahead`; `data_files_app`.
+`line_editor`; `drawing`, `type_ahead`; `shell_input`, `console`, `lesson_page`; `data_files_app`.
 """

@@ -53,7 +53,7 @@ class Page:
 
     title: str
     text: str
-    """Paragraphs separated by blank lines; indented lines are shown verbatim."""
+    """Markdown, in which a line such as `  A  S1 leads` is an answer option."""
     open_session: Callable[[], Session] | None = None
     """Opens this page's cluster; if None, the previous cluster remains."""
     check_run: Callable[[Session], str] = lambda session: ""

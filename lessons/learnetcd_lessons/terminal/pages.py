@@ -45,8 +45,9 @@ from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.messages import optional_note, part_text, relative_path
+from learnetcd_lessons.terminal.messages import optional_note, relative_path
 from learnetcd_lessons.terminal.output import answer_with_output
+from learnetcd_lessons.terminal.page_text import paragraphs, part_markdown, prose_markdown
 from learnetcd_tui.guide import AnswerResult, Guide, Page
 
 STEP_HINT = " Press → to step through it."
@@ -171,7 +172,7 @@ def pages(
     for part in parts or chapter.parts():
         match part:
             case lesson.Prose(text):
-                for paragraph in lesson.format_for_terminal(text).split("\n\n"):
+                for paragraph in paragraphs(text):
                     if paragraph.startswith("#"):
                         yield from text_page(title, texts)
                         title = paragraph.lstrip("# ")
@@ -185,9 +186,10 @@ def pages(
                 yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
                 texts = []
             case lesson.Suggestion():
-                texts += [part_text(chapter, part, progress), "The answer is on the next page."]
+                texts.append(part_markdown(chapter, part, progress))
+                texts.append("The answer is on the next page.")
                 yield from text_page(title, texts)
-                texts = [lesson.format_for_terminal(answer_with_output(chapter, part))]
+                texts = [prose_markdown(answer_with_output(chapter, part))]
             case lesson.WalkPart():
                 texts.insert(1, "Press → to start the walk, and q to come back here.")
                 yield Page(title, "\n\n".join(texts), command=walk.COMMAND)
@@ -206,7 +208,7 @@ def pages(
                 yield Page(title, "\n\n".join(texts), open_session=opener)
                 texts = []
             case _:
-                texts.append(part_text(chapter, part, progress))
+                texts.append(part_markdown(chapter, part, progress))
     yield from text_page(title, texts)
 
 
@@ -313,7 +315,7 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) ->
     id_ = chapter.id_of(exercise)
     label = chapter.label_of(exercise)
     title = f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}"
-    task = lesson.format_for_terminal(exercise.task.strip())
+    task = prose_markdown(exercise.task.strip())
     match exercise:
         case Predict():
             yield Page(title, task)
