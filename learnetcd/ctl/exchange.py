@@ -20,7 +20,7 @@ import http.client
 import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
 from types import MappingProxyType
@@ -242,10 +242,11 @@ def connect(endpoint: Endpoint, limit: float | None) -> socket.socket:
     except OSError as error:
         reason = (error.strerror or str(error)).lower()
         raise ConnectionFailedError(f"dial tcp {host}:{port}: connect: {reason}") from None
-    # Headers and body are sent separately; Nagle's algorithm would delay the body.
-    sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    # A watch may be idle for days, so let TCP keepalive detect a member that has disappeared.
-    sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    with suppress(OSError):  # macOS fails here if the peer has reset; the first write reports that
+        # Headers and body are sent separately; Nagle's algorithm would delay the body.
+        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # A watch may be idle for days, so let TCP keepalive detect a member that has disappeared.
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     return sock
 
 

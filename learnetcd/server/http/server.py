@@ -53,6 +53,17 @@ NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 ACCEPT_RETRY_S = 0.1
 """How long to wait for a file descriptor to become free."""
 
+CLIENT_ERRORS = (
+    errno.EPERM,
+    errno.EPROTO,
+    errno.ETIMEDOUT,
+    errno.ENETDOWN,
+    errno.ENETUNREACH,
+    errno.EHOSTDOWN,
+    errno.EHOSTUNREACH,
+)
+"""Failures of a new connection, which Linux reports as if they were the listener's (accept(2))."""
+
 
 Handle: TypeAlias = "Callable[[HttpRequest], Result | Stream]"
 """Handles a request."""
@@ -152,18 +163,27 @@ class HttpServer:
             except trio.ClosedResourceError:
                 return
             except OSError as error:
+                if error.errno in CLIENT_ERRORS:
+                    continue
                 if error.errno not in NO_MORE_FILES:
                     raise
                 server_log.warn_rarely("failed to accept a connection", reason=error.strerror)
                 await trio.sleep(ACCEPT_RETRY_S)  # until another connection ends
                 continue
+            self._begin_serving(connected, is_secured=isinstance(listener, SecuredListener))
+
+    def _begin_serving(self, connected: socket.socket, *, is_secured: bool) -> None:
+        try:
             connected.setblocking(False)
             if connected.family in IP_FAMILIES:
                 connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            if isinstance(listener, SecuredListener):
-                self.nursery.start_soon(self._handshake_and_accept, connected)
-            else:
-                self._add_connection(connected)
+        except OSError:  # on macOS, EINVAL if the client has already reset the connection
+            connected.close()
+            return
+        if is_secured:
+            self.nursery.start_soon(self._handshake_and_accept, connected)
+        else:
+            self._add_connection(connected)
 
     async def _wait_for_descriptor(self, connected: socket.socket) -> socket.socket:
         """Let a client wait until one of the clients' file descriptors is free.

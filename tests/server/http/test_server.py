@@ -1,6 +1,8 @@
 """What clients of the HTTP server see, over real sockets: requests, and the end of a connection."""
 
+import errno
 import select
+import socket
 
 import pytest
 import trio
@@ -72,6 +74,27 @@ async def test_expect_100_continue_gets_an_interim_response(server):
 
 
 # -- the end of a connection -------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("call", "code"), [("setsockopt", errno.EINVAL), ("accept", errno.EHOSTUNREACH)]
+)
+def test_a_client_that_is_gone_before_it_is_served_affects_no_other(call, code, monkeypatch):
+    """macOS reports such a client in `setsockopt`, and Linux in `accept`."""
+
+    def fail_once(*_):
+        monkeypatch.undo()
+        raise OSError(code, "gone")
+
+    async def scenario(server):
+        monkeypatch.setattr(socket.socket, call, fail_once)
+        await server.connect()
+        await eventually(lambda: getattr(socket.socket, call) is not fail_once)
+        client = await server.connect()
+        await client.send_get("/a")
+        assert "200 OK" in await client.read_until("/a ")
+
+    run(scenario)()
 
 
 @run
