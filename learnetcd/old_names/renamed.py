@@ -893,7 +893,6 @@ RENAMED: dict[str, dict[str, str]] = {
         "Opened": "ScenePart",
         "Shown": "ClusterPart",
     },
-    "learnetcd_lectures.notes": {"Notes": "NotesApp"},
     "learnetcd_lectures.rehearsal": {"Rehearsed": "RehearsedLecture"},
     "learnetcd_lectures.room": {"Answer": "RevealedAnswer"},
     "learnetcd_lessons.belief_test.answers": {"Answers.of": "get"},

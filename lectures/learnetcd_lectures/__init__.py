@@ -14,10 +14,12 @@ view is `learnetcd tui` with slides overlaid on it, and students answer on their
 
 | topic | modules, in reading order |
 |---|---|
-| a lecture | `lecture` `spoilers` `giveaways` `storyboards` `rehearsal` |
-| the room | `room` `room_picture` `room_files` `addresses` `room_server` `qr_code` `measure` |
+| a lecture | `parts` `lecture_lines` `lecture` |
+| its rehearsal | `spoilers` `giveaways` `storyboards` `rehearsal` |
+| the room | `room` `cluster_feed` `room_picture` `room_files` |
+| its server | `addresses` `room_server` `qr_code` `measure` |
 | the lecturer's input | `page_commands` |
-| a class | `class_record` `class_recordings` `presentation` `comparison` |
+| a class | `class_record` `resuming` `class_recordings` `presentation` `comparison` |
 | the displays | `big_type` `slides` `projector` `presenter` `notes` |
 | the command | `chapter_lecture` `catalogue` `command` |
 """

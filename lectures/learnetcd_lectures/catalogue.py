@@ -10,7 +10,8 @@ from typing import NamedTuple
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.text import read_text
 from learnetcd_lectures.chapter_lecture import generate_lecture_text
-from learnetcd_lectures.lecture import Lecture, parse
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.parts import Lecture
 from learnetcd_lessons.content.chapter import chapter_by_number
 
 SUFFIX = ".txt"

@@ -2,7 +2,7 @@
 
     ~/.local/state/learnetcd/classes/election-20261224-101500.json
 
-The presenter view writes the record after each step. This lets a restarted lecture resume where it
+The presenter writes the record after each step. This lets a restarted lecture resume where it
 left off, lets the notes in a second terminal follow along, and allows classes to be compared. The
 record includes the lecture's text, so both terminals use the same version even if the file has
 changed. It contains counts but no names.
@@ -19,6 +19,7 @@ from dataclasses import asdict, dataclass, field, fields
 from datetime import datetime
 from pathlib import Path
 
+import psutil
 from platformdirs import user_state_path
 
 from learnetcd.errors import UserError
@@ -29,8 +30,8 @@ from learnetcd.simulator.class_vote import ClassVote
 RECORD = ".json"
 RECORDING = ".recording"
 
-RESUME_WITHIN_S = 2 * 60 * 60
-"""How long an unfinished class can be resumed. After that, the lecture starts over."""
+CLOCK_ERROR_S = 1
+"""Linux reports when a process started only to the second."""
 
 
 @dataclass(slots=True)
@@ -53,7 +54,9 @@ class ClassRecord:
     is_away: bool = False
     """Whether the lecturer has left the lecture to show something else."""
     is_open: bool = True
-    """Whether the presenter view is open."""
+    """Whether the lecturer has yet to end the class. This remains true after a crash."""
+    pid: int = 0
+    """The process that gives the lecture, until it exits."""
     is_over: bool = False
     """Whether the last part was reached."""
     page: str = ""
@@ -73,6 +76,18 @@ class ClassRecord:
         digits = "".join(character for character in self.began if character.isdigit())
         day, time_of_day = digits[:8], digits[8:]
         return records_folder() / f"{self.lecture}-{day}-{time_of_day}{RECORD}"
+
+    @property
+    def is_running(self) -> bool:
+        """Whether a process is still giving this class."""
+        if not self.pid:
+            return False
+        try:
+            process = psutil.Process(self.pid)
+            is_same = process.create_time() <= self.written + CLOCK_ERROR_S  # IDs are reused
+            return is_same and process.status() != psutil.STATUS_ZOMBIE
+        except psutil.Error:
+            return False
 
     def write(self) -> None:
         """Set `written` to the current time, and write the file atomically."""
@@ -106,8 +121,9 @@ class ClassRecord:
         times = (self.seconds, self.written)
         has_texts = all(isinstance(text, str) for text in texts)
         has_times = all(isinstance(seconds, int | float) for seconds in times)
-        has_place = type(self.place) is int and self.place >= 0  # isinstance would accept a bool
-        if not (has_texts and has_times and has_place):
+        # isinstance would accept a bool.
+        has_numbers = all(type(number) is int and number >= 0 for number in (self.place, self.pid))
+        if not (has_texts and has_times and has_numbers):
             raise ValueError("a field has the wrong type")
 
 
@@ -131,11 +147,3 @@ def read_records(paths: Iterable[Path]) -> Iterator[ClassRecord]:
     for path in paths:
         with suppress(UserError):
             yield ClassRecord.read(path)
-
-
-def find_unfinished(lecture: str, text: str) -> ClassRecord | None:
-    """Return a recently interrupted class with the same lecture text, if there is one."""
-    record = next(read_records(record_paths(lecture)), None)
-    if record is None or record.is_over or record.text != text:
-        return None
-    return record if time.time() - record.written < RESUME_WITHIN_S else None

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import RECORDING, ClassRecord
-from learnetcd_lectures.lecture import AnswerPart, Part, QuestionPart
+from learnetcd_lectures.parts import AnswerPart, Part, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture
 
 

@@ -7,6 +7,7 @@ $ learnetcd class --notes           in a second terminal: what to say, the next 
 from __future__ import annotations
 
 import argparse
+import os
 import sys
 from contextlib import ExitStack, suppress
 from importlib.resources import files
@@ -20,15 +21,17 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language import quotes
 from learnetcd.text import printable
 from learnetcd_lectures.catalogue import SUFFIX, lecture_names, lecture_text, lectures
-from learnetcd_lectures.class_record import ClassRecord, find_unfinished
+from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.comparison import collect_votes, comparison_lines, resolve_answer_files
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
+from learnetcd_lectures.resuming import class_to_resume, resume_notice
 from learnetcd_lectures.room import Room
 from learnetcd_tui.main import run_application
 from learnetcd_tui.preferences import starts_on_stage
+from learnetcd_tui.recovery import INTERNAL_ERROR_EXIT_CODE
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 NO_TERMINAL = "learnetcd class needs an interactive terminal."
@@ -101,7 +104,7 @@ def print_comparison(names: list[str]) -> None:
 
 def show_notes(light: bool) -> int:
     """Show the lecturer's notes in this terminal."""
-    from learnetcd_lectures.notes import NotesApp
+    from learnetcd_lectures.terminal.notes import NotesApp
 
     return NotesApp(light=light).run() or 0
 
@@ -115,10 +118,10 @@ def give_lecture(args: argparse.Namespace) -> int:
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
     _print_warnings(rehearsed, command=f"learnetcd class {shell_command(args.lecture)}")
-    record = None if args.anew else find_unfinished(name, text)
+    record = None if args.anew else class_to_resume(name, text, len(rehearsed.parts))
     if record is None:
         record = ClassRecord.new(name, text, folder)
-    record.is_open = True
+    record.pid = os.getpid()
     room = open_room(record)
     try:
         with ExitStack() as stack:
@@ -126,7 +129,10 @@ def give_lecture(args: argparse.Namespace) -> int:
             record.page = lecturers_address(room, address)
             students = url or students_address(args.host, address)
             projector = projector_address(room, address)
-            return present(rehearsed, record, room, students, light=args.light, projector=projector)
+            record.is_open = True
+            code = present(rehearsed, record, room, students, light=args.light, projector=projector)
+            record.is_open = code == INTERNAL_ERROR_EXIT_CODE
+            return code
     finally:  # even if the address is unusable
         save_class(rehearsed, record)
 
@@ -164,7 +170,7 @@ def open_room(record: ClassRecord) -> Room:
 
 def save_class(rehearsed: RehearsedLecture, record: ClassRecord) -> None:
     """Save the record and the recordings, or report that they could not be saved."""
-    record.is_open = False
+    record.pid = 0
     try:
         record.write()
         if saved := save_recordings(rehearsed, record):
@@ -190,6 +196,7 @@ def present(
     from learnetcd_lectures.presenter import Presenter
 
     presentation = Presentation(rehearsed, record, room, Controller(Session.open()))
+    presentation.controller.notice = resume_notice(record)
     return run_application(
         Presenter(
             presentation,

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from learnetcd.session.views import ClusterView
-from learnetcd_lectures.lecture import AnswerPart
+from learnetcd_lectures.parts import AnswerPart
 
 # How much longer than the longest wrong option the correct one may be.
 LENGTH_FACTOR = 1.25

@@ -40,39 +40,37 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
-from string import ascii_uppercase
+from dataclasses import replace
 
-from learnetcd.controller.keys import key_of_label
-from learnetcd.controller.lists import LISTS
-from learnetcd.errors import UserError, did_you_mean, unknown_name_error
-from learnetcd.simulator.language import conditions, scene_commands, scene_file
-from learnetcd.simulator.language.free_text import is_decoration, without_comment
+from learnetcd.errors import UserError
+from learnetcd.simulator.language import scene_file
 from learnetcd.simulator.language.stage_lines import parse_caption
-from learnetcd.simulator.setup import V2, V3
-from learnetcd.text import normalize_newlines, printable
-from learnetcd_lectures.room import Question
-from learnetcd_lessons.checks.beliefs import BELIEFS
-from learnetcd_lessons.checks.exercise import Right, Wrong
-from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.grading.answer_sheet import right_option, shuffled_options
-from learnetcd_tui.narrate import parse_keys
+from learnetcd.simulator.setup import V3
+from learnetcd.text import normalize_newlines
+from learnetcd_lectures.lecture_lines import (
+    HEADER_KEYWORDS,
+    SCENE_KEYWORDS,
+    is_key_line,
+    normalize_line,
+    read_header,
+    read_option,
+    read_parts,
+    split_keyword,
+)
+from learnetcd_lectures.parts import (
+    ActionPart,
+    AnswerPart,  # noqa: F401  # programs have imported it from here, also under its old name
+    Card,
+    ClusterPart,
+    Lecture,
+    Part,
+    QuestionPart,
+    ScenePart,
+)
 
-HEADER_KEYWORDS = ("title", "minutes", "api")
-SCENE_KEYWORDS = ("picture", "question")
-PART_KEYWORDS = ("card", "scene", *SCENE_KEYWORDS, "ask", "why", "quiz")
-KEYWORD_LINE = re.compile(r"(\w+):(?: (.*))?")
-LOOSE_KEYWORD = re.compile(r"([A-Za-z]{2,}) *: *(.*)")
-"""Matches a keyword line before it is normalized, such as `Card :Summary`."""
-BULLET = re.compile(r"[•◦▪‣·●\u2013—] *|(?:[*+]|\d{1,2}[.)]|[A-Ha-h][.)]) +")
-"""Matches the list markers that stand for `-`: a symbol, or a label such as `1.` or `a)`."""
 V3_COMMAND = re.compile(r"(?:^|: )(?:v3|kubectl) ")
 """Matches a command that uses the v3 API, with or without a client's name before it."""
-MEMBER_CONDITION = re.compile(r"[Ss]\d+[ .[]\S")
-"""Matches the start of a condition on a member, such as `S1 leads` or `S1.term`."""
-LINE_HINT = "Start a bullet point with `- `, and a note with `# `."
 DEFAULT_MINUTES = 10
-MAX_MINUTES = 600
 MAX_OPTIONS = 8
 
 
@@ -83,154 +81,6 @@ class InvalidLectureError(UserError):
         super().__init__(
             "\n".join(f"Lecture {name}, line {number}: {message}" for number, message in errors)
         )
-
-
-@dataclass(frozen=True, slots=True)
-class Part:
-    """One step of a lecture, reached by pressing `page down`."""
-
-    number: int
-    """Its line in the file."""
-    speaker_note: str = ""
-    """What the lecturer says before this part."""
-
-
-@dataclass(frozen=True, slots=True)
-class Card(Part):
-    """A title in big type, with some points below it."""
-
-    title: str = ""
-    points: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, slots=True)
-class Option:
-    """One option of a question."""
-
-    number: int
-    text: str
-    condition: str
-    """The condition that makes it correct. Without one, it is correct if no other option is."""
-    explanation: str = ""
-    """One sentence on why it is correct or incorrect."""
-
-
-@dataclass(frozen=True, slots=True)
-class QuestionPart(Part):
-    """A question to the class."""
-
-    text: str = ""
-    options: tuple[Option, ...] = ()
-
-    @property
-    def question(self) -> Question:
-        """The question as the class sees it."""
-        return Question(self.text, tuple(option.text for option in self.options))
-
-    def answer_part(self, number: int, right: int, explanation: str = "") -> AnswerPart:
-        """The part that reveals the answer.
-
-        The lecture's own explanation replaces `explanation`.
-        """
-        reasons = tuple(option.explanation for option in self.options)
-        return AnswerPart(
-            number,
-            question=self.question,
-            right=right,
-            explanation=reasons[right] or explanation,
-            reasons=reasons,
-        )
-
-
-NO_QUESTION = Question("", ())
-
-
-@dataclass(frozen=True, slots=True)
-class AnswerPart(Part):
-    """The counts of the question, the right answer, and why."""
-
-    question: Question = NO_QUESTION
-    right: int = 0
-    explanation: str = ""
-    reasons: tuple[str, ...] = ()
-    """The explanation of each option, where the lecture has one."""
-
-    def misconception(self, counts: Sequence[int]) -> str:
-        """The explanation of the most popular wrong answer, if anyone chose one."""
-        wrong = [
-            index
-            for index, explanation in enumerate(self.reasons)
-            if explanation and index != self.right
-        ]
-        most_popular = max(wrong, key=counts.__getitem__, default=None)
-        if most_popular is None or not counts[most_popular]:
-            return ""
-        return f"Not {ascii_uppercase[most_popular]}: {self.reasons[most_popular]}"
-
-
-@dataclass(frozen=True, slots=True)
-class ClusterPart(Part):
-    """A change to the cluster, and what the class should see afterward."""
-
-    expected: tuple[scene_file.SceneLine, ...] = ()
-    caption: str = ""
-    """What the stage says afterward; empty if the stage chooses."""
-
-
-@dataclass(frozen=True, slots=True)
-class ScenePart(ClusterPart):
-    """A scene, at its beginning."""
-
-    scene: str = ""
-    picture: str = ""
-    """The picture that replaces the scene's own."""
-    uses_v2: bool = False
-    """Whether a bundled scene opens with `api v2`, as all did before lectures had an `api` line."""
-
-
-@dataclass(frozen=True, slots=True)
-class ActionPart(ClusterPart):
-    """A line of keys or a scene command."""
-
-    line: str = ""
-    """Empty if the part only continues a line that an earlier caption has divided."""
-    earlier: tuple[ActionPart, ...] = ()
-    """The lines before this one that share its caption, and so are played by the same press."""
-    until: conditions.Condition | None = None
-    """Ends the part before the end of its lines. The next action plays the rest of this
-    *divided* line."""
-    resume_step: int | None = None
-    stop_step: int | None = None
-    """Where a divided line ends, and where `until` first holds. The rehearsal finds both."""
-    why: str = ""
-    """The caption's explanation, if the stage is not to choose one."""
-
-    @property
-    def actions(self) -> tuple[ActionPart, ...]:
-        """All lines of the part, in order."""
-        return (*self.earlier, self)
-
-    @property
-    def is_keys(self) -> bool:
-        """Whether the line consists of keys, rather than a scene command."""
-        return key_of_label(self.line.split(" ")[0]) is not None
-
-
-@dataclass(frozen=True, slots=True)
-class Lecture:
-    """A parsed lecture file."""
-
-    name: str
-    title: str
-    minutes: int
-    parts: tuple[Part, ...]
-    text: str
-    """The file's contents."""
-
-
-def latest_question(parts: Sequence[Part], position: int) -> QuestionPart | None:
-    """Return the last question at or before a position."""
-    return next((part for part in parts[position::-1] if isinstance(part, QuestionPart)), None)
 
 
 def parse(name: str, text: str) -> Lecture:
@@ -320,64 +170,6 @@ def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
         yield part
 
 
-def normalize_line(line: str) -> str:
-    """Rewrite a line with a `-` for its bullet, and a lowercase keyword followed by one space."""
-    line = printable(re.sub(r"\s", " ", line).strip())
-    line = line.removeprefix("$ ").lstrip()  # a shell's prompt, although `$` is also a key
-    if is_decoration(line):
-        return ""
-    if all(map(key_of_label, without_comment(line).split())):  # only keys, with no arguments
-        return without_comment(line)
-    if is_key_line(line) or has_client_prefix(line):
-        return line
-    if bullet := BULLET.match(line):
-        return f"- {line[bullet.end() :]}".rstrip()
-    match = LOOSE_KEYWORD.fullmatch(line)
-    if match is None or key_of_label(match[1]):
-        return line
-    keyword, value = match.groups()
-    keyword = keyword.lower()
-    if keyword in ("minutes", "api", "scene", "picture", "quiz"):  # the others take free text
-        value = without_comment(value)
-    return f"{keyword}: {value}".rstrip()
-
-
-def split_keyword(line: str) -> tuple[str, str]:
-    """Return a line's keyword and its value. Both are empty if it has no keyword."""
-    match = KEYWORD_LINE.fullmatch(line)
-    if match is None:
-        return "", ""
-    keyword, value = match.groups(default="")
-    return keyword, value
-
-
-def has_client_prefix(line: str) -> bool:
-    """Whether a line is like `Ann: put S1 x=1`, and not like `Card: put and get`."""
-    named = scene_commands.NAMED_CLIENT.match(line)
-    return named is not None and named[1].lower().strip() not in (*HEADER_KEYWORDS, *PART_KEYWORDS)
-
-
-def is_key_line(line: str) -> bool:
-    """Whether a line is valid as keys, like `+ P x=1`, which is therefore not a bullet point."""
-    try:
-        return bool(list(parse_keys(line)))
-    except UserError:
-        return False
-
-
-def read_header(keyword: str, value: str, *, begun: bool) -> str:
-    """Validate a header line, and return its value."""
-    if begun:
-        raise UserError(f"`{keyword}:` must come before the first card or scene.")
-    if not value:
-        raise UserError(f"`{keyword}:` has no value.")
-    if keyword == "api" and value not in (V2, V3):
-        raise unknown_name_error("API", value, (V2, V3))
-    if keyword == "minutes" and not (value.isdecimal() and 0 < int(value) <= MAX_MINUTES):
-        raise UserError(f"`minutes:` must be an integer from 1 to {MAX_MINUTES}, not {value!r}.")
-    return value
-
-
 def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
     """Add a bullet point to the preceding card, or an option to the preceding question."""
     match parts[-1:]:
@@ -389,24 +181,6 @@ def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
             raise UserError("a question can have at most eight options.")
         case _:
             raise UserError("a `-` line must follow `card:` or `ask:`.")
-
-
-def read_option(number: int, text: str) -> Option:
-    """Split an option at its last colon. Without a space after it, `12:30` is only text."""
-    before, colon, condition = text.rpartition(":")
-    if colon and not condition.startswith(" ") and looks_like_condition(condition):
-        return Option(number, before.rstrip(), condition)
-    before, colon, condition = text.rpartition(": ")
-    return Option(number, before.rstrip(), condition) if colon else Option(number, text, "")
-
-
-def looks_like_condition(text: str) -> bool:
-    """Whether this is a condition, or begins like one, so that a typo in it gets reported."""
-    try:
-        conditions.parse(text)
-    except UserError:
-        return MEMBER_CONDITION.match(text) is not None
-    return True
 
 
 def add_explanation(parts: list[Part], reason: str) -> None:
@@ -490,84 +264,3 @@ def _pop_actions(parts: list[Part], start: int) -> list[ActionPart]:
         actions.insert(0, action)
         parts.pop()
     return actions
-
-
-def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
-    """Yield the parts for a line: two for a quiz, and otherwise one."""
-    keyword, value = split_keyword(line)
-    if not keyword or has_client_prefix(line):
-        check_action(line)
-        yield ActionPart(number, speaker_note, line=line)
-        return
-    if keyword not in PART_KEYWORDS:
-        hint = did_you_mean(keyword, (*PART_KEYWORDS, *HEADER_KEYWORDS))
-        known = ", ".join(f"`{name}:`" for name in (*HEADER_KEYWORDS, *PART_KEYWORDS))
-        message = f"unknown keyword `{keyword}:`. {hint} Keywords: {known}."
-        raise UserError(message.replace("  ", " "))  # an empty hint leaves two spaces
-    if not value:
-        raise UserError(f"`{keyword}:` has no value.")
-    match keyword:
-        case "card":
-            yield Card(number, speaker_note, title=value)
-        case "scene":
-            yield ScenePart(number, speaker_note, scene=value)
-        case "ask":
-            yield QuestionPart(number, speaker_note, text=value)
-        case _:
-            yield from read_quiz(number, speaker_note, value)
-
-
-def check_action(line: str) -> None:
-    """Reject a line that is neither keys nor a scene command."""
-    if key_of_label(line.split(" ")[0]) is None:
-        try:
-            next(scene_file.parse_body_line(0, line))  # parse it only to see whether that fails
-        except UserError as error:
-            fault, _, _ = str(error).partition(" Choose from: ")  # omit the list of all commands
-            raise UserError(
-                f"{fault} Expected a scene command, or keys such as `.` or `2 K`. {LINE_HINT}"
-            ) from None
-        return
-    try:
-        keys = list(parse_keys(line))
-    except UserError as error:
-        raise UserError(f"{error} {LINE_HINT}") from None
-    for key, args in keys:
-        if (key.prompt or key.action in LISTS) and not args:
-            raise UserError(f"the key {key.label} needs an argument: {key.prompt or key.help}.")
-
-
-def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
-    """Yield the question and the answer of a chapter's quiz, given as in `3 who_is_needed`."""
-    chapter_number, _, name = args.partition(" ")
-    if not (chapter_number.isdecimal() and name):
-        raise UserError(
-            f"expected a chapter and a quiz, as in `quiz: 3 split`, but found {args!r}."
-        )
-    chapter = chapter_by_number(int(chapter_number))
-    names = [quiz.name for quiz in chapter.quizzes]
-    if name not in names:
-        raise unknown_name_error(f"quiz in chapter {chapter_number}", name, names)
-    quiz = chapter.quiz(name)
-    options = tuple(
-        Option(number, without_backticks(option.text), condition="", explanation=reason(option))
-        for option in shuffled_options(quiz)
-    )
-    question_part = QuestionPart(number, speaker_note, without_backticks(quiz.question), options)
-    yield question_part
-    right, _ = right_option(quiz)
-    yield question_part.answer_part(number, right)
-
-
-def reason(option: Right | Wrong) -> str:
-    """One sentence on why a quiz option is correct or incorrect."""
-    if isinstance(option, Right):
-        return without_backticks(option.because)
-    if option.why:
-        return without_backticks(f"This is incorrect, because {option.why}.")
-    return without_backticks(f"This is a common misconception: {BELIEFS[option.belief]}")
-
-
-def without_backticks(text: str) -> str:
-    """Remove backticks from chapter text, because a slide would display them literally."""
-    return text.replace("`", "")

@@ -16,8 +16,9 @@ export function follow(secret, handlers, onLost) {
   let room = ""; // the room's name, and the number of its events received so far
   let has = 0;
   let isPolling = false;
+  const page = location.pathname.split("/").pop(); // the lecturer is told if the projector page is gone
   const connect = () => {
-    const query = `room=${room}&after=${has}&secret=${encodeURIComponent(secret)}`;
+    const query = `room=${room}&after=${has}&secret=${encodeURIComponent(secret)}&page=${page}`;
     const source = new EventSource(`news?${query}${isPolling ? "&once=1" : ""}`);
     let heardAt = Date.now();
     let hasCaughtUp = false;

@@ -21,7 +21,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
-from learnetcd_lectures.lecture import (
+from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
     Card,

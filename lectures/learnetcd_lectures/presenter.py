@@ -26,8 +26,8 @@ from learnetcd.session.explain.subjects import Explanation
 from learnetcd.stage import StageView
 from learnetcd.text import count
 from learnetcd.widgets.stage_bridge import StageBridge
-from learnetcd_lectures.lecture import AnswerPart, QuestionPart
 from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.parts import AnswerPart, QuestionPart
 from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE, Presentation
 from learnetcd_lectures.projector import (
     build_screen,
@@ -37,7 +37,7 @@ from learnetcd_lectures.projector import (
     preview_next_screen,
     speaker_notes,
 )
-from learnetcd_lectures.slides import (
+from learnetcd_lectures.terminal.slides import (
     Slide,
     blank_slide,
     build_slide,

@@ -21,7 +21,7 @@ from learnetcd.simulator.log_tables.impossibility import offending_entries
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.stage import Beat
 from learnetcd.widgets.stage_script import build_recorded_script
-from learnetcd_lectures.lecture import (
+from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
     Card,
@@ -31,12 +31,12 @@ from learnetcd_lectures.lecture import (
     ScenePart,
     latest_question,
 )
-from learnetcd_lectures.notes import correct_option, format_time_left, notes_at
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.qr_code import qr_image
 from learnetcd_lectures.rehearsal import open_scene, perform
-from learnetcd_lectures.slides import NO_PHONES_ADVICE, NO_PHONES_TITLE
 from learnetcd_lectures.spoilers import LectureStage
+from learnetcd_lectures.terminal.notes import correct_option, format_time_left, notes_at
+from learnetcd_lectures.terminal.slides import NO_PHONES_ADVICE, NO_PHONES_TITLE
 
 COVER_KINDS = {"b": "blank", "Q": "address"}
 """The slides that are not part of the lecture, by their keys."""

@@ -36,11 +36,11 @@ from learnetcd.simulator.setup import V2
 from learnetcd.stage import Stage
 from learnetcd.stage.pictures.catalog import RAFT
 from learnetcd_lectures.giveaways import find_giveaways
-from learnetcd_lectures.lecture import (
+from learnetcd_lectures.lecture import InvalidLectureError
+from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
     ClusterPart,
-    InvalidLectureError,
     Lecture,
     Part,
     QuestionPart,

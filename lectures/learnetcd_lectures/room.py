@@ -31,27 +31,22 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from secrets import token_urlsafe
+from time import monotonic
 from typing import Any
 
 from learnetcd.errors import UserError
 from learnetcd.session.lock import RLock, locked
-from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, Narration
 from learnetcd.text import read_text
-from learnetcd.widgets.stage_script import build_script_since
 from learnetcd_lectures import room_picture
+from learnetcd_lectures.cluster_feed import ClusterFeed
 from learnetcd_lectures.page_commands import PageCommand
-from learnetcd_lectures.spoilers import NO_SPOILERS, LectureStage, Spoilers
+from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers
 
 MAX_BROWSERS = 5_000
 """More voters than this indicate a program rather than a lecture hall."""
 
-MAX_NARRATED_STEPS = 20
-"""The most steps that are narrated at once when the lecturer skips ahead."""
-
-MAX_BEATS = 5
-"""How many earlier beats a page gets with the current one, to play them in order."""
+POLL_TIMEOUT_S = 3
 
 RoomEvent = dict[str, Any]
 
@@ -74,60 +69,21 @@ class RevealedAnswer:
     explanation: str
 
 
-@dataclass(frozen=True)
-class _ClusterUpdate:
-    """A state of the cluster that is waiting to be drawn."""
-
-    view: ClusterView
-    narrations: tuple[Narration, ...]
-    script: dict[str, Any]
-    spoilers: Spoilers
-    picture: str
-
-
-class _ClusterFeed:
-    """Holds the cluster's latest state until it is drawn.
-
-    A running cluster takes many steps per second, and most are never drawn.
-    """
+class Projectors:
+    """The projector pages that follow the room, by streaming its news or by polling."""
 
     def __init__(self) -> None:
-        self._stage: LectureStage | None = None
-        self._history: History | None = None
-        """The run that was shown last. Another one appears without the beats that led to it."""
-        self._view: ClusterView | None = None
-        self._appearance: object = None
-        """Everything besides the run that decides what the stage shows."""
-        self._pending: _ClusterUpdate | None = None
+        self.streams: set[object] = set()
+        self._polling_until = 0.0
 
-    def capture(self, run: Session, spoilers: Spoilers, picture: str, shown_step: int) -> bool:
-        """Prepare an update for pages that are at `shown_step`; return whether there is news."""
-        if self._stage is None or self._stage.session is not run:
-            self._stage = LectureStage(run)
-        appearance = (spoilers, picture, run.history.storyboard)
-        view = run.view()
-        if view is self._view and appearance == self._appearance:
-            return False
-        self._appearance = appearance
-        self._stage.spoilers = spoilers
-        self._stage.chosen_picture = picture
-        self._view = view
-        first = min(shown_step + 1, view.step)  # after a step back: what led to this step
-        first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
-        narrations = run.narration(first, view.step)
-        since = shown_step if run.history is self._history else view.step
-        self._history = run.history
-        script = build_script_since(self._stage, since, MAX_BEATS)
-        self._pending = _ClusterUpdate(
-            view, narrations, script, spoilers, self._stage.chosen_picture
-        )
-        return True
+    def note_poll(self) -> None:
+        """Count a page that polls as connected for a while."""
+        self._polling_until = monotonic() + POLL_TIMEOUT_S
 
-    def take(self) -> _ClusterUpdate | None:
-        """Remove and return the waiting update, if there is one."""
-        pending = self._pending
-        self._pending = None
-        return pending
+    @property
+    def is_connected(self) -> bool:
+        """Whether there is any such page."""
+        return bool(self.streams) or monotonic() < self._polling_until
 
 
 class Room:
@@ -161,6 +117,9 @@ class Room:
         """Called in the server's thread with a key that the lecturer pressed on a page."""
         self.on_command: Callable[[PageCommand], object] = lambda command: None
         """Likewise, with anything else that the lecturer did there."""
+        self.projectors = Projectors()
+        self.server_failure = ""
+        """Why the server has failed, until a page connects again."""
 
         # The rest of the state that `_apply` derives from the log.
         self._line = 0
@@ -171,7 +130,7 @@ class Room:
         self._step = 0
         """The step that the pages show."""
 
-        self._feed = _ClusterFeed()
+        self._feed = ClusterFeed()
         self._drawn_appearance = (NO_SPOILERS, "")
         """The spoilers and the picture with which the pages show the cluster."""
         self.save_warning = ""

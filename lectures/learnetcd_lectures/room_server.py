@@ -84,6 +84,7 @@ PAUSE_S = 0.2
 """The minimum interval between updates, so that a running cluster leaves time to handle votes."""
 HEARTBEAT_S = 15
 """The interval between heartbeats, which pages receive even if there are no updates."""
+RESTART_S = 0.5
 SHUTDOWN_TIMEOUT_S = 1
 """How long to wait at shutdown for slow pages to receive the final event."""
 
@@ -151,8 +152,6 @@ class RoomServer:
         """Serve the browsers that connect to this socket."""
         self._room = room
         self._listener = listener
-        self._http = HttpServer(self.handle, None, MAX_BODY_BYTES)
-        self._http.connect = connect
         self._chunks: list[bytes] = []
         """The public events, compressed and ready to be sent."""
         self._lecturer_events: list[str] = []
@@ -162,22 +161,32 @@ class RoomServer:
         self._has_changed = trio.Event()
 
     async def run(self, task_status: trio.TaskStatus[None]) -> None:
-        """Serve until cancelled."""
+        """Serve until cancelled. After a failure, start again; the pages reconnect."""
         self._room.on_change = partial(
             call_in_server_thread, trio.lowlevel.current_trio_token(), self._wake
         )
+        task_status.started()
         try:
-            async with trio.open_nursery() as nursery:
-                nursery.start_soon(self._http.run, [self._listener])
-                nursery.start_soon(self._send_heartbeats)
-                task_status.started()
-                while True:
-                    self._has_changed = trio.Event()
-                    self._broadcast()
-                    await trio.sleep(PAUSE_S)
-                    await self._has_changed.wait()
+            while True:
+                try:
+                    await self._serve()
+                except Exception as error:  # a class must not lose its vote to one bad connection
+                    self._room.server_failure = describe_failure(error)
+                await trio.sleep(RESTART_S)
         finally:
             self._room.on_change = lambda: None
+
+    async def _serve(self) -> None:
+        http = HttpServer(self.handle, None, MAX_BODY_BYTES)
+        http.connect = connect
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(http.run, [self._listener])
+            nursery.start_soon(self._send_heartbeats)
+            while True:
+                self._has_changed = trio.Event()
+                self._broadcast()
+                await trio.sleep(PAUSE_S)
+                await self._has_changed.wait()
 
     def _wake(self) -> None:
         self._has_changed.set()
@@ -240,9 +249,13 @@ class RoomServer:
         first = self._first_missing_event(query)
         is_lecturer = self._matches_secret(query.get("secret", ""))
         private_events = self._private_events(browser, is_lecturer)
+        is_projector = is_lecturer and query.get("page") == "stage"
+        self._room.server_failure = ""
         if "once" in query:
+            if is_projector:
+                self._room.projectors.note_poll()
             return self._poll_response(first, private_events)
-        return self._stream_response(first, private_events, is_lecturer)
+        return self._stream_response(first, private_events, is_lecturer, is_projector)
 
     def _private_events(self, browser: str, is_lecturer: bool) -> str:
         """Return the lecturer's events, if the page may see them, and the browser's own votes."""
@@ -257,15 +270,20 @@ class RoomServer:
         body = "".join(format_event("message", event) for event in missed) + private_events
         return HttpResponse(200, EVENT_HEADERS, gzip.compress(body.encode(), compresslevel=1))
 
-    def _stream_response(self, first: int, private_events: str, is_lecturer: bool) -> Stream:
+    def _stream_response(
+        self, first: int, private_events: str, is_lecturer: bool, is_projector: bool
+    ) -> Stream:
         """Begin like `_poll_response`, but stay open for the broadcasts."""
 
         def add_subscriber(page: Responder) -> None:
             self._pages[page] = is_lecturer
+            if is_projector:
+                self._room.projectors.streams.add(page)
             page.write(b"".join([GZIP_HEAD, *self._chunks[first:], compress_chunk(private_events)]))
 
         def remove_subscriber(page: Responder) -> None:
             del self._pages[page]
+            self._room.projectors.streams.discard(page)
 
         return Stream(HttpResponse(200, EVENT_HEADERS), add_subscriber, remove_subscriber)
 
@@ -336,6 +354,13 @@ class RoomServer:
         if rejection:
             return error_response(409, rejection)
         return HttpResponse(204, SECURITY_HEADERS)
+
+
+def describe_failure(error: Exception) -> str:
+    """Tell the lecturer that the server has failed."""
+    while isinstance(error, ExceptionGroup):
+        error = error.exceptions[0]
+    return f"The server of the pages failed, and was restarted: {error!r}"
 
 
 def call_in_server_thread(token: trio.lowlevel.TrioToken, task: Callable[[], None]) -> None:

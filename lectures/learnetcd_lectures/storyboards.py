@@ -21,7 +21,7 @@ from learnetcd.simulator.decisions import Decision, Submit, Sync
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.conditions import Condition
 from learnetcd.simulator.language.storyboard import Caption, Storyboard
-from learnetcd_lectures.lecture import ActionPart, ScenePart
+from learnetcd_lectures.parts import ActionPart, ScenePart
 
 
 class StoryboardWriter:

@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
-from learnetcd_lectures.lecture import QuestionPart
+from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presenter import Presenter
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room

@@ -15,14 +15,14 @@ from learnetcd_lectures import addresses, command, room_server
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.class_record import (
     ClassRecord,
-    find_unfinished,
     record_paths,
     records_folder,
 )
-from learnetcd_lectures.lecture import QuestionPart
-from learnetcd_lectures.notes import NotesApp, note_lines
+from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.presenter import Presenter
+from learnetcd_lectures.resuming import find_unfinished
+from learnetcd_lectures.terminal.notes import NotesApp, note_lines
 from tests.lectures.helpers import SHORT, rehearsed_lecture, start_presentation
 from tests.tui.screen_helpers import play
 

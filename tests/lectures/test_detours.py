@@ -5,8 +5,8 @@ import random
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lectures.lecture import QuestionPart
 from learnetcd_lectures.page_commands import PageCommand, parse_page_command
+from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presenter import Presenter
 from tests.lectures.helpers import start_presentation
 from tests.tui.screen_helpers import play

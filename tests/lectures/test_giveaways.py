@@ -9,7 +9,8 @@ from learnetcd_lectures.catalogue import lecture_names, lecture_text
 from learnetcd_lectures.chapter_lecture import PREDICTIONS
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.giveaways import is_conspicuous
-from learnetcd_lectures.lecture import AnswerPart, parse
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.parts import AnswerPart
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import SHORT, rehearsed_lecture

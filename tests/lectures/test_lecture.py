@@ -9,7 +9,8 @@ from learnetcd.errors import UserError
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.chapter_lecture import adapt_for_speech, generate_lecture_text
 from learnetcd_lectures.command import create_lecture_file
-from learnetcd_lectures.lecture import AnswerPart, Card, InvalidLectureError, ScenePart, parse
+from learnetcd_lectures.lecture import InvalidLectureError, parse
+from learnetcd_lectures.parts import AnswerPart, Card, ScenePart
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lessons.content.chapter import Chapter, chapters
 

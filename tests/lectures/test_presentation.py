@@ -7,11 +7,12 @@ import pytest
 from textual.pilot import Pilot
 
 from learnetcd.figures.cluster_map import title_of
-from learnetcd_lectures.class_record import ClassRecord, find_unfinished, record_paths
+from learnetcd_lectures.class_record import ClassRecord, record_paths
 from learnetcd_lectures.command import print_comparison
-from learnetcd_lectures.notes import note_lines
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.presenter import Presenter
+from learnetcd_lectures.resuming import find_unfinished
+from learnetcd_lectures.terminal.notes import note_lines
 from tests.lectures.helpers import SHORT, rehearsed_lecture, start_presentation
 from tests.tui.screen_helpers import play
 

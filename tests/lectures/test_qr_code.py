@@ -4,7 +4,7 @@ import pytest
 import segno
 
 from learnetcd_lectures.qr_code import BORDER, qr_code, qr_image
-from learnetcd_lectures.slides import invitation_slide
+from learnetcd_lectures.terminal.slides import invitation_slide
 
 ADDRESS = "http://192.168.1.23:8000/"
 HALVES = {" ": (0, 0), "▀": (1, 0), "▄": (0, 1), "█": (1, 1)}

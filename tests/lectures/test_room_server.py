@@ -15,7 +15,7 @@ from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, serve_room
-from tests.waiting import TIMEOUT_S
+from tests.waiting import TIMEOUT_S, wait_until
 
 ANN = {"Cookie": f"learnetcd-room={'a' * 22}"}
 QUESTION = Question("Who <b>leads</b>?", ("S1", "S2"))
@@ -166,6 +166,37 @@ def test_a_page_reconnects_after_a_restart_and_its_vote_counts_once(tmp_path: Pa
             serve_room(Room(), port=port_of(same)),
         ):
             pass
+
+
+def test_a_server_that_fails_says_so_and_restarts():
+    room = Room()
+
+    def fail_once() -> None:
+        del room.draw
+        raise RuntimeError("a bug")
+
+    with serve_room(room, port=0) as address:
+        room.ask(QUESTION)
+        room.draw = fail_once
+        room.on_change()
+        wait_until(lambda: "a bug" in room.server_failure)
+        with event_stream(port_of(address), "/news") as page:
+            assert next_update(page, "question")["text"] == QUESTION.text
+        assert send_request(port_of(address), "PUT", "/votes/1", "0", **ANN)[0] == 204
+        assert (room.counts(), room.server_failure) == ((1, 0), "")
+
+
+def test_the_room_knows_whether_a_projector_page_is_connected(served: tuple[Room, int]):
+    room, port = served
+    for query, is_projector in (
+        ("page=stage", False),
+        (f"page=presenter&secret={room.secret}", False),
+        (f"page=stage&secret={room.secret}", True),
+    ):
+        with event_stream(port, f"/news?{query}") as page:
+            next(page)
+            assert room.projectors.is_connected == is_projector
+    wait_until(lambda: not room.projectors.is_connected)
 
 
 def test_pages_are_notified_when_the_class_ends():

@@ -7,10 +7,11 @@ from typing import Any
 import pytest
 
 from learnetcd_lectures.catalogue import lecture_names, lecture_text
-from learnetcd_lectures.lecture import Card, QuestionPart, parse
-from learnetcd_lectures.notes import WAIT, note_lines
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.parts import Card, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.presenter import Presenter
+from learnetcd_lectures.terminal.notes import WAIT, note_lines
 from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import published_script, start_presentation
 from tests.tui.screen_helpers import play

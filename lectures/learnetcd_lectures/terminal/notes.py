@@ -17,7 +17,8 @@ from string import ascii_uppercase
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.class_record import ClassRecord, read_records, record_paths
-from learnetcd_lectures.lecture import (
+from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
     Card,
@@ -25,7 +26,6 @@ from learnetcd_lectures.lecture import (
     QuestionPart,
     ScenePart,
     latest_question,
-    parse,
 )
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_tui.canvas import Line, visible_lines, wrap

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from string import ascii_uppercase
 from typing import NamedTuple
 
-from learnetcd_lectures.big_type import render_large
-from learnetcd_lectures.lecture import AnswerPart, Card, Part, QuestionPart
+from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart
 from learnetcd_lectures.qr_code import qr_code
+from learnetcd_lectures.terminal.big_type import render_large
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed
 

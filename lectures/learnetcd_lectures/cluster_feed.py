@@ -1,0 +1,78 @@
+"""The cluster feed: passes the cluster's latest state from the presenter to the room's server.
+
+feed.capture(run, spoilers, picture, shown_step)      after each step, in the presenter's thread
+feed.take()                                           a few times per second, in the server's
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from learnetcd.session.run_tree import History
+from learnetcd.session.session import Session
+from learnetcd.session.views import ClusterView, Narration
+from learnetcd.widgets.stage_script import build_script_since
+from learnetcd_lectures.spoilers import LectureStage, Spoilers
+
+MAX_NARRATED_STEPS = 20
+"""The most steps that are narrated at once when the lecturer skips ahead."""
+
+MAX_BEATS = 5
+"""How many earlier beats a page gets with the current one, to play them in order."""
+
+
+@dataclass(frozen=True)
+class ClusterUpdate:
+    """A state of the cluster that is waiting to be drawn."""
+
+    view: ClusterView
+    narrations: tuple[Narration, ...]
+    script: dict[str, Any]
+    spoilers: Spoilers
+    picture: str
+
+
+class ClusterFeed:
+    """Holds the cluster's latest state until it is drawn.
+
+    A running cluster takes many steps per second, and most are never drawn.
+    """
+
+    def __init__(self) -> None:
+        self._stage: LectureStage | None = None
+        self._history: History | None = None
+        """The run that was shown last. Another one appears without the beats that led to it."""
+        self._view: ClusterView | None = None
+        self._appearance: object = None
+        """Everything besides the run that decides what the stage shows."""
+        self._pending: ClusterUpdate | None = None
+
+    def capture(self, run: Session, spoilers: Spoilers, picture: str, shown_step: int) -> bool:
+        """Prepare an update for pages that are at `shown_step`; return whether there is news."""
+        if self._stage is None or self._stage.session is not run:
+            self._stage = LectureStage(run)
+        appearance = (spoilers, picture, run.history.storyboard)
+        view = run.view()
+        if view is self._view and appearance == self._appearance:
+            return False
+        self._appearance = appearance
+        self._stage.spoilers = spoilers
+        self._stage.chosen_picture = picture
+        self._view = view
+        first = min(shown_step + 1, view.step)  # after a step back: what led to this step
+        first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
+        narrations = run.narration(first, view.step)
+        since = shown_step if run.history is self._history else view.step
+        self._history = run.history
+        script = build_script_since(self._stage, since, MAX_BEATS)
+        self._pending = ClusterUpdate(
+            view, narrations, script, spoilers, self._stage.chosen_picture
+        )
+        return True
+
+    def take(self) -> ClusterUpdate | None:
+        """Remove and return the waiting update, if there is one."""
+        pending = self._pending
+        self._pending = None
+        return pending

@@ -1,0 +1,168 @@
+"""The parts of a lecture. Each press of Page Down shows the next one.
+
+    Card            a title with bullet points
+    ScenePart       a scene, at its beginning
+    ActionPart      keys or commands that change the cluster
+    QuestionPart    a vote
+    AnswerPart      its counts and its answer, which the rehearsal inserts where the run decides it
+
+Left out: the syntax of a lecture's file, which `lecture` describes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from string import ascii_uppercase
+
+from learnetcd.controller.keys import key_of_label
+from learnetcd.simulator.language import conditions, scene_file
+from learnetcd_lectures.room import Question
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """One step of a lecture, reached by pressing `page down`."""
+
+    number: int
+    """Its line in the file."""
+    speaker_note: str = ""
+    """What the lecturer says before this part."""
+
+
+@dataclass(frozen=True, slots=True)
+class Card(Part):
+    """A title, with some points below it."""
+
+    title: str = ""
+    points: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Option:
+    """One option of a question."""
+
+    number: int
+    text: str
+    condition: str
+    """The condition that makes it correct. Without one, it is correct if no other option is."""
+    explanation: str = ""
+    """One sentence on why it is correct or incorrect."""
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionPart(Part):
+    """A question to the class."""
+
+    text: str = ""
+    options: tuple[Option, ...] = ()
+
+    @property
+    def question(self) -> Question:
+        """The question as the class sees it."""
+        return Question(self.text, tuple(option.text for option in self.options))
+
+    def answer_part(self, number: int, right: int, explanation: str = "") -> AnswerPart:
+        """The part that reveals the answer.
+
+        The lecture's own explanation replaces `explanation`.
+        """
+        reasons = tuple(option.explanation for option in self.options)
+        return AnswerPart(
+            number,
+            question=self.question,
+            right=right,
+            explanation=reasons[right] or explanation,
+            reasons=reasons,
+        )
+
+
+NO_QUESTION = Question("", ())
+
+
+@dataclass(frozen=True, slots=True)
+class AnswerPart(Part):
+    """The counts of the question, the right answer, and why."""
+
+    question: Question = NO_QUESTION
+    right: int = 0
+    explanation: str = ""
+    reasons: tuple[str, ...] = ()
+    """The explanation of each option, where the lecture has one."""
+
+    def misconception(self, counts: Sequence[int]) -> str:
+        """The explanation of the most popular wrong answer, if anyone chose one."""
+        wrong = [
+            index
+            for index, explanation in enumerate(self.reasons)
+            if explanation and index != self.right
+        ]
+        most_popular = max(wrong, key=counts.__getitem__, default=None)
+        if most_popular is None or not counts[most_popular]:
+            return ""
+        return f"Not {ascii_uppercase[most_popular]}: {self.reasons[most_popular]}"
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterPart(Part):
+    """A change to the cluster, and what the class should see afterward."""
+
+    expected: tuple[scene_file.SceneLine, ...] = ()
+    caption: str = ""
+    """What the stage says afterward; empty if the stage chooses."""
+
+
+@dataclass(frozen=True, slots=True)
+class ScenePart(ClusterPart):
+    """A scene, at its beginning."""
+
+    scene: str = ""
+    picture: str = ""
+    """The picture that replaces the scene's own."""
+    uses_v2: bool = False
+    """Whether a bundled scene opens with `api v2`, as all did before lectures had an `api` line."""
+
+
+@dataclass(frozen=True, slots=True)
+class ActionPart(ClusterPart):
+    """A line of keys or a scene command."""
+
+    line: str = ""
+    """Empty if the part only continues a line that an earlier caption has divided."""
+    earlier: tuple[ActionPart, ...] = ()
+    """The lines before this one that share its caption, and so are played by the same press."""
+    until: conditions.Condition | None = None
+    """Ends the part before the end of its lines. The next action plays the rest of this
+    *divided* line."""
+    resume_step: int | None = None
+    stop_step: int | None = None
+    """Where a divided line ends, and where `until` first holds. The rehearsal finds both."""
+    why: str = ""
+    """The caption's explanation, if the stage is not to choose one."""
+
+    @property
+    def actions(self) -> tuple[ActionPart, ...]:
+        """All lines of the part, in order."""
+        return (*self.earlier, self)
+
+    @property
+    def is_keys(self) -> bool:
+        """Whether the line consists of keys, rather than a scene command."""
+        return key_of_label(self.line.split(" ")[0]) is not None
+
+
+@dataclass(frozen=True, slots=True)
+class Lecture:
+    """A parsed lecture file."""
+
+    name: str
+    title: str
+    minutes: int
+    parts: tuple[Part, ...]
+    text: str
+    """The file's contents."""
+
+
+def latest_question(parts: Sequence[Part], position: int) -> QuestionPart | None:
+    """Return the last question at or before a position."""
+    return next((part for part in parts[position::-1] if isinstance(part, QuestionPart)), None)

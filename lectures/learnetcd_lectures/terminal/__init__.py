@@ -1,0 +1,1 @@
+"""The lecture and its notes in a terminal."""
