@@ -45,7 +45,7 @@ def build_view_state(controller: Controller) -> ViewState:
         explanation=controller.explanation,
         source=_source_of(controller, narration),
         card=controller.card,
-        watched=_format_watch_expression(controller),
+        watched=format_watch_expression(controller),
         cluster_mode=controller.cluster_mode,
         member=controller.member,
         selected=controller.selected,
@@ -67,7 +67,7 @@ def _first_narrated_step(controller: Controller, current_step: int) -> int:
     return max(1, earliest - NARRATION_STEPS)
 
 
-def _format_watch_expression(controller: Controller) -> str:
+def format_watch_expression(controller: Controller) -> str:
     """Format the watched expression and its value: `S1.term > 3 = False`."""
     if not controller.expression:
         return ""

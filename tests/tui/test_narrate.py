@@ -99,7 +99,7 @@ def test_an_unknown_scene_gets_a_suggestion():
 def test_pane_contents_are_available_in_narration_mode():
     output = narration_output("P x=1", "n", "k", "d", "b", "h", "i", scene="cut-leader")
     for expected in (
-        "S1: revision ",
+        "S1's store: revision ",
         "wal/0000000000000000-0000000000000000.wal",
         "GET /raft/stream/",
         "curl -X POST http://S1:2379/v3/kv/put",

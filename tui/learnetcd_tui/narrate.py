@@ -14,24 +14,27 @@ event, and finishes each response before reading the next line.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator
 from string import ascii_uppercase
 
 from learnetcd.controller import display
 from learnetcd.controller.controller import ACTIONS, Controller
-from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
+from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label
 from learnetcd.controller.lists import LISTS
 from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
 from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.figures.symbols import proxy_text, with_citation
 from learnetcd.session.views import ClusterView
+from learnetcd.text import printable
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 QUIT_COMMANDS = ("q", "quit")
-PANE = (100, 60)
-"""The size, in columns and lines, at which panes are printed."""
-REMOVE_BORDERS = str.maketrans("", "", "─▓╌")
+PAGES = {"k": "store", "d": "disk", "b": "wire", "h": "http", "i": "tasks"}
+"""The page of the tabs that each key prints."""
+PAGE_WIDTH = 120
+PADDING = re.compile(" {3,}")
 RUN_MS = 1000
 """How long `space` runs, in milliseconds of cluster time."""
 
@@ -94,8 +97,7 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
     elif key.action == "safety":
         print_invariants(controller, emit)
     elif key.action == "show":
-        for name in panes_of(key.argument, before.api):
-            print_pane(controller, name, emit)
+        print_page(controller, PAGES[key.label], emit)
     elif key.action == "run":
         controller.session.advance(RUN_MS)
     elif key.action in ACTIONS:
@@ -164,15 +166,16 @@ def print_keys(emit: Callable[[str], None]) -> None:
                 emit(f"  {key.label}: {key.help}{prompt}")
 
 
-def print_pane(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
-    """Print a pane's contents line by line, without its borders."""
-    from learnetcd_tui.contents import CONTENTS  # a slow import that is rarely needed
-    from learnetcd_tui.picture import Picture
+def print_page(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
+    """Print a page of the TUI's tabs, without its alignment and rules."""
+    from learnetcd_tui.tabs import Subject, catalog  # a slow import that is rarely needed
 
-    picture = Picture.of(controller.view_state())
-    for line in CONTENTS[name].draw(picture, *PANE):
-        if text := line.text.translate(REMOVE_BORDERS).strip():
-            emit(text)
+    stage = controller.stage
+    subject = Subject(stage, stage.view(), controller.member, controller)
+    page = catalog.draw(name, subject, PAGE_WIDTH)
+    for text in (printable(page.heading), *(line.text for line in page.lines)):
+        if words := PADDING.sub("  ", text).strip("─ "):
+            emit(words)
 
 
 def print_invariants(controller: Controller, emit: Callable[[str], None]) -> None:

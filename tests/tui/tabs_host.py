@@ -1,0 +1,50 @@
+"""The pane of tabs by itself, wired to a controller as the application does it."""
+
+from learnetcd_tui.tabs import DetailsPane, Subject, catalog
+from learnetcd_tui.terminal_app import TerminalApp
+
+
+def subject_of(controller):
+    stage = controller.stage
+    return Subject(stage, stage.view(), controller.member, controller, controller.explanation)
+
+
+def page_text(name, subject, width=100):
+    """The words of a page, in one line."""
+    page = catalog.draw(name, subject, width)
+    return " ".join(" ".join([page.heading, *(line.text for line in page.lines)]).split())
+
+
+class Host(TerminalApp):
+    AUTO_FOCUS = None
+    BINDINGS = (("right", "next"), ("j", "enter_pane"))
+
+    def __init__(self, subject, tab):
+        super().__init__()
+        self.subject = subject
+        self.tab = tab
+        self.pane = DetailsPane()
+        self.activated = []
+
+    def on_mount(self):
+        self.mount(self.pane)
+        self.pane.open(self.tab)
+        self.pane.show(self.subject)
+
+    def action_next(self):
+        self.subject.run.next()
+        self.pane.show(subject_of(self.subject.controller))
+
+    def action_enter_pane(self):
+        self.pane.focus_content()
+
+    def on_details_pane_selected(self, event):
+        controller = self.subject.controller
+        if event.target.kind == "choice":
+            controller.cursor = event.target.index
+        else:
+            controller.select(event.target)
+        self.pane.show(subject_of(controller))
+
+    def on_details_pane_activated(self, event):
+        self.activated.append(event.target)

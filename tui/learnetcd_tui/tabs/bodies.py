@@ -1,0 +1,101 @@
+"""The two widgets that show a page's lines: as text to read and copy, or as rows to select."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import groupby
+from typing import ClassVar
+
+from textual import events
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import ScrollableContainer
+from textual.widgets import OptionList, Static
+from textual.widgets.option_list import Option
+
+from learnetcd_tui.canvas import Line, Target
+from learnetcd_tui.drawing import to_text
+from learnetcd_tui.tabs.page import target_of
+
+
+class TextBody(ScrollableContainer, inherit_bindings=False):
+    """Text that scrolls in both directions. The left and right arrows are left to the run."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("up", "scroll_up", show=False),
+        Binding("down", "scroll_down", show=False),
+        Binding("pageup", "page_up", show=False),
+        Binding("pagedown", "page_down", show=False),
+        Binding("home", "scroll_home", show=False),
+        Binding("end", "scroll_end", show=False),
+        Binding("shift+left", "page_left", show=False),
+        Binding("shift+right", "page_right", show=False),
+    ]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._text = Static(markup=False)
+
+    def compose(self) -> ComposeResult:
+        """Mount the text."""
+        yield self._text
+
+    def set_lines(self, lines: Sequence[Line], *, light: bool) -> None:
+        """Replace the text."""
+        self._text.update(to_text(lines, light=light))
+
+
+class Row(Option):
+    """The consecutive lines of one target. Lines without a target cannot be highlighted."""
+
+    def __init__(self, target: Target | None, lines: Sequence[Line], *, light: bool) -> None:
+        super().__init__(to_text(lines, light=light), disabled=target is None)
+        self.target = target
+
+
+class ListBody(OptionList, inherit_bindings=False):
+    """Rows, of which a click highlights one and a second click selects it."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("up", "move(-1)", show=False),
+        Binding("down", "move(1)", show=False),
+        Binding("pageup", "page_up", show=False),
+        Binding("pagedown", "page_down", show=False),
+        Binding("home", "first", show=False),
+        Binding("end", "last", show=False),
+        Binding("enter", "select", show=False),
+    ]
+
+    def __init__(self) -> None:
+        super().__init__(markup=False)
+        self.targets: list[Target | None] = []
+        self.starts_at_end = False
+        """Whether the first arrow key highlights the last row, which is then the newest."""
+
+    def set_lines(self, lines: Sequence[Line], *, light: bool) -> None:
+        """Replace the rows, without scrolling."""
+        rows = [Row(target, [*row], light=light) for target, row in groupby(lines, target_of)]
+        self.targets = [row.target for row in rows]
+        position = self.scroll_y
+        self.set_options(rows)
+        self.scroll_to(y=position, animate=False, immediate=True)
+
+    def action_move(self, by: int) -> None:
+        """Highlight the adjacent row. Beyond the first and the last one, scroll the text."""
+        indexes = [index for index, target in enumerate(self.targets) if target]
+        if self.highlighted is None:
+            self.highlighted = indexes[-1] if self.starts_at_end or by < 0 else indexes[0]
+        elif 0 <= (position := indexes.index(self.highlighted) + by) < len(indexes):
+            self.highlighted = indexes[position]
+        else:
+            self.scroll_relative(y=by, animate=False, immediate=True)
+
+    def on_click(self, event: events.Click) -> None:
+        """Only highlight a row on its first click, unless it merely opens a section."""
+        index = event.style.meta.get("option")
+        if index is None or index == self.highlighted:
+            return
+        target = self.targets[index]
+        if target is not None and target.kind != "section":
+            event.prevent_default()
+            self.highlighted = index

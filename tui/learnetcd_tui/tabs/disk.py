@@ -1,0 +1,113 @@
+"""Disk: the records of a member's WAL in words, and how far they are synced.
+
+    ✓ term 1, vote S2
+    ✓ entry 1 (term 1): x=1          just synced
+    ── fsync: a crash keeps what is above ──────
+    ○ entry 2 (term 1): y=2       not synced yet
+
+A record's bytes are a page of their own.
+"""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd.figures.symbols import after_crash_text
+from learnetcd.session.views import MemberView, RecordView
+from learnetcd.stage.model import Frame
+from learnetcd.text import count
+from learnetcd_tui.canvas import Line, Target
+from learnetcd_tui.dump import hex_dump
+from learnetcd_tui.tabs.page import Page, item, prose, subheading, with_note
+from learnetcd_tui.tabs.subject import Subject
+
+MAX_RECORDS = 100
+ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
+SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
+
+
+def draw(subject: Subject, width: int) -> Page:
+    """The records from oldest to newest, what a crash would leave, and the files."""
+    member = subject.member_view
+    records = member.records(MAX_RECORDS)
+    just_synced = _just_synced(subject)
+    lines: list[Line] = []
+    for record in records:
+        if record.synced:
+            note = "just synced" if _entry_id(record) in just_synced else ""
+            style = "strong" if note else ""
+            text = _in_words(record)
+            row = item("✓ ", text, width, style, _target(member, record), label_style="good")
+            lines += with_note(row, note, width, "committed")
+    if not lines:
+        lines.append(Line("  nothing is synced yet", "dim"))
+    lines.append(Line("── fsync: a crash keeps what is above ".ljust(width, "─"), "durable"))
+    unsynced = [record for record in records if not record.synced] or _buffered_records(member)
+    for record in unsynced:
+        row = item("○ ", _in_words(record), width, "warn", _target(member, record))
+        lines += with_note(row, "written, not synced", width, "warn")
+    if not unsynced:
+        lines.append(Line("  no record is waiting for an fsync", "dim"))
+    anchor = len(lines) - 1
+    lines.append(Line())
+    outcome = after_crash_text(member)
+    lines += prose(f"{outcome[0].upper()}{outcome[1:]}.", width)
+    if files := member.files():
+        lines += subheading("Files")
+    for file in files:
+        lines += with_note(prose(file.name, width), file.about, width)
+    return Page(f"{member.name}'s write-ahead log (WAL)", lines, anchor)
+
+
+def draw_record(subject: Subject, width: int) -> Page:
+    """The bytes of the selected record, field by field."""
+    member = subject.member_view
+    for record in member.records(MAX_RECORDS):
+        if record.data and _target(member, record) == subject.selected:
+            place = "" if record.offset is None else f" at offset {record.offset:#x}"
+            size = count(len(record.data), "byte")
+            heading = f"Record {record.number} of {member.name}'s WAL: {size}{place}"
+            return Page(heading, prose(_in_words(record), width) + hex_dump(record.pieces(), width))
+    return Page("", prose(f"{member.name}'s WAL does not have the selected record.", width, "dim"))
+
+
+def _target(member: MemberView, record: RecordView) -> Target | None:
+    """An attached server does not report its records' bytes, so they cannot be opened."""
+    return Target("record", member.id, record.number) if record.data else None
+
+
+def _in_words(record: RecordView) -> str:
+    if entry := ENTRY.fullmatch(record.text):
+        return entry.expand(r"entry \1 (term \2): \3")
+    if snapshot := SNAPSHOT.fullmatch(record.text):
+        return snapshot.expand(r"snapshot up to entry \1 (term \2)")
+    return record.text
+
+
+def _entry_id(record: RecordView) -> tuple[int, int] | None:
+    """The index and the term, if the record is an entry."""
+    entry = ENTRY.fullmatch(record.text)
+    return (int(entry[1]), int(entry[2])) if entry else None
+
+
+def _just_synced(subject: Subject) -> set[tuple[int, int]]:
+    """The index and term of each entry that has become durable in the beat."""
+
+    def durable_entries(frame: Frame) -> set[tuple[int, int]]:
+        logs = (member.log for member in frame.members if member.id == subject.member)
+        return {(tile.index, tile.term) for tile in next(logs, ()) if tile.state != "memory"}
+
+    beat = subject.view.beat
+    return durable_entries(beat.after) - durable_entries(beat.before)
+
+
+def _buffered_records(member: MemberView) -> list[RecordView]:
+    """A real member buffers its records until the fsync, so they are not in its file yet."""
+    if not (member.alive and member.unsynced_records):
+        return []
+    first = max(member.durable_index, member.last_index - MAX_RECORDS) + 1
+    entries = member.entries(first, member.last_index)
+    texts = [f"entry {entry.index}@{entry.term} {entry.text}" for entry in entries]
+    if member.unsynced_records > len(texts):
+        texts.append("term, vote and commit index")
+    return [RecordView(text, synced=False) for text in texts]

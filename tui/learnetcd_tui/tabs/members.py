@@ -1,0 +1,146 @@
+"""The sections about members: their Raft state, one member's log and tasks, and the proxy."""
+
+from __future__ import annotations
+
+from learnetcd.figures.symbols import after_crash_text, role_label, timer_text, votes_text
+from learnetcd.session.views import Mark, MemberView, PeerView
+from learnetcd.text import count
+from learnetcd_tui.canvas import Line, Target
+from learnetcd_tui.tabs.page import Page, item, prose, subheading, with_note
+from learnetcd_tui.tabs.subject import Subject
+
+MAX_ENTRIES = 100
+"""How many entries are listed before the last one or the selected one, and after the latter."""
+ACCURATE_CLOCK_RATE = 1000
+VOTES = {True: "yes", False: "no", None: "no response"}
+MARKS = {
+    Mark.STORED: ("in memory", "warn"),
+    Mark.DURABLE: ("on disk", "durable"),
+    Mark.COMMITTED: ("committed", "good"),
+    Mark.APPLIED: ("applied", "good"),
+}
+NO_TASKS = (
+    "A simulated member has no tasks: the simulator calls it as a function, with one input at a "
+    "time. To see real members' tasks, run learnetcd tui --live."
+)
+
+
+def draw_members(subject: Subject, width: int) -> Page:
+    """Each member's role, vote, timer and indexes, and what it knows about the others."""
+    lines: list[Line] = []
+    for member in subject.cluster.members:
+        if lines:
+            lines.append(Line())
+        lines += _member_lines(subject, member, width)
+    return Page("Members", lines)
+
+
+def _member_lines(subject: Subject, member: MemberView, width: int) -> list[Line]:
+    target = Target("member", member.id)
+    lines = prose(f"{member.name}: {role_label(member)}", width, "strong", target)
+    for text in _knowledge(subject, member):
+        lines += item("  ", text, width, "", target)
+    for text in _anomalies(member):
+        lines += item("  ", text, width, "warn", target)
+    vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
+    lines += item("  ", f"term {member.term}", width, "", Target("term", member.id, member.term))
+    lines += item("  ", vote, width, "", Target("vote", member.id))
+    return lines + item("  ", timer_text(member), width, "timer", Target("timer", member.id))
+
+
+def _knowledge(subject: Subject, member: MemberView) -> list[str]:
+    if not member.alive:
+        return [after_crash_text(member)]
+    texts = [
+        f"last index {member.last_index}, commit {member.commit_index}, "
+        f"applied {member.applied_index}"
+    ]
+    if member.snapshot_index:
+        texts.append(f"snapshot up to entry {member.snapshot_index}")
+    if member.votes:
+        tally = (f"{subject.name_of(voter)} {VOTES[vote]}" for voter, vote in member.votes)
+        texts.append(f"{votes_text(member)}: {', '.join(tally)}")
+    elif member.role == "leader":
+        texts += [_peer_text(subject, peer) for peer in member.peers]
+    elif member.leader:
+        texts.append(f"follows {subject.name_of(member.leader)}")
+    else:
+        texts.append("knows no leader")
+    return texts
+
+
+def _peer_text(subject: Subject, peer: PeerView) -> str:
+    text = f"{subject.name_of(peer.member)}: match {peer.match_index}, next {peer.next_index}"
+    if peer.mode != "replicate":
+        text += f", {peer.mode}"
+    return f"{text}, paused" if peer.paused else text
+
+
+def _anomalies(member: MemberView) -> list[str]:
+    texts = []
+    if member.clock_rate != ACCURATE_CLOCK_RATE:
+        texts.append(f"clock ×{member.clock_rate / ACCURATE_CLOCK_RATE:g}")
+    if member.own_parts:
+        texts.append(f"runs your {', '.join(member.own_parts)}")
+    if member.unsynced_records:
+        texts.append(f"{count(member.unsynced_records, 'record')} not synced yet")
+    return texts
+
+
+def draw_log(subject: Subject, width: int) -> Page:
+    """The member's entries, each with how far it has come."""
+    member = subject.member_view
+    middle = member.last_index
+    if subject.selected is not None and subject.selected.kind == "entry":
+        middle = min(middle, subject.selected.index)
+    lines = []
+    if member.first_index > 1:
+        lines += prose(f"A snapshot replaces entries 1 to {member.first_index - 1}.", width, "dim")
+    last = min(member.last_index, middle + MAX_ENTRIES)
+    for entry in member.entries(max(1, middle - MAX_ENTRIES), last):
+        state, style = MARKS[entry.mark]
+        if entry.conflicts:
+            state = "will be overwritten"
+            style = "conflict"
+        target = Target("entry", member.id, entry.index)
+        row = item(f"{entry.index:>3} term {entry.term}  ", entry.text, width, "", target)
+        lines += with_note(row, state, width, style)
+    lines = lines or [Line("no entries yet", "dim")]
+    return Page(f"{member.name}'s Raft log", lines, anchor=len(lines) - 1)
+
+
+def draw_tasks(subject: Subject, width: int) -> Page:
+    """A real member's tree of tasks, after the inputs that wait at its gates for the next step."""
+    member = subject.member_view
+    work = member.work()
+    if not work.tasks:
+        text = NO_TASKS if member.alive else f"{member.name} is down, so it has no tasks."
+        if subject.cluster.is_part:
+            text = f"{member.name} runs in another process, so its tasks are not visible from here."
+        return Page("Tasks", prose(text, width, "dim"))
+    lines = []
+    for gate, about in work.gates:
+        lines += item(f"held at {gate}: ", about, width, label_style="key")
+    for task in work.tasks:
+        line = Line().cell("  " * task.depth + task.name, 28).add(" ")
+        line.cell(task.waits_for, 28, "timer").add(" ")
+        lines.append(line.add(f"{task.where}  {task.line}", "dim"))
+    return Page(f"{member.name}'s tasks, and what each is waiting for", lines)
+
+
+def draw_proxy(subject: Subject, width: int) -> Page:
+    """The proxy's endpoints, those that it skips, and its pending requests."""
+    proxy = subject.cluster.proxy
+    if proxy is None:
+        return Page("Proxy", prose("There is no proxy in this run.", width, "dim"))
+    target = Target("proxy")
+    endpoints = f"tries {', '.join(proxy.endpoints)}" if proxy.endpoints else "has no endpoints"
+    lines = prose(endpoints, width, "", target)
+    for name, reason in proxy.avoided:
+        lines += prose(f"skips {name}: {reason}", width, "warn", target)
+    lines += subheading("Requests in progress")
+    for request, name in proxy.under_way:
+        lines += prose(f"{request} → {name}" if name else request, width)
+    if not proxy.under_way:
+        lines.append(Line("none", "dim"))
+    return Page(f"Proxy at {proxy.url}", lines)

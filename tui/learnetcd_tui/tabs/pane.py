@@ -1,0 +1,279 @@
+"""The pane: a row of tabs, and the one page that is open. No other page is computed."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import ClassVar
+
+from rich.text import Text
+from textual import events
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.content import Content
+from textual.message import Message
+from textual.widget import Widget
+from textual.widgets import OptionList, Static, Tab, Tabs
+
+from learnetcd.text import printable
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.tabs import catalog
+from learnetcd_tui.tabs.bodies import ListBody, TextBody
+from learnetcd_tui.tabs.catalog import SECTIONS, TABS
+from learnetcd_tui.tabs.page import Page, target_of
+from learnetcd_tui.tabs.subject import Subject
+
+MARGINS = 2
+"""The columns to the left of a page, and of its scroll bar."""
+
+
+class DetailsPane(Widget):
+    """The tabs Why, Code, Store, Disk and More."""
+
+    DEFAULT_CSS = """
+    DetailsPane {
+        border: round $panel;
+        border-subtitle-color: $foreground 70%;
+        &:focus-within { border: round $primary; }
+        Tabs { height: 1; }
+        Underline { display: none; }
+        Tab { color: $foreground 70%; }
+        Tab.-active { color: $foreground; text-style: bold reverse; }
+        #heading { padding-left: 1; text-style: bold; max-height: 2; }
+        TextBody, ListBody, ListBody:focus {
+            height: 1fr;
+            max-height: 100%;
+            border: none;
+            padding: 0 0 0 1;
+            background: transparent;
+            background-tint: transparent;
+            scrollbar-size: 1 1;
+            text-wrap: nowrap;
+        }
+        TextBody Static { width: auto; }
+        ListBody > .option-list--option-disabled { color: $foreground; }
+        ListBody > .option-list--option-highlighted,
+        ListBody:focus > .option-list--option-highlighted {
+            color: $foreground;
+            background: $panel;
+            text-style: bold underline;
+        }
+    }
+    """
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("escape,backspace", "back", show=False)]
+
+    @dataclass
+    class Selected(Message):
+        """The user highlighted a row."""
+
+        target: Target
+
+    @dataclass
+    class Activated(Message):
+        """The user pressed Enter on a row, or clicked on it again."""
+
+        target: Target
+
+    class TabChanged(Message):
+        """The user opened another tab or section, so `wanted_width` may have changed."""
+
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
+        self.section = "why"
+        """The name of the open page: a tab, or a section of one."""
+        self._subject: Subject | None = None
+        self._tab_names = list(TABS[:-1])
+        self._tabs = Tabs(*(Tab(_label(name), id=name) for name in TABS))
+        self._tabs.can_focus = False
+        self._heading = Static(id="heading", markup=False)
+        self._text = TextBody()
+        self._list = ListBody()
+        self._list.display = False
+        self._shown: tuple[Page, bool] | None = None
+        """The page on the screen, and whether it has the light theme's colors."""
+        self._place: tuple[str, int, int] | None = None
+        """The section, the member and the step that the page was last scrolled for."""
+        self._came_from = "events"
+        """The row of More to highlight."""
+
+    def compose(self) -> ComposeResult:
+        """Mount the tabs, and the widgets that the pages share."""
+        yield from (self._tabs, self._heading, self._text, self._list)
+
+    # -- what the application uses -----------------------------------------------------------------
+
+    @property
+    def current(self) -> str:
+        """The name of the open tab."""
+        return self.section if self.section in self._tab_names else SECTIONS[self.section].parent
+
+    @property
+    def wanted_width(self) -> int:
+        """The columns that the open page needs. It does not change as the run moves."""
+        return SECTIONS[self.section].width
+
+    def show(self, subject: Subject) -> None:
+        """Describe this subject from now on."""
+        self._subject = subject
+        self._tab_names = catalog.tabs_of(subject)
+        self.open(self.section)
+
+    def open(self, name: str) -> None:
+        """Open a tab or a section, or Why if the run does not have it."""
+        has_session = self._subject is None or self._subject.controller is not None
+        if SECTIONS[self.section].parent == "more":
+            self._came_from = self.section
+        self.section = name if has_session or name in self._tab_names else "why"
+        self._redraw()
+
+    def focus_content(self) -> None:
+        """Give the page the focus."""
+        self.screen.set_focus(self._body)
+
+    def scroll_content(self, rows: int) -> None:
+        """Scroll the page; positive `rows` are down."""
+        self._body.scroll_relative(y=rows, animate=False, immediate=True)
+
+    # -- drawing -----------------------------------------------------------------------------------
+
+    @property
+    def _body(self) -> TextBody | ListBody:
+        return self._list if self._list.display else self._text
+
+    def _redraw(self) -> None:
+        subject = self._subject
+        if subject is None or not self.is_mounted:
+            return
+        for tab in self._tabs.query(Tab):
+            tab.display = tab.id in self._tab_names
+        with self._tabs.prevent(Tabs.TabActivated):
+            self._tabs.active = self.current
+        width = (self.size.width or self.wanted_width) - MARGINS
+        page = catalog.draw(self.section, subject, width)
+        previous_row = self._list.highlighted
+        with self._list.prevent(OptionList.OptionHighlighted):
+            self._set_page(page)
+            has_cursor = self._list.display and self._highlight(page, subject, previous_row)
+        place = (self.section, subject.member, subject.view.beat.last)
+        is_new_section = self._place is None or self._place[0] != self.section
+        if place != self._place and (is_new_section or page.anchor is not None):
+            self.call_after_refresh(self._reveal, page.anchor or 0, has_cursor)
+        self._place = place
+        self._show_keys()
+
+    def _set_page(self, page: Page) -> None:
+        light = not self.app.current_theme.dark
+        if (page, light) == self._shown:
+            return
+        self._shown = (page, light)
+        self._heading.display = bool(page.heading)
+        if self._heading.content != (heading := printable(page.heading)):
+            self._heading.update(heading)
+        had_focus = self._body.has_focus
+        self._list.display = any(map(target_of, page.lines))
+        self._text.display = not self._list.display
+        self._body.set_lines(page.lines, light=light)
+        self._list.starts_at_end = self.section in ("disk", "events", "clients", "log")
+        if had_focus:
+            self.focus_content()
+
+    def _highlight(self, page: Page, subject: Subject, previous_row: int | None) -> bool:
+        """Highlight the row of the selection, and return whether there is one."""
+        targets = self._list.targets
+        cursor = page.cursor or subject.selected
+        if self.section == "more":
+            cursor = Target("section", name=self._came_from)
+        row = None
+        if cursor is not None and cursor in targets:
+            row = targets.index(cursor)
+            if previous_row is not None and targets[previous_row : previous_row + 1] == [cursor]:
+                row = previous_row  # the keys of one transaction share their revision
+        self._list.highlighted = row
+        return row is not None
+
+    def _reveal(self, line: int, has_cursor: bool) -> None:
+        """Show the highlighted row, or else put a line three quarters of the way down."""
+        if has_cursor:
+            self._list.scroll_to_highlight()
+            return
+        height = self._body.scrollable_content_region.height
+        top = 0 if line < height - 1 else line - height * 3 // 4
+        self._body.scroll_to(0, top, animate=False, immediate=True)
+
+    def _show_keys(self) -> None:
+        """Say in the border which keys work here."""
+        section = SECTIONS[self.section]
+        if not self._body.has_focus:
+            keys = ["j: select a row" if self._list.display else "j: scroll"]
+        elif self._list.display:
+            keys = ["↑↓", f"Enter: {section.enter}"]
+        else:
+            keys = ["↑↓: scroll"]
+        if self._body.has_focus:
+            keys.append("Esc: back" if self.section != self.current else "j: leave")
+        if self.border_subtitle != (text := "  ".join(keys)):
+            self.border_subtitle = Text(text)
+
+    def on_resize(self) -> None:
+        """Wrap for the new width."""
+        self._place = None
+        self._redraw()
+
+    def on_descendant_focus(self) -> None:
+        """Update the keys."""
+        self._show_keys()
+
+    def on_descendant_blur(self) -> None:
+        """Update the keys."""
+        self._show_keys()
+
+    # -- input -------------------------------------------------------------------------------------
+
+    def on_tabs_tab_activated(self, event: Tabs.TabActivated) -> None:
+        """Keep the first tab, which `Tabs` activates when it is mounted, from replacing ours."""
+        event.stop()
+        self._redraw()
+
+    def on_click(self, event: events.Click) -> None:
+        """Open the tab under the pointer, also if one of its sections is open."""
+        widget, _ = self.screen.get_widget_at(*event.screen_offset)
+        if isinstance(widget, Tab) and widget.id:
+            self._go_to(widget.id)
+
+    def on_option_list_option_highlighted(self, event: OptionList.OptionHighlighted) -> None:
+        """Report the selection."""
+        event.stop()
+        target = getattr(event.option, "target", None)
+        if target is not None and target.kind == "section":
+            self._came_from = target.name
+        elif target is not None:
+            self.post_message(self.Selected(target))
+
+    def on_option_list_option_selected(self, event: OptionList.OptionSelected) -> None:
+        """Open a section or a record's bytes, and leave anything else to the application."""
+        event.stop()
+        target = getattr(event.option, "target", None)
+        if target is None:
+            return
+        if target.kind == "section":
+            self._go_to(target.name)
+        elif target.kind == "record":
+            self._go_to("record")
+        else:
+            self.post_message(self.Activated(target))
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """In a tab itself, Esc belongs to the application."""
+        return action != "back" or self.section != self.current
+
+    def action_back(self) -> None:
+        """Return from a section to its tab."""
+        self._go_to(self.current)
+
+    def _go_to(self, name: str) -> None:
+        self.open(name)
+        self.post_message(self.TabChanged())
+
+
+def _label(name: str) -> Content:
+    section = SECTIONS[name]
+    return Content.assemble((section.key, "bold $accent"), " ", section.title)
