@@ -1,0 +1,14 @@
+"""Dialogs: the lists, texts and editors that open in front of the screen.
+
+A dialog only returns what the user chose. `Dialogs` opens it, and then tells the application.
+
+Modules, in reading order: `dialog`, `picker`, `list_dialog`, `text_dialog`, `host`, `dialogs`; then
+one for each subject: `menu`, `places`, `course`, `glossary`, `comparison`, `table`, `help`.
+"""
+
+from learnetcd_tui.dialogs.dialogs import Dialogs
+from learnetcd_tui.dialogs.help import show_help
+from learnetcd_tui.dialogs.host import Host
+from learnetcd_tui.dialogs.list_dialog import ListDialog
+
+__all__ = ["Dialogs", "Host", "ListDialog", "show_help"]

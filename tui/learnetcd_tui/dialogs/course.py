@@ -1,0 +1,102 @@
+"""The lists of scenes and lessons, which also search the course as `learnetcd lesson search` does.
+
+    › quorum loss     4 Losing the quorum         Without a majority, ...
+                      glossary: quorum            A majority of the voting members ...
+
+The lessons supply the search, and build their index when the first word is typed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.lists import Row, scene_rows
+from learnetcd.controller.start_here import START_HERE
+from learnetcd.search import normalize, search
+from learnetcd.simulator.language.library import INCIDENTS, load_scene
+from learnetcd_tui.dialogs.list_dialog import ListDialog
+from learnetcd_tui.guide import CourseSearch, SearchResult
+
+MIN_QUERY_LENGTH = 2
+RESULT_NAME_WIDTH = 34
+
+LESSONS = "lessons"
+OWN_CLUSTER = "own cluster"
+TOUR = "tour"
+ON_CALL = "on call"
+OTHER_SIZE = "other size"
+YOUR_LOGS = "your logs"
+
+START_ROWS = START_HERE | {
+    "v3-lock-lost": "A paused client loses its lock, and cannot write.",
+    "v3-watch-compacted": "A watch asks for history that has been compacted.",
+    LESSONS: "Chapters with questions and exercises, next to a cluster.",
+    OWN_CLUSTER: "Three members that do nothing until you press a key.",
+    TOUR: "An election, a write and a crash, in two minutes.",
+    ON_CALL: "Repair a broken cluster at the prompt.",
+    OTHER_SIZE: "A new cluster of 1 to 7 members.",
+    YOUR_LOGS: "Type a table of logs. Is it possible? Who can win?",
+}
+
+
+class CourseDialog(ListDialog):
+    """A list, with the sections, scenes and terms of the course that match the typed text."""
+
+    def __init__(
+        self,
+        title: str,
+        rows: Sequence[Row],
+        search_course: CourseSearch,
+        unlisted_rows: Sequence[Row] = (),
+    ) -> None:
+        """Only a search finds the `unlisted_rows`."""
+        super().__init__(title, rows)
+        self.field.placeholder = "type words or an etcd error to search the course"
+        self.search_course = search_course
+        listed = {row.name for row in rows}
+        self.all_rows = [*rows, *(row for row in unlisted_rows if row.name not in listed)]
+        self.is_about_everything = bool(unlisted_rows)
+        self.results: dict[str, SearchResult] = {}
+
+    def find(self, typed: str) -> Sequence[Row]:
+        """Return the list's own matches and the course's, without duplicates."""
+        if not typed:
+            return self.rows
+        found = self.search_course(typed) if len(typed) >= MIN_QUERY_LENGTH else ()
+        self.results = {result.name: result for result in found}
+        own = search(typed, self.all_rows, lambda row: f"{row.text} {row.group}")
+        first = own
+        if self.is_about_everything:  # a section explains more than a scene that has the word
+            first = [row for row in own if normalize(row.name).startswith(normalize(typed))]
+        rows: dict[str, Row] = {}
+        for row in (*first, *(Row(result.name, "", result.text) for result in found), *own):
+            rows.setdefault(row.name, row)
+        return list(rows.values())
+
+    def fill(self) -> None:
+        """Make room for the results, however short the list is."""
+        super().fill()
+        if self.typed:
+            self.frame.styles.height = "100%"
+
+    def name_width(self) -> int:
+        """Keep the column steady while the results change."""
+        return RESULT_NAME_WIDTH if self.typed else super().name_width()
+
+    def result_named(self, name: str) -> SearchResult | None:
+        """Return the course's result of this name, or None for a row of the list."""
+        return None if any(row.name == name for row in self.all_rows) else self.results[name]
+
+
+def start_dialog(controller: Controller, search_course: CourseSearch) -> CourseDialog:
+    """List the ways to begin. A search also finds all other scenes, and the incidents."""
+    scenes = scene_rows(controller)
+    keywords = {row.name: row.keywords for row in scenes}
+    rows = [
+        Row(name, "", text, keywords=keywords.get(name, ())) for name, text in START_ROWS.items()
+    ]
+    incidents = [
+        Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
+    ]
+    return CourseDialog("Scenes and lessons", rows, search_course, [*scenes, *incidents])

@@ -1,0 +1,79 @@
+"""The frame that all dialogs share: a title above, the keys below, and Esc to close it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import ClassVar, TypeVar
+
+from rich.text import Text
+from textual import events
+from textual.binding import Binding, BindingType
+from textual.containers import Vertical
+from textual.content import Content
+from textual.screen import ModalScreen
+from textual.widget import Widget
+
+from learnetcd.text import printable
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.drawing import to_text
+
+Result = TypeVar("Result")
+
+FRAME_COLUMNS = 6
+"""What the border, the padding and a scroll bar take of a dialog's width."""
+
+
+class Dialog(ModalScreen[Result | None]):
+    """A frame in the middle of the screen. Its result is None if the user closes it."""
+
+    DEFAULT_CSS = """
+    Dialog {
+        align: center middle;
+        background: $background 70%;
+        & > #frame {
+            height: auto;
+            max-height: 100%;
+            padding: 0 1;
+            background: $background;
+            border: round $primary;
+            border-title-color: $foreground;
+            border-title-style: bold;
+            border-subtitle-color: $accent;
+            border-subtitle-align: left;
+        }
+        * { scrollbar-size-vertical: 1; }
+    }
+    """
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("escape", "dismiss")]
+
+    def __init__(self, title: str, hint: str, max_width: int = 100) -> None:
+        super().__init__()
+        self.frame = Vertical(id="frame")
+        self.frame.styles.max_width = max_width
+        self.frame.border_title = Content(printable(title))
+        self.max_width = max_width
+        self.show_hint(hint)
+
+    @property
+    def text_width(self) -> int:
+        """The columns that are left for the content."""
+        return max(20, min(self.max_width, self.app.size.width) - FRAME_COLUMNS)
+
+    def show_hint(self, hint: str) -> None:
+        """Say which keys work."""
+        self.frame.border_subtitle = Content(printable(f"{hint}   Esc close".strip()))
+
+    def styled(self, lines: Iterable[Line]) -> Text:
+        """Give lines the colors of the theme."""
+        return to_text(lines, light=not self.app.current_theme.dark)
+
+    def on_click(self, event: events.Click) -> None:
+        """Close on a click outside the frame, or on the keys in its lower border."""
+        clicked: Widget | None = event.widget
+        is_on_keys = clicked is self.frame and event.screen_y == self.frame.region.bottom - 1
+        if self.is_active and (clicked is self or is_on_keys):
+            self.dismiss()
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Keep pasted text from the screen behind the dialog."""
+        event.stop()

@@ -1,0 +1,219 @@
+"""Opens each dialog, and acts on its result."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import Any
+
+from textual.app import App
+
+from learnetcd.controller.acts import file_export, membership
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.lists import LISTS, Row
+from learnetcd.controller.menu.cluster import QUOTA_ITEM
+from learnetcd.controller.menu.item import MenuItem
+from learnetcd.controller.target import Target
+from learnetcd.errors import UserError
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.simulator.language.library import INCIDENTS
+from learnetcd.simulator.log_tables.table import parse_table
+from learnetcd.stage.pictures.log_table import table_grid
+from learnetcd_tui.canvas import paragraph
+from learnetcd_tui.dialogs import course
+from learnetcd_tui.dialogs.comparison import comparison_text
+from learnetcd_tui.dialogs.dialog import Dialog, Result
+from learnetcd_tui.dialogs.glossary import find_examples, glossary_rows
+from learnetcd_tui.dialogs.host import Host
+from learnetcd_tui.dialogs.list_dialog import ListDialog
+from learnetcd_tui.dialogs.menu import Menu, MenuDialog
+from learnetcd_tui.dialogs.places import Place
+from learnetcd_tui.dialogs.table import Draft, TableDialog
+from learnetcd_tui.dialogs.text_dialog import TextDialog, wrap_lines
+from learnetcd_tui.guide import CourseSearch, Lesson
+
+DEFINITION_WIDTH = 76
+
+
+class Dialogs:
+    """The dialogs of one application."""
+
+    def __init__(
+        self,
+        app: App[Any],
+        controller: Controller,
+        host: Host,
+        lessons: Callable[[], Sequence[Lesson]],
+        search: CourseSearch,
+    ) -> None:
+        self.app = app
+        self.controller = controller
+        self.host = host
+        self.lessons = lessons
+        self.search = search
+        self.draft = Draft()
+
+    def _ask(self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
+        def handle_result(result: Result | None) -> None:
+            if result is not None:
+                then(result)
+
+        self.app.push_screen(dialog, handle_result)
+
+    def _notify(self, notice: str) -> None:
+        self.controller.notice = notice
+        self.host.redraw()
+
+    # --- the menu -------------------------------------------------------------------------------
+
+    def menu(self, filter_name: str = "") -> None:
+        """Offer what is possible now, or the part of it that one of the menu's `FILTERS` names."""
+        self.controller.pause()
+        title = LISTS[filter_name].title if filter_name else "Actions"
+        self._ask(MenuDialog(title, Menu(self.controller, filter_name)), self._perform_item)
+
+    def _perform_item(self, item: MenuItem) -> None:
+        if isinstance(item, Place):
+            self._go_to(item)
+        elif item.key is not None:
+            if not item.concerns(self.controller.member):
+                self.host.select(Target("member", member=item.member))
+            name, *_ = item.key.keys.split(",")
+            self.host.press(name)
+        elif item.command == membership.TWO_AT_ONCE:
+            self.host.perform("change_members", item.command)
+            if self.controller.session.view().scene == membership.SCENE:
+                _, safe_branch = membership.branch_names(self.controller)
+                self._compare_with(safe_branch)
+        elif item is QUOTA_ITEM:
+            self.host.open_scene(item.command)
+        elif item.command in DISK_FAULTS:
+            self.host.perform("fail_disk", item.command)
+        else:
+            self.host.run_command(item.command)
+
+    def _go_to(self, place: Place) -> None:
+        match place.kind:
+            case "tab":
+                self.host.open_tab(place.name)
+            case "picture":
+                self.host.show_picture(place.name)
+            case "scene":
+                self.host.open_scene(place.name)
+            case "export":
+                self._export(place.name)
+            case "profile":
+                self.host.perform("profile", place.name)
+
+    # --- the controller's lists -----------------------------------------------------------------
+
+    def choose(self, action: str) -> None:
+        """Show one of `LISTS`. Branches and text exports are previewed before they take effect."""
+        listed = LISTS[action]
+        rows = listed.rows(self.controller)
+        perform = partial(self.host.perform, listed.action)
+        if action == "scenes":
+            self._search_course(course.CourseDialog(listed.title, rows, self.search), perform)
+            return
+        previews = {"exports": self._export, "branches": self._compare_with}
+        dialog = ListDialog(listed.title, rows, allows_free_text=listed.allows_free_text)
+        self._ask(dialog, previews.get(action, perform))
+
+    def _export(self, name: str) -> None:
+        if not name.endswith(".txt"):
+            self.host.perform("export", name)
+            return
+        try:
+            step = self.controller.session.view().step
+            text = file_export.render_export(self.controller, name, step)
+        except UserError as error:
+            self._notify(str(error))
+            return
+        preview = TextDialog(name, partial(wrap_lines, text), "Enter write it to a file")
+        self._ask(preview, lambda _: self.host.perform("export", name))
+
+    def _compare_with(self, branch: str) -> None:
+        session = self.controller.session
+        current = session.view().branch
+        if branch == current:
+            self._notify(
+                f"You are on {branch}. "
+                "To start another branch, step back and take a different action."
+            )
+            return
+        draw = partial(comparison_text, session.full().compare(current, branch))
+        comparison = TextDialog("Side by side", draw, f"Enter switch to {branch}")
+        self._ask(comparison, lambda _: self.host.perform("branch", branch))
+
+    # --- scenes and lessons ---------------------------------------------------------------------
+
+    def start(self) -> None:
+        """Offer the first scenes, the lessons and the other ways to begin."""
+        self._search_course(course.start_dialog(self.controller, self.search), self._start_with)
+
+    def _start_with(self, name: str) -> None:
+        if name == course.LESSONS:
+            self._choose_lesson()
+        elif name in (course.TOUR, course.OWN_CLUSTER):
+            self.host.open_new_cluster(tour=name == course.TOUR)
+        elif name == course.ON_CALL:
+            self.host.open_scene(INCIDENTS[0])
+        elif name == course.OTHER_SIZE:
+            self.choose("sizes")
+        elif name == course.YOUR_LOGS:
+            self.table()
+        else:
+            self.host.open_scene(name)
+
+    def _choose_lesson(self) -> None:
+        lessons = {f"{lesson.number} {lesson.title}": lesson for lesson in self.lessons()}
+        rows = [Row(name, "", lesson.summary) for name, lesson in lessons.items()]
+        dialog = course.CourseDialog("Lessons", rows, self.search)
+        self._search_course(dialog, lambda name: self.host.open_lesson(lessons[name]))
+
+    def _search_course(self, dialog: course.CourseDialog, open_row: Callable[[str], None]) -> None:
+        def open_result(name: str) -> None:
+            result = dialog.result_named(name)
+            if result is None:
+                open_row(name)
+            elif result.lesson is not None:
+                self.host.open_lesson(result.lesson)
+            elif result.term:
+                draw = partial(paragraph, result.text)
+                self.app.push_screen(TextDialog(result.term, draw, max_width=DEFINITION_WIDTH))
+            else:
+                self.host.open_scene(name)
+
+        self._ask(dialog, open_result)
+
+    def glossary(self) -> None:
+        """Define each term. Enter goes to an example of it in this run, if there is one."""
+        examples = find_examples(self.controller.view_state())
+
+        def show_example(term: str) -> None:
+            if example := examples.get(term):
+                if example.target is not None:
+                    self.host.select(example.target)
+                if example.tab:
+                    self.host.open_tab(example.tab)
+
+        self._ask(ListDialog("Glossary", glossary_rows(examples)), show_example)
+
+    # --- a table of logs ------------------------------------------------------------------------
+
+    def table(self, pasted: str = "") -> None:
+        """Edit the table that was pasted, or else the last one."""
+        self._ask(TableDialog(self.draft, pasted), self._start_from_table)
+
+    def _start_from_table(self, text: str) -> None:
+        """Start the cluster, or return to the editor with the reason why it cannot exist."""
+        self.host.perform("logs", text)
+        problem = self.controller.notice
+        self._notify("")
+        if not self.controller.was_rejected:
+            return
+        grid = None
+        with suppress(UserError):  # the problem may be that the table cannot be read
+            grid = table_grid(parse_table(text))
+        self._ask(TableDialog(self.draft, problem=problem, grid=grid), self._start_from_table)

@@ -1,0 +1,137 @@
+"""The help: the essential keys and symbols on one screen, and all keys on request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import zip_longest
+from typing import Any
+
+from textual.app import App
+
+from learnetcd.controller.keys import GROUPS, KEYS
+from learnetcd_tui.canvas import Line, width_of, wrap
+from learnetcd_tui.dialogs.text_dialog import TextDialog
+
+KeyHelp = tuple[str, str]
+"""A key's label, and what it does."""
+
+ESSENTIAL_KEYS = (
+    ("→ ←", "step forward or back: one cause and its effect"),
+    ("/", "search everything that you can do or see"),
+    ("?", "explain what just happened; again, show its code"),
+    ("space", "play or pause"),
+    (".", "deliver one message, or fire the next timer"),
+    ("↑ ↓", "select a member or a message; Esc deselects"),
+    ("Enter X", "deliver or drop the selected message"),
+    ("P G", "put or get a key, as a client"),
+    ("$", "type etcdctl commands"),
+    ("K U", "crash a member (Shift-K), or restart it"),
+    ("C H", "partition the network, or heal it"),
+    ("z", "undo"),
+    ("Tab", "show another picture of the same step"),
+    ("I", "open or close the pane: why, code, store (k), disk (d)"),
+    ("s", "open a scene or a lesson"),
+    ("q", "quit"),
+)
+
+SYMBOLS = (
+    (
+        ("●──▶", "delivered"),
+        ("●╌╌▷", "under way"),
+        ("✕", "lost"),
+        ("♥", "heartbeat"),
+        ("t2", "term 2"),
+    ),
+    (
+        ("(x=1)", "in memory"),
+        ("x=1", "on disk"),
+        ("x=1 ✓", "committed"),
+        ("x=1 ✗", "to be overwritten"),
+    ),
+)
+
+SCREEN_KEYS: dict[str, list[KeyHelp]] = {
+    ".": [
+        ("→ ←", "step forward or back by a cause and its effect"),
+        (".", "deliver one message, or fire one timer"),
+    ],
+    "1": [("1 to 7", "select that member")],
+    **{str(number): [] for number in range(2, 8)},
+    "arrows": [("↑ ↓", "select a member or a message")],
+    "enter": [("Enter", "deliver the selected message")],
+    "tab": [("Tab", "show the next picture")],
+    "shift+tab": [("I", "open or close the pane")],
+    "j": [("j", "move the focus into or out of the pane")],
+    "?": [("?", "show why, then the code, then close the pane")],
+    "Esc": [("Esc", "close or deselect")],
+}
+"""What the TUI's help says instead of the key table, which other user interfaces share."""
+
+HELP_WIDTH = 80
+TWO_COLUMN_WIDTH = 100
+MIN_LABEL_WIDTH = 7
+
+
+def show_help(
+    app: App[Any], keys: Sequence[KeyHelp] | None = None, extra: Sequence[KeyHelp] = ()
+) -> None:
+    """Show the essential keys, or else `keys`. The `extra` ones come first."""
+
+    def draw(width: int) -> list[Line]:
+        lines = key_lines([*extra, *(ESSENTIAL_KEYS if keys is None else keys)], width)
+        if keys is None:
+            lines += [Line(), *map(_symbol_line, SYMBOLS)]
+        return lines
+
+    def show_all_keys(is_wanted: bool | None) -> None:
+        if is_wanted and keys is None:
+            app.push_screen(TextDialog("All keys", partial(all_keys, extra)))
+
+    hint = "Enter all keys" if keys is None else ""
+    app.push_screen(TextDialog("Keys", draw, hint, HELP_WIDTH), show_all_keys)
+
+
+def all_keys(extra: Sequence[KeyHelp], width: int) -> list[Line]:
+    """Draw each group of keys, in two columns if they fit."""
+    lines = key_lines(extra, width)
+    for group, title in GROUPS.items():
+        keys = list(_keys_of(group))
+        if lines:
+            lines.append(Line())
+        lines.append(Line(title, "title"))
+        if width < TWO_COLUMN_WIDTH:
+            lines += key_lines(keys, width)
+            continue
+        half = (len(keys) + 1) // 2
+        left = key_lines(keys[:half], width // 2 - 2)
+        right = key_lines(keys[half:], width // 2)
+        for first, second in zip_longest(left, right, fillvalue=Line()):
+            lines.append(Line().append(first).pad_to(width // 2).append(second))
+    return lines
+
+
+def _keys_of(group: str) -> Iterator[KeyHelp]:
+    for key in KEYS:
+        if key.group == group:
+            _, _, examples = key.prompt.partition(": ")
+            description = f"{key.help} ({examples})" if examples else key.help
+            yield from SCREEN_KEYS.get(key.label, [(key.label, description)])
+
+
+def key_lines(keys: Sequence[KeyHelp], width: int) -> list[Line]:
+    """Draw each label, with its description in a column of its own."""
+    indent = max([MIN_LABEL_WIDTH, *(width_of(label) for label, _ in keys)]) + 2
+    lines = []
+    for label, description in keys:
+        first, *others = wrap(description, max(10, width - indent)) or [""]
+        lines.append(Line(label, "key").pad_to(indent).add(first))
+        lines += [Line(" " * indent + other) for other in others]
+    return lines
+
+
+def _symbol_line(symbols: Sequence[tuple[str, str]]) -> Line:
+    line = Line()
+    for symbol, meaning in symbols:
+        line.add(symbol, "strong").add(f" {meaning}  ", "dim")
+    return line

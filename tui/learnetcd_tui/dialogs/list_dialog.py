@@ -1,0 +1,71 @@
+"""A list of rows, such as the profiles, the rules or the branches."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from textual.content import Content
+
+from learnetcd.controller.lists import Row
+from learnetcd.search import search
+from learnetcd.text import printable
+from learnetcd_tui.canvas import fit, width_of, wrap
+from learnetcd_tui.dialogs.picker import Picker
+
+FRAME_ROWS = 4
+"""The border, the search field and the gap below it."""
+
+
+class ListDialog(Picker[Row, str]):
+    """A list of names and descriptions. Its result is the selected name."""
+
+    def __init__(self, title: str, rows: Sequence[Row], *, allows_free_text: bool = False) -> None:
+        """If `allows_free_text`, the rows are examples, and Enter submits the typed text."""
+        placeholder = "type a command, or select one" if allows_free_text else "type to search"
+        super().__init__(title, "↑↓ move   Enter select", placeholder)
+        self.rows = rows
+        self.allows_free_text = allows_free_text
+        self.status_width = max((len(row.status) + 1 for row in rows if row.status), default=0)
+        self.longest_name = max((width_of(printable(row.name)) for row in rows), default=0)
+
+    def fill(self) -> None:
+        """Keep the frame's height while the list shrinks."""
+        super().fill()
+        if not self.typed:
+            lines = sum(str(option.prompt).count("\n") + 1 for option in self.options.options)
+            self.frame.styles.height = lines + FRAME_ROWS
+
+    def find(self, typed: str) -> Sequence[Row]:
+        """Return the rows that contain every typed word."""
+        return search(typed, self.rows, lambda row: f"{row.text} {row.group}")
+
+    def heading(self, item: Row) -> str:
+        """Return the row's group."""
+        return item.group
+
+    def label(self, item: Row) -> Content:
+        """Draw the status, the name, and the description in a column of its own."""
+        name_width = min(self.name_width(), self.text_width * 2 // 5)
+        head = f" {item.status:<{self.status_width}}{fit(printable(item.name), name_width)}  "
+        indent = width_of(head)
+        lines = wrap(printable(item.text), max(10, self.text_width - indent))
+        return Content.assemble((head, "bold"), ("\n" + " " * indent).join(lines))
+
+    def name_width(self) -> int:
+        """Return the width that the names need."""
+        return self.longest_name
+
+    def empty_message(self) -> str:
+        """Say what Enter does."""
+        return "Enter submits what you typed." if self.allows_free_text else "No matches."
+
+    def submit(self) -> None:
+        """Prefer free text to the highlighted example, unless the user moved to that."""
+        if self.allows_free_text and self.typed and not self.has_moved:
+            self.dismiss(self.typed)
+        else:
+            super().submit()
+
+    def pick(self, item: Row) -> None:
+        """Close with the row's name."""
+        self.dismiss(item.name)

@@ -1,0 +1,79 @@
+"""The menu's items that lead somewhere: tabs, pictures, scenes, exports and profiles."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.lists import export_rows, profile_rows, scene_rows
+from learnetcd.controller.menu.item import Group, MenuItem
+
+Kind = Literal["tab", "picture", "scene", "export", "profile"]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Place(MenuItem):
+    """An item that the application opens by name. Its `command` is only a key's label, if any."""
+
+    kind: Kind
+    name: str
+
+
+TABS = (
+    ("why", "?", "explain what just happened, or the selection", "why reason rule"),
+    ("code", "", "show the code that just ran", "source python line"),
+    ("store", "k", "show the store: keys, leases and watchers", "list value revision mvcc v2 v3"),
+    ("disk", "d", "show the disk: WAL records, bytes and files", "wal disk fsync sync durable"),
+    ("events", "", "show the events so far", "history story narration trace timeline"),
+    ("next", "", "show what can happen next", "choice step timer flight"),
+    ("clients", "", "show the clients", "request response"),
+    ("http", "h", "show a client's HTTP request and response", "curl grpc"),
+    ("wire", "b", "show the selected message's bytes", "wire protobuf hex"),
+    ("safety", "!", "show which invariants hold", "safety violation check"),
+    ("tasks", "i", "show a real member's tasks", "trio nursery"),
+    ("watched", "", "show the watched value", "expression"),
+    ("branches", "", "show the branches", "fork"),
+    ("proxy", "", "show the proxy", ""),
+)
+"""The name, key, description and keywords of each tab, and of each subject under More."""
+
+PICTURES = (
+    ("logs", "show the logs side by side", "compare log entry entries matchIndex nextIndex"),
+    ("raft", "show the messages as a sequence diagram", "raft space time picture"),
+)
+
+
+def view_places(controller: Controller) -> list[Place]:
+    """The tabs that have something to show in this kind of run, and the pictures."""
+    is_real = controller.session.is_live or controller.live_session is not None
+    places = [
+        Place(Group.VIEWS, key, text, f"{keywords} see view tab", kind="tab", name=name)
+        for name, key, text, keywords in TABS
+        if is_real or name not in ("tasks", "proxy")
+    ]
+    for name, text, keywords in PICTURES:
+        places.append(
+            Place(Group.VIEWS, "", text, f"{keywords} see view", kind="picture", name=name)
+        )
+    return places
+
+
+def library_places(controller: Controller) -> list[Place]:
+    """What other keys list, so that a search finds it too."""
+    places = []
+    for row in export_rows(controller):
+        text = f"export {row.name}: {row.text}"
+        places.append(_unlisted("export", row.name, text, row.name))
+    for row in profile_rows(controller):
+        if row.group == "profiles" and not (row.status or controller.session.is_live):
+            text = f"switch to the profile {row.name}: {row.text}"
+            places.append(_unlisted("profile", row.name, text, row.name))
+    for row in scene_rows(controller):
+        text = f"open the scene {row.name}: {row.text}"
+        places.append(_unlisted("scene", row.name, text, " ".join([row.name, *row.keywords])))
+    return places
+
+
+def _unlisted(kind: Kind, name: str, text: str, keywords: str) -> Place:
+    return Place(Group.VIEWS, "", text, keywords, kind=kind, name=name, is_listed=False)

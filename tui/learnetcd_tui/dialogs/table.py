@@ -1,0 +1,150 @@
+"""The editor for a table of logs, such as Figure 7 of the Raft paper."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import partial
+from typing import ClassVar
+
+from textual import events
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.content import Content
+from textual.widgets import Static, TextArea
+
+from learnetcd.simulator.log_tables.table import is_table
+from learnetcd.stage.log_grid import LogGrid
+from learnetcd.text import printable
+from learnetcd_tui.dialogs.dialog import Dialog
+from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.stage.log_grid import draw_log_grid
+
+INSTRUCTIONS = (
+    "Type or paste one row for each member, with the term of each entry, such as 1 1 2. "
+    "Write - for an empty log, and (down) after a member that is down."
+)
+EDITOR_ROWS = 8
+MAX_GRID_ROWS = 10
+"""With the editor and the problem, this much fits on 24 rows."""
+
+
+@dataclass
+class Draft:
+    """The text in the editor, which is kept for the next time that it opens."""
+
+    text: str = ""
+
+
+class TableEditor(TextArea):
+    """A text area in which a pasted table replaces one that was rejected."""
+
+    is_rejected = False
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Clean the text before `TextArea` inserts it."""
+        event.text = _printable_table(event.text)
+        if self.is_rejected and "\n" in event.text:
+            self.select_all()
+
+
+class TableDialog(Dialog[str]):
+    """Its result is the table. If the last one was rejected, it shows why."""
+
+    DEFAULT_CSS = """
+    TableDialog #instructions { color: $text-muted; margin-bottom: 1; }
+    TableDialog #problem { color: $warning; }
+    """
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("enter", "enter", priority=True),
+        Binding("tab", "space"),
+    ]
+
+    def __init__(
+        self, draft: Draft, pasted: str = "", *, problem: str = "", grid: LogGrid | None = None
+    ) -> None:
+        """`grid` is what could be read of a rejected table."""
+        super().__init__("Start from a table of logs", "")
+        self.draft = draft
+        self.problem = problem
+        self.grid = grid
+        self.starts_selected = not (pasted or problem)
+        if pasted:
+            draft.text = _printable_table(pasted)
+        self.editor = TableEditor(
+            draft.text, compact=True, soft_wrap=False, highlight_cursor_line=False
+        )
+        self.editor.is_rejected = bool(problem)
+        self.editor.cursor_blink = False
+        self.editor.styles.height = EDITOR_ROWS
+
+    def compose(self) -> ComposeResult:
+        """The instructions or the rejected logs, the problem, and the editor."""
+        with self.frame:
+            if self.grid is None:
+                yield Static(INSTRUCTIONS, id="instructions")
+            else:
+                drawing = Drawing()
+                drawing.styles.height = min(MAX_GRID_ROWS, 2 * len(self.grid.rows) + 2)
+                drawing.show(partial(draw_log_grid, self.grid))
+                yield drawing
+            if self.problem:
+                yield Static(Content(printable(self.problem)), id="problem")
+            yield self.editor
+
+    def on_mount(self) -> None:
+        """Select an earlier table, so that typing replaces it."""
+        self.editor.move_cursor(self.editor.document.end)
+        if self.starts_selected:
+            self.editor.select_all()
+        self._show_keys()
+
+    def on_text_area_changed(self, event: TextArea.Changed) -> None:
+        """Keep the draft."""
+        event.stop()
+        self.draft.text = self.editor.text
+        self._show_keys()
+
+    def on_text_area_selection_changed(self, event: TextArea.SelectionChanged) -> None:
+        """What Enter does depends on the cursor's row."""
+        event.stop()
+        self._show_keys()
+
+    def _show_keys(self) -> None:
+        if self.editor.text and self.editor.selected_text == self.editor.text:
+            self.show_hint("type a new table   ↑↓←→ edit this one   Enter start")
+        elif self._is_complete():
+            self.show_hint("Enter start")
+        else:
+            self.show_hint("Enter next row   Enter twice start")
+
+    def action_enter(self) -> None:
+        """Submit the table, or begin its next row."""
+        if self._is_complete():
+            self.dismiss(self.editor.text.strip("\n"))
+        else:
+            self.editor.move_cursor(self.editor.document.end)
+            self.editor.insert("\n")
+
+    def action_space(self) -> None:
+        """Tab separates cells, as in a spreadsheet."""
+        self.editor.insert(" ")
+
+    def _is_complete(self) -> bool:
+        text = self.editor.text
+        rows = text.split("\n")
+        if not text.strip():
+            return False
+        if self.editor.selected_text == text:
+            return True
+        if len(rows) == 1:  # one line may hold the whole table, with slashes between the logs
+            return "/" in text[:-1] or is_table(text)
+        row, _ = self.editor.cursor_location
+        return row < len(rows) - 1 or not rows[row].strip()
+
+
+def _printable_table(text: str) -> str:
+    """Tabs stay, because they separate the cells of a spreadsheet."""
+    rows = ["\t".join(map(printable, row.split("\t"))) for row in text.splitlines()]
+    if len(rows) > 1:
+        rows.append("")  # on an empty row, Enter submits the table
+    return "\n".join(rows)

@@ -1,0 +1,83 @@
+"""A text that scrolls, such as the help or the comparison of two branches."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Callable
+from typing import ClassVar
+
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import VerticalScroll
+from textual.widgets import Static
+
+from learnetcd.text import printable
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.dialogs.dialog import Dialog
+
+
+class TextDialog(Dialog[bool]):
+    """Its result is True if the user closes it with Enter."""
+
+    DEFAULT_CSS = """
+    TextDialog VerticalScroll { height: auto; }
+    TextDialog Static { text-wrap: nowrap; }
+    """
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("enter", "dismiss(True)"),
+        # B, the comma and the full stop are what a presentation clicker sends.
+        Binding("q,f1,B", "dismiss"),
+        Binding("comma", "turn_page(-1)"),
+        Binding("full_stop,space", "turn_page(1)"),
+    ]
+
+    def __init__(
+        self, title: str, draw: Callable[[int], list[Line]], hint: str = "", max_width: int = 136
+    ) -> None:
+        """Show the lines that `draw` returns for a width. `hint` says what Enter does."""
+        super().__init__(title, hint, max_width)
+        self.draw = draw
+        self.text = Static()
+        self.page = VerticalScroll(self.text)
+
+    def compose(self) -> ComposeResult:
+        """The text in its frame."""
+        with self.frame:
+            yield self.page
+
+    def on_mount(self) -> None:
+        """Bring a highlighted line into view, such as the first difference of two branches."""
+        lines = self._fill()
+        marked = next((y for y, line in enumerate(lines) if _is_highlighted(line)), 0)
+        height = self.app.size.height
+        if marked > height * 2 // 3:
+            self.page.scroll_to(y=marked - height // 3, animate=False)
+
+    def on_resize(self) -> None:
+        """Wrap the text for the new width."""
+        self._fill()
+
+    def _fill(self) -> list[Line]:
+        lines = self.draw(self.text_width)
+        self.text.update(self.styled(lines))
+        self.page.styles.max_height = max(1, self.app.size.height - 2)
+        return lines
+
+    def action_turn_page(self, by: int) -> None:
+        """Scroll by whole pages."""
+        self.page.scroll_relative(y=by * self.page.size.height, animate=False, immediate=True)
+
+
+def wrap_lines(text: str, width: int) -> list[Line]:
+    """Split a text into lines, wrapping long ones with a hanging indent."""
+    lines = []
+    for row in map(printable, text.splitlines()):
+        indent = " " * (len(row) - len(row.lstrip()) + 4)
+        lines += [
+            Line(part) for part in textwrap.wrap(row, width, subsequent_indent=indent) or [""]
+        ]
+    return lines
+
+
+def _is_highlighted(line: Line) -> bool:
+    return any(span.style == "focus" for span in line.spans)
