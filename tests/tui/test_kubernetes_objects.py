@@ -1,7 +1,6 @@
-"""The stage and Inspect show Kubernetes objects instead of their bytes."""
+"""The stage, the Store tab and the browser's Inspect show Kubernetes objects instead of their bytes."""
 
 import pytest
-from screen_helpers import play
 
 from learnetcd.controller.controller import Controller
 from learnetcd.core.kubernetes.keys import key_of
@@ -12,7 +11,7 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Submit
 from learnetcd.stage import Stage
 from learnetcd.widgets.v3_pane import v3_store
-from learnetcd_tui.app import Application
+from tests.tui.tabs_host import page_text, subject_of
 
 KEY = key_of("Secret", "default", "db")
 
@@ -40,14 +39,16 @@ def session():
 
 
 def test_the_store_panes_show_the_object_its_changes_and_its_writers(session):
-    screen = play(Application(Controller(session)), "j", "v", size=(200, 50))
+    subject = subject_of(Controller(session))
+    screen = page_text("store", subject)
     page = v3_store(session.view().members[0], None)
     for part in ("Secret default/db", "old → new", "kubectl-edit", "not encrypted"):
         assert part in screen
         assert part in page
     assert "resourceVersion 3" in page
-    assert "~Secret db" in screen
-    assert "*c1 watches" in screen
+    assert "update Secret default/db" in page_text("log", subject)
+    assert "c1 watches /registry/secrets/" in screen
+    assert "notified of 3" in screen
 
 
 def test_a_failed_comparison_is_a_conflict_on_the_stage(session):

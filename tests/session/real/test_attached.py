@@ -23,11 +23,13 @@ from learnetcd.session.session import StepSize
 from learnetcd.session.views import Mark
 from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
+from learnetcd_tui.tabs.catalog import SECTIONS
 from tests.certificates import pki
 from tests.ctl.running import run
 from tests.processes import OURS, Process, environment, free_ports, url_of
 from tests.server.monitored import samples_of
 from tests.tui.screen_helpers import play
+from tests.tui.tabs_host import page_text, subject_of
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
 pytestmark = pytest.mark.outside
@@ -408,6 +410,16 @@ def test_the_stage_shows_an_attached_server(server: Process):
             return any(tile.text == "staged=1" and tile.state == "committed" for tile in log)
 
         wait(session, is_shown_as_committed)
+        subject = subject_of(Controller(session))
+        pages = {name: page_text(name, subject) for name in SECTIONS}
+        assert "not visible from here" in pages["messages"]
+        assert "not visible from here" in pages["tasks"]
+        assert "cannot be checked here" in pages["safety"]
+        assert "not checked" in pages["more"]
+        assert "seed" not in pages["run"]
+        assert "staged = 1" in pages["store"]
+        assert "staged=1" in pages["disk"].partition("fsync")[0]
+        assert "def " in pages["code"]
         application = Application(Controller(session), stage=True)
         text = play(application, "right", "left", "K", "down", "P", "enter", "space", "escape")
         assert "LEADER" in text

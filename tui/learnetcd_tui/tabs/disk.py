@@ -3,7 +3,7 @@
     ✓ term 1, vote S2
     ✓ entry 1 (term 1): x=1          just synced
     ── fsync: a crash keeps what is above ──────
-    ○ entry 2 (term 1): y=2       not synced yet
+    ○ entry 2 (term 1): y=2  written, not synced
 
 A record's bytes are a page of their own.
 """
@@ -22,6 +22,7 @@ from learnetcd_tui.tabs.page import Page, item, prose, subheading, with_note
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_RECORDS = 100
+SMALL_STEPS = "To stop between a write and its fsync, step with e."
 ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
 SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
 
@@ -30,11 +31,11 @@ def draw(subject: Subject, width: int) -> Page:
     """The records from oldest to newest, what a crash would leave, and the files."""
     member = subject.member_view
     records = member.records(MAX_RECORDS)
-    just_synced = _just_synced(subject)
+    news = _news(subject)
     lines: list[Line] = []
     for record in records:
         if record.synced:
-            note = "just synced" if _entry_id(record) in just_synced else ""
+            note = news.get(_entry_id(record), "")
             style = "strong" if note else ""
             text = _in_words(record)
             row = item("✓ ", text, width, style, _target(member, record), label_style="good")
@@ -52,6 +53,8 @@ def draw(subject: Subject, width: int) -> Page:
     lines.append(Line())
     outcome = after_crash_text(member)
     lines += prose(f"{outcome[0].upper()}{outcome[1:]}.", width)
+    if not subject.cluster.is_part:
+        lines += prose(SMALL_STEPS, width, "dim")
     if files := member.files():
         lines += subheading("Files")
     for file in files:
@@ -84,21 +87,27 @@ def _in_words(record: RecordView) -> str:
     return record.text
 
 
-def _entry_id(record: RecordView) -> tuple[int, int] | None:
-    """The index and the term, if the record is an entry."""
+def _entry_id(record: RecordView) -> tuple[int, int]:
+    """The index and the term, or zeros if the record is not an entry."""
     entry = ENTRY.fullmatch(record.text)
-    return (int(entry[1]), int(entry[2])) if entry else None
+    return (int(entry[1]), int(entry[2])) if entry else (0, 0)
 
 
-def _just_synced(subject: Subject) -> set[tuple[int, int]]:
-    """The index and term of each entry that has become durable in the beat."""
+def _news(subject: Subject) -> dict[tuple[int, int], str]:
+    """A note for each entry that has become durable in the beat, by its index and term."""
 
-    def durable_entries(frame: Frame) -> set[tuple[int, int]]:
+    def states(frame: Frame) -> dict[tuple[int, int], str]:
         logs = (member.log for member in frame.members if member.id == subject.member)
-        return {(tile.index, tile.term) for tile in next(logs, ()) if tile.state != "memory"}
+        return {(tile.index, tile.term): tile.state for tile in next(logs, ())}
 
-    beat = subject.view.beat
-    return durable_entries(beat.after) - durable_entries(beat.before)
+    before = states(subject.view.beat.before)
+    notes = {}
+    for entry, state in states(subject.view.beat.after).items():
+        if state != "memory" and entry not in before:
+            notes[entry] = "just written and synced"
+        elif state != "memory" and before[entry] == "memory":
+            notes[entry] = "just synced"
+    return notes
 
 
 def _buffered_records(member: MemberView) -> list[RecordView]:

@@ -103,7 +103,8 @@ def draw_log(subject: Subject, width: int) -> Page:
             state = "will be overwritten"
             style = "conflict"
         target = Target("entry", member.id, entry.index)
-        row = item(f"{entry.index:>3} term {entry.term}  ", entry.text, width, "", target)
+        text = entry.text.removeprefix(f"{subject.cluster.api} ")
+        row = item(f"{entry.index:>3} term {entry.term}  ", text, width, "", target)
         lines += with_note(row, state, width, style)
     lines = lines or [Line("no entries yet", "dim")]
     return Page(f"{member.name}'s Raft log", lines, anchor=len(lines) - 1)

@@ -24,6 +24,8 @@ from learnetcd_tui.tabs.subject import Subject
 
 MARGINS = 2
 """The columns to the left of a page, and of its scroll bar."""
+ABOUT_A_MEMBER = ("why", "store", "disk", "log", "tasks")
+NEWEST_LAST = ("disk", "events", "clients", "log")
 
 
 class DetailsPane(Widget):
@@ -172,7 +174,7 @@ class DetailsPane(Widget):
         self._list.display = any(map(target_of, page.lines))
         self._text.display = not self._list.display
         self._body.set_lines(page.lines, light=light)
-        self._list.starts_at_end = self.section in ("disk", "events", "clients", "log")
+        self._list.starts_at_end = self.section in NEWEST_LAST
         if had_focus:
             self.focus_content()
 
@@ -208,6 +210,8 @@ class DetailsPane(Widget):
             keys = ["↑↓", f"Enter: {section.enter}"]
         else:
             keys = ["↑↓: scroll"]
+        if not self._body.has_focus and self.section in ABOUT_A_MEMBER:
+            keys.insert(0, "1 2 3: member")
         if self._body.has_focus:
             keys.append("Esc: back" if self.section != self.current else "j: leave")
         if self.border_subtitle != (text := "  ".join(keys)):

@@ -1,0 +1,289 @@
+"""The pane of tabs: what its pages say, and how a user moves through them."""
+
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.target import Target
+from learnetcd.session.session import Session
+from learnetcd.stage.run import Film
+from learnetcd_tui.tabs import Subject, catalog
+from tests.tui.tabs_host import Host, page_text, subject_of
+from tests.tui.terminal_user import use
+
+LOW_PANE = (80, 12)
+NARROW_PANE = (catalog.PROSE_WIDTH, 30)
+
+
+def controller_after(*commands, scene=None, api="v3"):
+    session = Session.open(scene, api=api)
+    for command in commands:
+        session.act(command)
+    return Controller(session)
+
+
+def text_of(name, controller):
+    return page_text(name, subject_of(controller))
+
+
+def after_a_write():
+    return controller_after("elect S1", "settle", "put S1 x=1", "settle")
+
+
+def before_a_commit():
+    """The next beat is the one in which S1 commits x=1."""
+    controller = after_a_write()
+    stops = controller.stage.view().stops
+    number = max(number for number, stop in enumerate(stops) if stop.kind == "commit")
+    controller.stage.seek(number - 1)
+    return controller
+
+
+# --- pages ----------------------------------------------------------------------------------------
+
+
+def test_why_shows_the_reason_the_clauses_and_the_five_parts():
+    controller = before_a_commit()
+    beat = controller.stage.next().beat
+    text = page_text("why", subject_of(controller), width=44)
+    for part in (beat.why, beat.citation, "✓ a quorum has stored it", "Inside S1"):
+        assert part in text
+    assert "HTTP put x=1: waiting… Raft committed up to entry 1 WAL synced up to entry 1" in text
+    assert "Store no keys Snapshot none yet" in text
+    controller.stage.next()
+    assert "Store x=1" in page_text("why", subject_of(controller), width=44)
+
+
+def test_why_explains_the_selection_in_place_of_the_beat():
+    controller = controller_after("elect S1", "settle", "cut 1|23", "put S1 x=1", "run 50 ms")
+    controller.explain(Target("entry", 1, 1))
+    text = page_text("why", subject_of(controller), width=60)
+    assert controller.explanation.title in text
+    assert "✗ " in text
+    assert controller.stage.view().beat.caption not in text
+
+
+def test_the_disk_shows_an_entry_being_written_and_then_synced():
+    controller = controller_after("elect S1", "settle")
+    controller.do("put", "x=1")
+    assert "✓ entry 1 (term 1): x=1 just written and synced" in text_of("disk", controller)
+    controller.member = 2
+    controller.do("effect")
+    _, _, unsynced = text_of("disk", controller).partition("fsync")
+    assert "○ entry 1 (term 1): x=1 written, not synced" in unsynced
+    assert "would leave term 1, vote S1, no entries" in unsynced
+    controller.do("effect")
+    controller.do("effect")
+    synced, _, rest = text_of("disk", controller).partition("fsync")
+    assert "✓ entry 1 (term 1): x=1 just synced" in synced
+    assert "would leave term 1, vote S1, x=1" in rest
+    assert "wal/0000000000000000-0000000000000000.wal" in rest
+
+
+def test_the_store_shows_history_leases_watchers_and_the_last_transaction():
+    controller = controller_after(scene="one-write", api="scene")
+    for line in (
+        *("lease S1 grant 30 id:7", "put S1 here=ann lease:7", "put S1 x=1", "put S1 x=2"),
+        *("watch S1 x", "put S1 x=3", "compact S1 4"),
+        "txn S1 if version(x)=0 then put x=0 else get x",
+    ):
+        controller.session.act(f"v3 {line}")
+        controller.session.run_until("quiet")
+    controller.member = next(one.id for one in controller.session.view().members if one.peers)
+    text = text_of("store", controller)
+    assert "of 30 s left" in text
+    controller.member = 1
+    text = text_of("store", controller)
+    for part in (
+        "revision 5, compacted at 4",
+        "here = ann (lease 7)",
+        "x = 3 version 3 at 5 was 2 version 2 at 4 older versions are compacted",
+        "lease 7: here",
+        "watches x",
+        "Last transaction: else branch ✗",
+    ):
+        assert part in text
+    controller.do("crash")
+    assert text_of("store", controller) == "S1 is down, so it serves no reads."
+
+
+def test_the_v2_store_is_shown_only_if_the_run_uses_it():
+    assert "v2" not in text_of("store", after_a_write())
+    controller = controller_after("elect S1", "put S1 jobs/a=1", "settle", api="v2")
+    text = text_of("store", controller)
+    assert text.startswith("S1's v2 store: etcd index")
+    assert "jobs/ index" in text
+    assert "a = 1 index" in text
+    assert "of at most 1,000 events" in text
+    assert "v3" not in text
+
+
+def test_members_show_votes_and_a_leaders_indexes():
+    assert "S2: match 1, next 2" in text_of("members", after_a_write())
+    controller = controller_after("cut 1|23", "time out S1", "run 50 ms")
+    assert "votes 1 of 3: S1 yes, S2 no response" in text_of("members", controller)
+    assert "✕ cut" in text_of("messages", controller_after("time out S1", "run 5 ms", "cut 1|23"))
+
+
+def test_the_other_sections_describe_the_run():
+    controller = after_a_write()
+    controller.do("watch", "S1.term")
+    controller.do("put", "y=2")
+    controller.do("step")
+    expected = {
+        "events": "S1 commits entry 1",
+        "next": "S1 heartbeat timer",
+        "log": "x=1 applied",
+        "messages": "S1→S3 AppendEntries",
+        "wire": "GET /raft/stream/msgapp",
+        "clients": "c1 put x=1 → S1 ✓ done at revision 2 actually: committed at 1",
+        "http": "etcdctl --endpoints http://S1:2379 put y 2",
+        "safety": "have always held ✓ election safety",
+        "tasks": "A simulated member has no tasks",
+        "watched": "S1.term = 1",
+        "branches": "main (current)",
+        "run": "profile paper seed 1",
+    }
+    for name, words in expected.items():
+        assert words in text_of(name, controller), name
+    controller.select(Target("client", index=1))
+    assert "< grpc-status: 0" in text_of("http", controller)
+
+
+def test_a_violation_comes_first_and_is_a_word():
+    controller = controller_after(scene="lost-vote", api="scene")
+    controller.do("play")
+    controller.do("last")
+    assert "violated VIOLATED: " in text_of("safety", controller)
+    assert "Invariants VIOLATED: " in text_of("more", controller)
+    assert "rules off" in text_of("run", controller)
+
+
+def test_a_selected_event_has_its_own_code():
+    controller = after_a_write()
+    events = controller.session.narration(1, controller.session.view().step)
+    vote = next(event for event in events if "S2 votes for S1" in event.text)
+    controller.select(Target("event", index=vote.step, event=vote.event_id))
+    text = text_of("code", controller)
+    assert text.startswith("S2 ran")
+    assert "election.py" in text
+
+
+@pytest.mark.parametrize("scene", ["cut-leader", "snapshot", "v3-history"])
+def test_prose_fits_the_width_that_it_asks_for(scene):
+    controller = controller_after(scene=scene, api="scene")
+    controller.do("play")
+    controller.do("last")
+    subject = subject_of(controller)
+    for name, section in catalog.SECTIONS.items():
+        page = catalog.draw(name, subject, section.width - 4)
+        assert page.lines, name
+        if section.width == catalog.PROSE_WIDTH:
+            assert [line.text for line in page.lines if line.width > section.width - 4] == []
+
+
+# --- the widget -----------------------------------------------------------------------------------
+
+
+def test_code_is_colored_and_follows_the_run_to_the_decisive_line():
+    controller = before_a_commit()
+
+    async def scenario(user):
+        await user.type("j", "right")
+        assert "advance_commit" in user.screen
+        assert "facts.index <= facts.quorum_index" in user.screen
+        assert "▶" in user.screen
+        await user.type("home")
+        assert "def advance_commit" in user.screen
+
+    use(Host(subject_of(controller), "code"), scenario, LOW_PANE)
+    spans = [
+        span
+        for line in catalog.draw("code", subject_of(controller), 96).lines
+        for span in line.spans
+    ]
+    styles = {span.text: span.style for span in spans}
+    assert len({styles["def"], styles["bool"], styles["raft"]}) == 3
+
+
+def test_the_keyboard_reaches_a_records_bytes_and_every_section():
+    controller = after_a_write()
+    app = Host(subject_of(controller), "disk")
+
+    async def scenario(user):
+        await user.type("j", "up")
+        assert controller.selected.kind == "record"
+        await user.type("enter")
+        assert " crc " in user.screen
+        assert (app.pane.current, app.pane.wanted_width) == ("disk", catalog.TABLE_WIDTH)
+        await user.type("escape")
+        assert "write-ahead log" in user.screen
+
+        app.pane.open("more")
+        await user.type("down", "enter", "down", "enter")
+        assert app.activated == [Target("choice", index=1)]
+        await user.type("escape", "end", "enter")
+        assert "profile    paper" in user.screen
+
+    use(app, scenario, LOW_PANE)
+
+
+def test_a_long_list_shows_its_newest_row_and_scrolls_to_the_selected_one():
+    controller = after_a_write()
+    for number in range(2, 13):
+        controller.do("put", f"k{number}=[b]1")
+    app = Host(subject_of(controller), "clients")
+
+    async def scenario(user):
+        assert "c12 put k12=[b]1" in user.screen
+        assert "c1 put" not in user.screen
+        await user.type("j", *["up"] * 12)
+        assert "c1 put x=1" in user.screen
+        assert controller.selected == Target("client", index=1)
+        app.pane.open("events")
+        await user.type(*["up", "home"] * 4)
+        assert "S1 picks a new random election timeout" in user.screen
+        assert controller.selected.index == 1
+
+    use(app, scenario, LOW_PANE)
+
+
+def test_the_mouse_opens_tabs_and_selects_a_row_before_it_activates_it():
+    controller = after_a_write()
+    app = Host(subject_of(controller), "why")
+
+    async def scenario(user):
+        await user.click("k Store")
+        await user.click("x = 1")
+        assert (controller.selected, app.activated) == (Target("revision", 1, 2), [])
+        await user.click("x = 1")
+        assert app.activated == [controller.selected]
+        await user.click("More")
+        await user.click("Members")
+        assert "match 1, next 2" in user.screen
+        await user.click("More")
+        assert "Branches" in user.screen
+
+    use(app, scenario, NARROW_PANE)
+
+
+def test_a_run_without_a_session_has_only_the_tabs_that_it_can_fill():
+    film = Film("A write", after_a_write().stage.beats())
+    subject = Subject(film, film.seek(99), 1, controller=None, details=film.details)
+    lines = {"disk": ["entry 1"], "tasks": ["tick [b]sleeps"]}
+    app = Host(subject, "store")
+
+    async def scenario(user):
+        assert app.pane.current == "why"
+        assert "applied up to entry 1" in user.screen
+        assert "Disk" not in user.screen
+        assert "More" not in user.screen
+        app.pane.show(replace(subject, details=lambda topic, member: lines.get(topic, ())))
+        await user.wait()
+        assert "Disk" in user.screen
+        await user.click("Tasks")
+        assert "tick [b]sleeps" in user.screen
+        assert app.pane.current == "tasks"
+
+    use(app, scenario, NARROW_PANE)
