@@ -1,4 +1,4 @@
-"""The stage, the Store tab and the browser's Inspect show Kubernetes objects instead of their bytes."""
+"""The stage, the tabs and the browser show Kubernetes objects instead of their bytes."""
 
 import pytest
 

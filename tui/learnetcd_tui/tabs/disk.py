@@ -18,10 +18,11 @@ from learnetcd.stage.model import Frame
 from learnetcd.text import count
 from learnetcd_tui.canvas import Line, Target
 from learnetcd_tui.dump import hex_dump
-from learnetcd_tui.tabs.page import Page, item, prose, subheading, with_note
+from learnetcd_tui.tabs.page import Page, item, prose, shortened, subheading, with_note
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_RECORDS = 100
+MAX_LINES = 3
 SMALL_STEPS = "To stop between a write and its fsync, step with e."
 ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
 SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
@@ -39,7 +40,9 @@ def draw(subject: Subject, width: int) -> Page:
             style = "strong" if note else ""
             text = _in_words(record)
             row = item("✓ ", text, width, style, _target(member, record), label_style="good")
-            lines += with_note(row, note, width, "committed")
+            lines += with_note(
+                shortened(row, MAX_LINES, subject.selected), note, width, "committed"
+            )
     if not lines:
         lines.append(Line("  nothing is synced yet", "dim"))
     lines.append(Line("── fsync: a crash keeps what is above ".ljust(width, "─"), "durable"))
@@ -52,7 +55,7 @@ def draw(subject: Subject, width: int) -> Page:
     anchor = len(lines) - 1
     lines.append(Line())
     outcome = after_crash_text(member)
-    lines += prose(f"{outcome[0].upper()}{outcome[1:]}.", width)
+    lines += shortened(prose(f"{outcome[0].upper()}{outcome[1:]}.", width), MAX_LINES + 1)
     if not subject.cluster.is_part:
         lines += prose(SMALL_STEPS, width, "dim")
     if files := member.files():

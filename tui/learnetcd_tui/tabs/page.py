@@ -52,6 +52,14 @@ def item(
     return lines
 
 
+def shortened(lines: list[Line], limit: int, selected: Target | None = None) -> list[Line]:
+    """Cut off a long row, unless it is selected."""
+    target = target_of(lines[0])
+    if len(lines) <= limit or (target is not None and target == selected):
+        return lines
+    return [*lines[: limit - 1], Line("  …", "dim", target)]
+
+
 def with_note(lines: list[Line], note: str, width: int, style: str = "dim") -> list[Line]:
     """Add a note at the right edge of a row's last line, or below it if there is no room."""
     if not note:

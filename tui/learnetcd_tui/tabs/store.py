@@ -18,7 +18,7 @@ from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import count, format_lease_id
 from learnetcd_tui.canvas import Line, Target, fit
-from learnetcd_tui.tabs.page import Page, clause, item, prose, subheading, with_note
+from learnetcd_tui.tabs.page import Page, clause, item, prose, shortened, subheading, with_note
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_KEYS = 200
@@ -107,9 +107,7 @@ def _key_lines(subject: Subject, key: V3KeyView, width: int, *, is_expanded: boo
     if key.lease:
         text += f" (lease {format_lease_id(key.lease)})"
     lines = prose(text, width, "" if newest.version else "down", target)
-    if len(lines) > MAX_VALUE_LINES and target != subject.selected:
-        lines[MAX_VALUE_LINES - 1 :] = [Line("…", "dim", target)]
-    lines = with_note(lines, newest.when, width)
+    lines = with_note(shortened(lines, MAX_VALUE_LINES, subject.selected), newest.when, width)
     if not is_expanded:
         return lines
     if key.object_name:
