@@ -47,6 +47,7 @@ SHORT_FORMS = {
     "disconnect": _LINK,
     "connect": _LINK,
     "prevote": "on|off",
+    "quota": r"\d+",
     "take": "snapshot",
     "send": f"snapshot {_MEMBER}",
 }

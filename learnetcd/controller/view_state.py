@@ -1,6 +1,6 @@
 """The view state: the cluster and the user's selections, as drawn by every user interface.
 
-View states are immutable, and each action produces a new one, so a pane can be a pure function of
+View states are immutable, and each action produces a new one, so a view can be a pure function of
 the view state.
 """
 
@@ -55,7 +55,7 @@ class Source:
 
     symbol: str
     code: Callable[[], CodeView] = field(compare=False)
-    """Replays the event's step, so a view calls it only while its pane is open."""
+    """Replays the event's step, so a view calls it only while it shows the code."""
     step: int = 0
     citation: str = ""
     """The part of the paper, or of etcd, that this event is based on."""

@@ -111,6 +111,14 @@ def test_a_key_can_be_attached_to_a_lease_and_revoked_with_it():
     assert values == [None, "1", "1", None]
 
 
+def test_a_lowered_quota_raises_the_alarm_once_the_database_is_full():
+    controller = with_leader()
+    run(controller, find_items("quota", menu_items(controller))[0].command, "fill S1 x")
+    run(controller, f"v3 put S1 y={'1' * 2000}", "run 100 ms")
+    assert "database space exceeded" in str(controller.session.view().clients[-1])
+    assert Session.load(controller.session.share_code()).digest() == controller.session.digest()
+
+
 def test_changing_one_link_leaves_the_others_alone():
     controller = with_leader()
     run(controller, "disconnect 2>3", "isolate S1", "connect S1 S2")
@@ -119,7 +127,18 @@ def test_changing_one_link_leaves_the_others_alone():
 
 @pytest.mark.parametrize(
     "command",
-    ["promote 2", "promote 4", "isolate", "connect 1 1", "prevote x", "send snapshot 1", "take"],
+    [
+        "promote 2",
+        "promote 4",
+        "isolate",
+        "connect 1 1",
+        "prevote x",
+        "send snapshot 1",
+        "take",
+        "quota 0",
+        "quota 2GB",
+        f"quota {2**64}",
+    ],
 )
 def test_a_bad_command_changes_nothing(command):
     controller = with_leader()

@@ -26,7 +26,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui import recovery
 from learnetcd_tui.guide import CourseSearch, Guide, Lesson
-from learnetcd_tui.options import has_no_session_options, open_session
+from learnetcd_tui.options import has_no_session_options, open_session, resolve_source
 from learnetcd_tui.preferences import load_preferences, starts_on_stage
 from learnetcd_tui.saved_score import SavedScore
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
@@ -45,6 +45,7 @@ def run(args: argparse.Namespace) -> int:
     if not args.narrate and not has_screen():
         print(NO_TERMINAL, file=sys.stderr)
         return 2
+    resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files
 

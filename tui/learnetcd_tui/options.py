@@ -23,8 +23,11 @@ from learnetcd.session.opening import SCENE_API, new_cluster
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.simulator.defaults import default_setup
+from learnetcd.simulator.language.library import SUFFIX
+from learnetcd.simulator.recording import HEADER
 from learnetcd.simulator.setup import V2, V3
-from learnetcd.text import printable
+from learnetcd.simulator.share import is_share_code
+from learnetcd.text import printable, user_path
 from learnetcd_tui.preferences import starts_on_stage
 
 if TYPE_CHECKING:
@@ -47,6 +50,33 @@ CLUSTER_OPTIONS = (
     "proxy",
 )
 """The options that describe a cluster to open, and therefore conflict with `--attach`."""
+
+
+def resolve_source(args: argparse.Namespace) -> None:
+    """Turn `learnetcd tui X` into `--scene X` or `--recording X`."""
+    source = getattr(args, "source", None)
+    if not source:
+        return
+    if other := _options_given(args, ("scene", "recording", "attach")):
+        raise UserError(f"Found both {source!r} and --{other[0]}. Give only one of them.")
+    if is_server_url(source):
+        raise UserError(f"To observe a running server, use --attach {printable(source)}.")
+    if _is_scene(source):
+        args.scene = source
+    else:
+        args.recording = source
+
+
+def _is_scene(source: str) -> bool:
+    """Whether this is a scene's file or a bare name, which may be a mistyped scene's."""
+    path = user_path(source)
+    if path.suffix != SUFFIX:
+        is_name = re.fullmatch(r"[\w-]+", source) is not None
+        return is_name and not (is_share_code(source) or os.path.exists(source))
+    with contextlib.suppress(OSError), path.open(encoding="utf-8", errors="replace") as file:
+        start = file.read(len(HEADER))
+        return start != HEADER and not is_share_code(start)  # a recording can have any name
+    return True
 
 
 def open_session(args: argparse.Namespace) -> ReadableSession:

@@ -18,6 +18,12 @@ from learnetcd.cli.commands.row import (
 
 def add_tui_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd tui`."""
+    parser.add_argument(
+        "source",
+        nargs="?",
+        metavar="SCENE_OR_PATH",
+        help="what to open: anything that --scene or --recording takes",
+    )
     parser.add_argument("--scene", metavar="NAME", help="start with this scene")
     add_cluster_options(parser)
     parser.add_argument(
@@ -277,7 +283,7 @@ the detailed view, and F1 for all keys.
   learnetcd tui --members 5 --seed 3         five members and a different random seed
   learnetcd tui --profile etcd-3.5           with PreVote, as in etcd 3.5
   learnetcd tui --narrate                    text only, for pipes and screen readers
-  learnetcd tui --recording run.recording    step through a recorded run
+  learnetcd tui run.recording                step through a recorded run
   learnetcd tui --recording /var/lib/etcd    step through a real member's log and keys
   learnetcd tui --live                       real members: curl blocks until you step its commit
   learnetcd tui --live --scene one-write     the same, starting with a scene

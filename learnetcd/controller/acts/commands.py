@@ -20,13 +20,16 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.api.member_changes import check_promote
 from learnetcd.session import demonstrations
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Cut, Heal
+from learnetcd.simulator.decisions import ChangeSettings, Cut, Heal, Note
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.language.time_commands import settle_remark
 
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
+
+MAX_QUOTA_BYTES = 8 * 2**30
+"""The largest quota that etcd recommends."""
 
 
 def is_command(text: str) -> bool:
@@ -56,6 +59,8 @@ def more(controller: Controller, text: str) -> None:
             _change_links(controller, action, rest)
         case "prevote":
             pre_vote(controller, rest)
+        case "quota":
+            _set_quota(controller, rest)
         case "take" | "send":
             _show_snapshot(controller, f"{action} {rest}")
         case _:
@@ -66,6 +71,15 @@ def pre_vote(controller: Controller, text: str) -> None:
     """Turn PreVote `on` or `off`."""
     _require_simulation(controller)
     controller.session.full().execute(demonstrations.plan_pre_vote(text))
+
+
+def _set_quota(controller: Controller, text: str) -> None:
+    _require_simulation(controller)
+    quota = parse_number(text, "The quota in bytes")
+    if not 0 < quota <= MAX_QUOTA_BYTES:
+        raise UserError(f"Expected a quota of 1 to {MAX_QUOTA_BYTES:,} bytes, found {quota:,}.")
+    note = Note(f"Each member's database now has a quota of {quota:,} bytes.")
+    controller.session.full().execute([ChangeSettings(f"quota_bytes={quota}"), note])
 
 
 def _act_on_selected_member(controller: Controller, action: str, rest: str) -> None:

@@ -18,6 +18,7 @@ from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 MEMBER_IDS = range(1, 8)
+SMALL_QUOTA_BYTES = 100_000
 MEMBERSHIP_WORDS = "add remove promote learner voter membership"
 
 TWO_CHANGES_ITEM = MenuItem(
@@ -170,13 +171,21 @@ def _snapshot_items(world: World, leader: int) -> Iterator[MenuItem]:
 
 
 def setting_items(world: World, rules: Iterable[RuleView]) -> Iterator[MenuItem]:
-    """Switch PreVote, or a safety rule."""
+    """Switch PreVote or a safety rule, or set the quota."""
     item = partial(MenuItem, Group.SETTINGS, needs_simulation=True)
     detail = "With PreVote, a member raises its term only if a majority would vote for it."
     if demonstrations.uses_pre_vote(world):
         yield item("prevote off", "disable PreVote", "prevote turn switch", detail=detail)
     else:
         yield item("prevote on", "enable PreVote", "prevote turn switch", detail=detail)
+    yield item(
+        f"quota {SMALL_QUOTA_BYTES}",
+        f"set the database quota to {SMALL_QUOTA_BYTES:,} bytes",
+        "quota backend limit size nospace",
+        detail="This is etcd's --quota-backend-bytes, without the restart. "
+        "Afterward, `fill S1 x` writes until the database is almost full.",
+        is_listed=False,
+    )
     for rule in rules:
         if rule.on:
             text = f"disable the safety rule {rule.name}"

@@ -26,7 +26,7 @@ class Group(Enum):
     TIMING = "Clocks and delays"
     SETTINGS = "Rules and settings"
     QUESTIONS = "Explanations"
-    VIEWS = "Scenes, panes and files"
+    VIEWS = "Scenes, views and files"
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +49,8 @@ class MenuItem:
     is_listed: bool = True
     """If not, only a search finds it."""
     needs_simulation: bool = False
+    only_shows: bool = False
+    """If so, its keywords find it before any item that changes the run."""
 
     def concerns(self, member: int) -> bool:
         """Whether it acts on this member, or on the whole cluster."""

@@ -18,7 +18,16 @@ FILLER = re.compile(
 )
 """Words that a matching item need not have."""
 
-SPELLINGS = {"'s": "", "pre-vote": "prevote", "pre vote": "prevote", "packet": "message"}
+SPELLINGS = {
+    "'s": "",
+    "pre-vote": "prevote",
+    "pre vote": "prevote",
+    "packet": "message",
+    "overwritten": "overwrite",
+    "overwriting": "overwrite",
+}
+
+KEYWORD_SCORE = 3
 
 MAX_SUGGESTIONS = 8
 COMMAND_WORDS = 3
@@ -42,7 +51,13 @@ def find_items(query: str, items: Sequence[MenuItem]) -> list[MenuItem]:
     exact = [item for item in items if item.command == query.strip()]
     matches = [item for item in items if words and all(_scores(required, item))]
     matches.sort(key=lambda item: -sum(_scores(required, item)))
-    return list(dict.fromkeys([*exact, *matches]))
+    # A user who types `wal` and Enter wants to see the WAL, not to corrupt it.
+    views = [
+        item
+        for item in matches
+        if item.only_shows and min(_scores(required, item)) >= KEYWORD_SCORE
+    ]
+    return list(dict.fromkeys([*exact, *views, *matches]))
 
 
 def similar_items(query: str, items: Sequence[MenuItem]) -> list[MenuItem]:
@@ -55,13 +70,18 @@ def similar_items(query: str, items: Sequence[MenuItem]) -> list[MenuItem]:
 
 def explain_no_match(query: str, items: Sequence[MenuItem]) -> str:
     """Say why a search has found nothing."""
+    return find_obstacle(query, items) or "Nothing that is possible now has all of these words."
+
+
+def find_obstacle(query: str, items: Sequence[MenuItem]) -> str:
+    """Say why the action that a search names is impossible now, if it names one."""
     for word in _words(query):
         if word in ("deliver", "order", "reorder", "duplicate"):
             return "No such message is in flight. Step forward or back until it is."
         for verbs, obstacle in OBSTACLES.items():
             if word in verbs.split() and not find_items(word, items):
                 return obstacle
-    return "Nothing that is possible now has all of these words."
+    return ""
 
 
 def _scores(query: Sequence[str], item: MenuItem) -> list[int]:
@@ -73,7 +93,7 @@ def _scores(query: Sequence[str], item: MenuItem) -> list[int]:
         if word == verb:
             return 4
         if word in keywords:
-            return 3
+            return KEYWORD_SCORE
         if word in others or (word.isdigit() and f"s{word}" in others):
             return 2
         is_prefix = any(known.startswith(word) for known in (verb, *keywords, *others))

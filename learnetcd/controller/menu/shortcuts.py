@@ -96,7 +96,7 @@ def _selected_message_items(controller: Controller) -> Iterator[MenuItem]:
     verbs = MESSAGE_ACTIONS | {"L": "release"} if packet.held else MESSAGE_ACTIONS
     for label, verb in verbs.items():
         key = KEYS_BY_NAME[label]
-        if label == "enter":  # its usual action depends on the pane
+        if label == "enter":  # without a selected message, it steps
             key = replace(key, action="deliver")
         text = f"{verb} the selected message"
         yield MenuItem(Group.SELECTION, label, text, "message", detail=packet.text, key=key)

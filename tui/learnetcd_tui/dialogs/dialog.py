@@ -11,7 +11,6 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.content import Content
 from textual.screen import ModalScreen
-from textual.widget import Widget
 
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line
@@ -69,9 +68,9 @@ class Dialog(ModalScreen[Result | None]):
 
     def on_click(self, event: events.Click) -> None:
         """Close on a click outside the frame, or on the keys in its lower border."""
-        clicked: Widget | None = event.widget
-        is_on_keys = clicked is self.frame and event.screen_y == self.frame.region.bottom - 1
-        if self.is_active and (clicked is self or is_on_keys):
+        frame = self.frame.region
+        is_outside = not frame.contains(event.screen_x, event.screen_y)
+        if self.is_active and (is_outside or event.screen_y == frame.bottom - 1):
             self.dismiss()
 
     def on_paste(self, event: events.Paste) -> None:

@@ -25,7 +25,12 @@ from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import Key
 from learnetcd.controller.menu import FILTERS, menu_items
 from learnetcd.controller.menu.item import Group, MenuItem
-from learnetcd.controller.menu.search import explain_no_match, find_items, similar_items
+from learnetcd.controller.menu.search import (
+    explain_no_match,
+    find_items,
+    find_obstacle,
+    similar_items,
+)
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.text import printable
@@ -81,15 +86,15 @@ class Menu:
         related = find_items(typed, self.library)[:MAX_LIBRARY_RESULTS]
         if found and found[0].command == typed:
             return found + related
-        if self._is_command(typed, has_matches=bool(found or related)):
-            return [MenuItem(Group.MEMBER, typed, "run this command"), *found]
-        if found or related:
+        if self._is_command(typed, has_matches=bool(found)):
+            return [MenuItem(Group.MEMBER, typed, "run this command"), *found, *related]
+        if found or (related and not find_obstacle(typed, self.items)):
             return found + related
         # Enter must not perform an action that is merely similar. It gets the parser's advice if
         # the text may be a mistyped command, and otherwise does nothing.
         command = typed if self.filter_name or is_scene_command(typed) else ""
         no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
-        return [no_match, *similar_items(typed, self.items)]
+        return [no_match, *(related or similar_items(typed, self.items))]
 
     def _is_command(self, typed: str, *, has_matches: bool) -> bool:
         if self.filter_name == "disk_faults" and typed in DISK_FAULTS:

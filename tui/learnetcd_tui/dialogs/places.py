@@ -21,16 +21,21 @@ class Place(MenuItem):
 
 
 TABS = (
-    ("why", "?", "explain what just happened, or the selection", "why reason rule"),
+    ("why", "?", "explain what just happened, or the selection", "reason term role"),
     ("code", "", "show the code that just ran", "source python line"),
-    ("store", "k", "show the store: keys, leases and watchers", "list value revision mvcc v2 v3"),
-    ("disk", "d", "show the disk: WAL records, bytes and files", "wal disk fsync sync durable"),
+    (
+        "store",
+        "k",
+        "show the store: keys, leases and watchers",
+        "key value data revision mvcc list",
+    ),
+    ("disk", "d", "show the disk: WAL records, bytes and files", "wal record fsync sync durable"),
     ("events", "", "show the events so far", "history story narration trace timeline"),
-    ("next", "", "show what can happen next", "choice step timer flight"),
+    ("next", "", "show what can happen next", "message network flight timer clock choice"),
     ("clients", "", "show the clients", "request response"),
     ("http", "h", "show a client's HTTP request and response", "curl grpc"),
-    ("wire", "b", "show the selected message's bytes", "wire protobuf hex"),
-    ("safety", "!", "show which invariants hold", "safety violation check"),
+    ("wire", "b", "show the selected message's bytes", "byte protobuf hex"),
+    ("safety", "!", "show which invariants hold", "invariant violation check"),
     ("tasks", "i", "show a real member's tasks", "trio nursery"),
     ("watched", "", "show the watched value", "expression"),
     ("branches", "", "show the branches", "fork"),
@@ -39,24 +44,22 @@ TABS = (
 """The name, key, description and keywords of each tab, and of each subject under More."""
 
 PICTURES = (
-    ("logs", "show the logs side by side", "compare log entry entries matchIndex nextIndex"),
-    ("raft", "show the messages as a sequence diagram", "raft space time picture"),
+    ("logs", "", "show the logs side by side", "entry entries matchIndex nextIndex"),
+    ("raft", "", "show the messages as a sequence diagram", "sequence diagram"),
 )
 
 
 def view_places(controller: Controller) -> list[Place]:
     """The tabs that have something to show in this kind of run, and the pictures."""
     is_real = controller.session.is_live or controller.live_session is not None
-    places = [
-        Place(Group.VIEWS, key, text, f"{keywords} see view tab", kind="tab", name=name)
-        for name, key, text, keywords in TABS
-        if is_real or name not in ("tasks", "proxy")
-    ]
-    for name, text, keywords in PICTURES:
-        places.append(
-            Place(Group.VIEWS, "", text, f"{keywords} see view", kind="picture", name=name)
-        )
-    return places
+    tabs = [_view("tab", *tab) for tab in TABS]
+    pictures = [_view("picture", *picture) for picture in PICTURES]
+    return [view for view in tabs + pictures if is_real or view.name not in ("tasks", "proxy")]
+
+
+def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
+    keywords = f"{name} {keywords} see view {kind}"
+    return Place(Group.VIEWS, key, text, keywords, kind=kind, name=name, only_shows=True)
 
 
 def library_places(controller: Controller) -> list[Place]:
@@ -71,7 +74,8 @@ def library_places(controller: Controller) -> list[Place]:
             places.append(_unlisted("profile", row.name, text, row.name))
     for row in scene_rows(controller):
         text = f"open the scene {row.name}: {row.text}"
-        places.append(_unlisted("scene", row.name, text, " ".join([row.name, *row.keywords])))
+        keywords = " ".join([row.name, *row.keywords])
+        places.append(_unlisted("scene", row.name, text, keywords))
     return places
 
 
