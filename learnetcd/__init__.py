@@ -11,6 +11,7 @@
 | stepping | `cluster/`, `events` | `Cluster`: a cluster as Python objects, with hooks |
 | | `simulator/` | a deterministic cluster, its invariants, scenes and their language |
 | | `session/` | one run that a user steps, rewinds and queries |
+| | `tiny_cluster/` | `TinyCluster`: the tiny edition or a student's copy, one step at a time |
 | | `prompt/` | typed `etcdctl` and `kubectl` lines, on a simulated cluster |
 | views | `stage/`, `playground/` | a run as pictures with captions; a cluster under load |
 | | `controller/` | the keys and actions that the terminal and the browser share |
@@ -50,6 +51,7 @@ if TYPE_CHECKING:
     )
     from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
     from learnetcd.simulator.log_tables.search import NoHistoryFoundError
+    from learnetcd.tiny_cluster.cluster import TinyCluster
 
 __all__ = [
     "Change",
@@ -66,6 +68,7 @@ __all__ = [
     "RequestError",
     "RequestRejectedError",
     "TimeLimitError",
+    "TinyCluster",
     "UserError",
     "events",
 ]
@@ -85,6 +88,7 @@ _MODULES = {
     "RequestError": "errors",
     "RequestRejectedError": "errors",
     "TimeLimitError": "errors",
+    "TinyCluster": "tiny_cluster.cluster",
     "UserError": "errors",
 }
 """Where each class is defined. Every command imports this package, so they load on first use."""

@@ -122,6 +122,8 @@ REDIRECT = "lessons/learnetcd_lessons/book.py"
 LAZY_IMPORTS = {
     ("learnetcd/__init__.py", "cluster"),  # for `from learnetcd import Cluster`
     ("learnetcd/__init__.py", "simulator"),  # and for the errors of `Cluster.from_logs`
+    ("learnetcd/__init__.py", "tiny_cluster"),  # and for `TinyCluster`
+    ("learnetcd/tiny_cluster/cluster.py", "widgets"),  # which displays itself in a notebook
     ("learnetcd/cluster/base.py", "widgets"),  # a cluster displays itself in a notebook
     ("learnetcd/cluster/notebook.py", "widgets"),  # also when one of its requests fails
 }
@@ -134,7 +136,7 @@ OWNERS = {
     "trio": {
         *("net", "server", "client", "recipes", "recipes.demo", "cluster"),
         *("verification.fault_injection", "bench", "lectures"),
-        *("tiny", "verification.tiny"),
+        *("tiny", "verification.tiny", "tiny_cluster"),
     },
     "dns": {"server"},
     "prompt_toolkit": {"ctl"},

@@ -42,6 +42,7 @@ PUBLIC = (
 CONSTRUCTED = (
     "learnetcd.Cluster",
     "learnetcd.LiveCluster",
+    "learnetcd.TinyCluster",
     "learnetcd.client.*Client",
     "learnetcd.client.*Credentials",
     "learnetcd.client.Mirror",

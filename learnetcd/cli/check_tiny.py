@@ -2,11 +2,14 @@
 
 import traceback
 from argparse import Namespace
+from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.text import count
-from learnetcd.verification.tiny import editions, harness, stage
+from learnetcd.tiny_cluster import failover
+from learnetcd.tiny_cluster.sources import read_sources
+from learnetcd.verification.tiny import editions, harness
 from learnetcd.widgets.stage_page import render_beats_page
 
 
@@ -17,7 +20,7 @@ def run(args: Namespace) -> int:
         edition = editions.load_with_bug(args.bug, folder) if args.bug else editions.load(folder)
         if args.stage:
             seed = 1 if args.seed is None else args.seed
-            return write_stage_page(edition, seed, args.stage)
+            return write_stage_page(folder, args.bug, seed, args.stage)
         if args.seed is None:
             return search(edition, args.seeds)
         return replay(edition, args.seed)
@@ -45,18 +48,22 @@ def replay(edition: editions.Edition, seed: int) -> int:
     return 1 if result.violation else 0
 
 
-def write_stage_page(edition: editions.Edition, seed: int, page: Path) -> int:
+def write_stage_page(folder: Path, bug: str | None, seed: int, page: Path) -> int:
     """Write a web page that plays an election, a write and a failover on the stage."""
-    beats = stage.record(edition, seed)
+    sources = read_sources(folder)
+    if bug:
+        path = str(folder.resolve() / editions.BUGS[bug].file)
+        sources = replace(sources, texts={**sources.texts, path: editions.plant(bug, folder)})
+    run = failover.record(sources, seed)
     try:
-        page.write_text(render_beats_page("The tiny edition", beats), encoding="utf-8")
+        page.write_text(render_beats_page(run.title, [*run.beats()]), encoding="utf-8")
     except OSError as error:
         raise UserError(f"Cannot write {page}: {error.strerror}.") from None
     print(f"Open {page} in a browser.")
-    if beats[-1].after.violation:
-        print(beats[-1].why)
-        return 1
-    return 0
+    findings = [run.moment.beat.after.violation, *map(str, run.moment.failures.values())]
+    for finding in dict.fromkeys(filter(None, findings)):
+        print(finding)
+    return 1 if any(findings) else 0
 
 
 def describe_error(error: Exception, folder: Path) -> str:

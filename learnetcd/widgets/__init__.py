@@ -12,7 +12,7 @@ instead.
 Modules, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `styles`,
 `stage_script`, `stage_page`, `transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
 `playground_bridge`, `results`, `tables`, `cluster_methods`, `base`, `still`, `cluster`, `live`,
-`display`, `cell_errors`, `linked_stage`, `prediction`, `raft_editor`.
+`display`, `cell_errors`, `linked_stage`, `run_stage`, `prediction`, `raft_editor`.
 """
 
 from typing import TYPE_CHECKING

@@ -1,12 +1,14 @@
-"""How `learnetcd.Cluster` appears in a notebook: as a stage, or without widgets as a still."""
+"""How a cluster appears in a notebook: as a stage, or without widgets as a still."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from importlib.util import find_spec
 
 from learnetcd.cluster import drawing
 from learnetcd.cluster.runner import Runner
 from learnetcd.figures.figure import Figure
+from learnetcd.stage.run import Run
 from learnetcd.widgets.still import HasStill, publish
 
 
@@ -17,6 +19,16 @@ def display_cluster(runner: Runner, picture: str | None) -> None:
         publish(view._repr_mimebundle_())
     else:
         view._ipython_display_()
+
+
+def display_run(run: Run, describe: Callable[[], str]) -> None:
+    """Add a run's stage to the output of the running cell, or without widgets its description."""
+    if find_spec("anywidget") is None:
+        print(describe())
+        return
+    from learnetcd.widgets.run_stage import RunStage  # needs anywidget
+
+    RunStage(run, describe)._ipython_display_()
 
 
 def view_of(runner: Runner, picture: str | None) -> Figure | HasStill:

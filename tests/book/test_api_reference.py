@@ -66,7 +66,7 @@ def test_only_the_constructors_that_programs_call_are_shown(pages):
     def constructors(module):
         return set(re.findall(r"\{py:class\} (\w+)\(", pages[f"{module}.md"]))
 
-    assert constructors("learnetcd") == {"Cluster", "LiveCluster"}
+    assert constructors("learnetcd") == {"Cluster", "LiveCluster", "TinyCluster"}
     assert constructors("learnetcd.events") == set()
     assert constructors("learnetcd.client.v3") == {"Client", "Credentials", "Files", "Key"}
     assert {"Member", "Message", "Request"} <= listed_names(pages["learnetcd.md"], "class")

@@ -1,6 +1,6 @@
 """How a run of the tiny edition appears on the stage.
 
-The harness (`stage.py`) and the Raft lab (`learnetcd.raft_lab.film`) choose the steps and word the
+`learnetcd.tiny_cluster` and the Raft lab (`learnetcd.raft_lab.film`) choose the steps and word the
 captions. An `Animation` draws the members and messages, and connects the frames into beats.
 
 A *frame* is a picture of the cluster, and a *beat* leads from one frame to the next. A *flight* is
@@ -219,10 +219,11 @@ def command_text(command: object) -> str:
     A tiny member's command is a JSON list. The lab's is plain text, and a student's is arbitrary.
     """
     try:
-        [_request_id, _method, key, value, *_] = json.loads(str(command))
+        [_request_id, method, key, value, *_] = json.loads(str(command))
     except (ValueError, TypeError):
         return str(command or "no-op")
-    return f"{key}={value}".removeprefix("/")
+    name = str(key).removeprefix("/")
+    return f"get {name}" if method == "GET" else f"{name}={value}"
 
 
 def _with_replaced_entries(frame: stage.Frame, earlier: stage.Frame) -> stage.Frame:

@@ -69,18 +69,24 @@ def load(folder: Path) -> Edition:
 
 def load_with_bug(name: str, folder: Path = FOLDER) -> Edition:
     """Import a temporary copy of a folder with one of the `BUGS` in it."""
-    bug = BUGS[name]
     load(folder)  # report a folder that is broken already
+    source = plant(name, folder)
+    with TemporaryDirectory() as copy:
+        for file in folder.glob("*.py"):
+            shutil.copyfile(file, Path(copy, file.name))
+        Path(copy, BUGS[name].file).write_text(source, encoding="utf-8")
+        return load(Path(copy))
+
+
+def plant(name: str, folder: Path) -> str:
+    """Return the text that a bug's file has with the bug in it."""
+    bug = BUGS[name]
     source = (folder / bug.file).read_text(encoding="utf-8")
     if source.count(bug.old) != 1:
         raise UserError(
             f"Cannot plant {name}: the code to replace in {folder / bug.file} has changed."
         )
-    with TemporaryDirectory() as copy:
-        for file in folder.glob("*.py"):
-            shutil.copyfile(file, Path(copy, file.name))
-        Path(copy, bug.file).write_text(source.replace(bug.old, bug.new), encoding="utf-8")
-        return load(Path(copy))
+    return source.replace(bug.old, bug.new)
 
 
 def _import(package: str) -> Edition:

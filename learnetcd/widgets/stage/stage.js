@@ -51,6 +51,7 @@ export class Stage {
   #onRest;
   #following;
   #hostStartsOver;
+  #menu;
 
   #picture = new Picture((height) => {
     // The parent gets it too, for a page that gives the stage its height.
@@ -116,9 +117,10 @@ export class Stage {
   );
 
   /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void, following?: string,
-   *   hostStartsOver?: boolean, printed?: string}} host
+   *   hostStartsOver?: boolean, printed?: string, menu?: typeof menu}} host
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
-  constructor({ send, inspect, onRest, following, hostStartsOver, printed = "" } = {}) {
+  constructor({ send, inspect, onRest, following, hostStartsOver, printed = "", menu: ownMenu } = {}) {
+    this.#menu = ownMenu ?? menu;
     this.#prompt.printed = printed;
     this.#hostStartsOver = hostStartsOver;
     this.#following = following;
@@ -501,7 +503,7 @@ export class Stage {
     if (question && !question.verdict && question.options.includes(name)) {
       return this.#predict(question.options.indexOf(name));
     }
-    const items = menu(target, this.beat.after, (command) => {
+    const items = this.#menu(target, this.beat.after, (command) => {
       this.#press(() => this.#send?.(command));
       this.isPlaying = wasRunning && command.do !== "why"; // a running cluster goes on to show the effect
     });

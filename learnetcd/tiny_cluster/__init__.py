@@ -1,0 +1,11 @@
+"""The tiny edition, or a student's copy, one step at a time: `learnetcd.TinyCluster`.
+
+The unchanged `server.py`, `member.py`, `raft.py`, `store.py` and `wal.py` run under trio, in a
+thread, on a mock clock. Only the sockets and the disk are simulated. A run is the list of its
+commands, so going back and acting differently replays them.
+
+Modules, in reading order: the simulation (`disk`, `sources`, `guard`, `state`, `machine`, `client`,
+`safety`, `world`) and its thread (`host`); the beats (`step`, `frames`, `captions`, `code`,
+`details`, `recorder`); `run` for a view, and `cluster` for a program; the films `failover` and
+`walk`.
+"""

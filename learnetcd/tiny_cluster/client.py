@@ -1,0 +1,128 @@
+"""The far end of a member's connections: a client's request, or a peer's message, over HTTP."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
+from urllib.parse import quote, urlencode
+
+import h11
+import trio
+from trio.testing import MemoryReceiveStream, MemorySendStream
+
+from learnetcd.code_view import Call
+from learnetcd.stage.model import ClientState
+from learnetcd.tiny_cluster.machine import Gate, Machine
+
+KEY_NOT_FOUND = 100
+TIMED_OUT = 300
+
+
+@dataclass(frozen=True)
+class Response:
+    """What a client has learned."""
+
+    state: ClientState = "waiting"
+    text: str = ""
+    """`201 Created`, the value that was read, or the error."""
+    value: str | None = None
+    index: int = 0
+
+
+@dataclass(eq=False)
+class Request:
+    """A put, or a get if it has no value."""
+
+    id: int
+    name: str
+    """The member that receives it."""
+    key: str
+    value: str | None = None
+    is_local: bool = False
+    """Whether a get reads the member's store without going through the log."""
+    response: Response = Response()
+    calls: list[Call] = field(default_factory=list)
+    """The calls of the step in which it arrived, which include its handler."""
+
+    def __str__(self) -> str:
+        return f"get {self.key}" if self.value is None else f"put {self.key}={self.value}"
+
+    @property
+    def method(self) -> str:
+        """Its HTTP method."""
+        return "GET" if self.value is None else "PUT"
+
+    @property
+    def target(self) -> str:
+        """The path and the query of its URL."""
+        path = f"/v2/keys/{quote(self.key)}"
+        return f"{path}?quorum=true" if self.value is None and not self.is_local else path
+
+
+async def serve_message(machine: Machine, data: bytes) -> None:
+    """Let a member's server receive an encoded Raft message."""
+    handler = partial(machine.world.modules.server.handle_peer, machine.member)
+    await _exchange(machine, handler, "POST", "/raft", data)
+
+
+async def serve_request(machine: Machine, request: Request) -> None:
+    """Let a member's server handle a client's request, and record the response."""
+    gate = Gate("response", machine.name, machine.calls, request=request)
+    request.calls = machine.calls
+
+    async def on_send() -> None:
+        if not gate.opened.is_set():
+            await machine.wait_at(gate)
+
+    handler = partial(machine.world.modules.server.handle_client, machine.member, "")
+    body = b"" if request.value is None else urlencode({"value": request.value}).encode()
+    http = await _exchange(machine, handler, request.method, request.target, body, on_send)
+    try:
+        request.response = _read_response(request, http)
+    except (h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError):
+        request.response = Response("unknown", "malformed response")
+
+
+async def _exchange(
+    machine: Machine,
+    handler: Callable[..., Awaitable[None]],
+    method: str,
+    target: str,
+    body: bytes,
+    on_send: Callable[[], Awaitable[None]] | None = None,
+) -> h11.Connection:
+    """Serve a connection with one request. Return its client's side, with the response unread."""
+    http = h11.Connection(h11.CLIENT)
+    headers = [("Host", machine.name), ("Content-Length", str(len(body)))]
+    head = h11.Request(method=method, target=target, headers=headers)
+    incoming = MemoryReceiveStream()
+    for event in (head, h11.Data(body), h11.EndOfMessage()):
+        incoming.put_data(http.send(event) or b"")
+    incoming.put_eof()
+    outgoing = MemorySendStream(send_all_hook=on_send)
+    stream = trio.StapledStream(outgoing, incoming)
+    await machine.world.modules.server.serve_connection(handler, stream)
+    outgoing.close()
+    http.receive_data(bytes(outgoing.get_data_nowait()))
+    return http
+
+
+def _read_response(request: Request, http: h11.Connection) -> Response:
+    head: Any = http.next_event()
+    status = f"{head.status_code} {head.reason.decode()}"
+    data = b""
+    while isinstance(event := http.next_event(), h11.Data):
+        data += event.data
+    body = json.loads(data)
+    if "node" in body:
+        node = body["node"]
+        text = node["value"] if request.value is None else status
+        return Response("ok", str(text), node["value"], node["modifiedIndex"])
+    if body.get("errorCode") == KEY_NOT_FOUND:
+        return Response("ok", "not found")
+    if body.get("errorCode") == TIMED_OUT:
+        return Response("unknown", "timed out")
+    return Response("failed", str(body.get("cause") or body["message"]))

@@ -1,0 +1,80 @@
+"""The code of a beat: of all the calls in a step, the one that its caption is about."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.code_view import Call, CodeView, most_relevant, view_of
+from learnetcd.stage.code import NO_CODE
+from learnetcd.tiny_cluster.machine import Machine
+from learnetcd.tiny_cluster.step import Effect, Step
+
+NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
+
+ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
+    "elected": ('= "leader"', "= 'leader'"),
+    "timeout": ('= "candidate"', "= 'candidate'"),
+    "deposed": ('= "follower"', "= 'follower'"),
+    "stored": ("Entry(", "entry in "),
+    "commit": ("commit_index =",),
+    "vote": ("RequestVoteReply(",),
+}
+"""Text that the line with an effect probably contains, in any design."""
+
+
+def code_of(step: Step, machine: Machine) -> CodeView:
+    """Choose a call of the member that a step is about."""
+    name = machine.name
+    if failure := step.failures.get(name):
+        calls = [*machine.loop_calls, *machine.calls]
+        failed = [call for call in calls if call.function == failure.function]
+        view = view_of(failed[-1], name, failure.text) if failed else NO_CODE
+        return replace(view, summary=str(failure).partition("\n")[0])
+    for candidates, text in _landmarks(step, machine):
+        if found := [call for call in candidates if call.has_run(text)]:
+            return view_of(found[-1], name, text)
+    if step.cause in ("crash", "drop", "idle"):
+        return NO_CODE
+    calls = [call for call in machine.calls if _is_in_raft(call)]
+    for text in ASSIGNMENTS.get(step.effect, ()):
+        if found := [call for call in calls if _assigns(call, text)]:
+            calls = found
+            break
+    call = most_relevant(calls or machine.calls)
+    return view_of(call, name) if call else NO_SOURCE
+
+
+def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]:
+    """The lines outside Raft that a step is about, best first, each with where to look for it."""
+    calls = machine.calls
+    match step.cause:
+        case "start":
+            return [(calls, "in self.inputs")]
+        case "restart":
+            return [(calls, "return [decode(")]
+        case "request":
+            return [(calls, "member.submit("), (calls, "member.store.get(")]
+        case "response" if step.request:
+            earlier = step.request.calls
+            return [(earlier, "render_error(error), "), (earlier, "render_event(event), ")]
+        case "fsync" if step.gate:
+            return [(step.gate.calls, "fsync(file"), (step.gate.calls, "sync(")]
+        case "message" if step.was_busy:
+            return [(calls, "inbox.send(")]
+    if step.sends_before_saving:
+        return [(machine.loop_calls, "self.send_messages()")]
+    if step.effect == "commit" and step.new.role != "leader":
+        return [(calls, "self.nodes[key] =")]
+    return []
+
+
+def _is_in_raft(call: Call) -> bool:
+    """Whether `Member.step`, which passes each input to Raft, has led to a call."""
+    return any(caller.endswith(": step") for caller in call.callers)
+
+
+def _assigns(call: Call, text: str) -> bool:
+    """Whether a line with this text ran, other than as a comparison or a pattern."""
+    lines = (call.source.lines[number - 1].strip() for number in call.lines)
+    return any(text in line and not line.startswith(("if ", "elif ", "case ")) for line in lines)

@@ -1,0 +1,157 @@
+"""The world as the stage draws it: a frame, and the flights that lead to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from learnetcd import stage
+from learnetcd.stage.animation.journeys import client_message
+from learnetcd.tiny_cluster.client import Request
+from learnetcd.tiny_cluster.machine import NAMES
+from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.world import TICK_MS, Packet, World
+from learnetcd.verification.tiny.drawing import MIDWAY, Animation, arrival, departure
+
+MAX_CLIENTS = 3
+QUORUM = len(NAMES) // 2 + 1
+IDS = {name: number for number, name in enumerate(NAMES, start=1)}
+
+
+def draw(animation: Animation, world: World) -> stage.Frame:
+    """The cluster as it is now, without its routine messages."""
+    states = world.states.values()
+    frame = animation.frame(
+        members=[_member(animation, state) for state in states],
+        messages=[drawn(animation, packet) for packet in world.packets if not packet.is_routine],
+        meters=[_meter(state) for state in states if state.supporters is not None],
+        now_ms=world.now_ms,
+    )
+    links = []
+    for link in frame.links:
+        is_up = {frame.name(link.a), frame.name(link.b)} not in world.cut_links
+        links.append(stage.Link(link.a, link.b, a_to_b=is_up, b_to_a=is_up))
+    marks = [
+        f"{name} stopped: {machine.failure.location or 'see Tasks'}"
+        for name, machine in world.machines.items()
+        if machine.failure
+    ]
+    return replace(
+        frame,
+        links=tuple(links),
+        groups=_groups(world),
+        violation=world.safety.violation,
+        marks=tuple(marks),
+    )
+
+
+def drawn(animation: Animation, packet: Packet) -> stage.Message:
+    """A packet at rest on its link."""
+    message = animation.message(packet.message, f"{packet.number}-0")
+    if message.kind == "other" and packet.is_heartbeat:
+        return replace(message, kind="heartbeat")
+    return message
+
+
+def clients(
+    requests: Sequence[Request], earlier: Sequence[stage.Client]
+) -> tuple[stage.Client, ...]:
+    """The latest request, and those that were still waiting in the previous frame."""
+    waiting = {client.id for client in earlier if client.state == "waiting"}
+    shown = [
+        request
+        for request in requests
+        if request.id in waiting or request.response.state == "waiting" or request is requests[-1]
+    ]
+    return tuple(_client(request) for request in shown[-MAX_CLIENTS:])
+
+
+def message_flights(
+    before: stage.Frame,
+    after: stage.Frame,
+    delivered: Sequence[stage.Message],
+    sent: Sequence[stage.Message],
+) -> Iterator[stage.Flight]:
+    """The messages that arrive or are lost between two frames, and then those that leave."""
+    for message in delivered:
+        flight = arrival(message)
+        yield flight if message in before.messages else replace(flight, start=0)
+    for message in before.messages:
+        if message not in after.messages and message not in delivered:
+            yield stage.Flight(message, 0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="lost")
+    for message in sent:
+        yield departure(message, is_lost=message not in after.messages)
+
+
+def client_flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
+    """The requests that arrive between two frames, and the responses that leave."""
+    earlier = {client.id: client for client in before.clients}
+    for client in after.clients:
+        if client.id not in earlier and client.id > max(earlier, default=0):
+            message = client_message(client, "request")
+            yield stage.Flight(message, departs=0, arrives=0.5, start=0, end=1, fate="arrives")
+        has_responded = client.state != "waiting" and after.members[client.member - 1].up
+        if has_responded and client != earlier.get(client.id):
+            message = client_message(client, "response")
+            yield stage.Flight(message, departs=0.5, arrives=1, start=0, end=1, fate="arrives")
+
+
+def with_timers_run_down(beat: stage.Beat) -> stage.Beat:
+    """Start a beat with the timers running down, until those of the new candidates expire."""
+    members = []
+    for old, new in zip(beat.before.members, beat.after.members, strict=True):
+        has_expired = old.timer is not None and new.term > old.term
+        members.append(replace(old, timer=0.0 if has_expired else new.timer))
+    return replace(beat, ready=replace(beat.before, members=tuple(members)))
+
+
+def _member(animation: Animation, state: State) -> stage.Member:
+    member = animation.member(
+        state.name,
+        state.role,
+        state.term,
+        state.voted_for,
+        state.log,
+        state.commit_index,
+        is_saved=state.durable.holds,
+    )
+    if state.timer is None:
+        return member
+    ticks_left, ticks = state.timer
+    return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * TICK_MS)
+
+
+def _meter(state: State) -> stage.Meter:
+    """A candidate's votes, or the replicas of a leader's last entry."""
+    others = [
+        IDS[name] for name in NAMES if name != state.name and name in (state.supporters or ())
+    ]
+    owner = IDS[state.name]
+    yes = (owner, *others)
+    size = len(NAMES)
+    if state.role == "candidate":
+        text = f"{len(yes)} of {size} votes: needs {QUORUM}"
+        return stage.Meter("votes", owner, size, QUORUM, yes, no=(), reached=False, text=text)
+    index = state.log.snapshot.index + len(state.log.entries)
+    is_committed = state.commit_index >= index
+    outcome = "committed" if is_committed else "not committed"
+    text = f"{len(yes)} of {size} confirm entry {index}: {outcome}"
+    return stage.Meter(
+        "commit", owner, size, QUORUM, yes, no=(), reached=is_committed, text=text, index=index
+    )
+
+
+def _client(request: Request) -> stage.Client:
+    response = request.response
+    return stage.Client(request.id, IDS[request.name], str(request), response.state, response.text)
+
+
+def _groups(world: World) -> tuple[tuple[int, ...], ...]:
+    """The sides of a partition. One cut link among three members makes none."""
+    reachable = {
+        tuple(IDS[other] for other in NAMES if {name, other} not in world.cut_links)
+        for name in NAMES
+    }
+    if len(reachable) == 1 or sum(map(len, reachable)) != len(NAMES):
+        return ()
+    return tuple(sorted(reachable))

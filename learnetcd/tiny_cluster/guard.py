@@ -1,0 +1,171 @@
+"""The guard: turns a student's exception, endless loop or blocking call into a line number.
+
+It counts the lines that run, which finds a loop at the same line in every replay. Nothing can
+interrupt a thread that is blocked, so the host notices that the count has stopped, and replays the
+run with a guard that raises `Blocked` at that line. The lab's guard uses signals instead, which
+only the main thread receives.
+"""
+
+from __future__ import annotations
+
+import ast
+import sys
+import traceback
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from inspect import CO_COROUTINE
+from pathlib import Path
+from types import FrameType
+from typing import Any, NamedTuple
+
+from learnetcd.code_view.tracer import TraceFunction, parse_source
+from learnetcd.errors import unwrap_exception_group
+from learnetcd.tiny_cluster.sources import Sources
+
+MAX_LINES = 50_000
+"""The lines that may run in one step."""
+BLOCKING_CALLS = ("time.sleep", "sleep", "input", "breakpoint")
+
+
+class EndlessLoop(BaseException):
+    """Ends a loop. It is not an `Exception`, which the loop might catch."""
+
+
+class Blocked(BaseException):
+    """Is raised in place of a call that would block."""
+
+
+class InterfaceError(Exception):
+    """The student's code has produced something that the other modules cannot use."""
+
+
+class Place(NamedTuple):
+    """A line of a file."""
+
+    path: str
+    line: int
+
+
+@dataclass(frozen=True)
+class Failure:
+    """Why a member has stopped."""
+
+    problem: str
+    location: str = ""
+    """`raft.py, line 12`; empty if no line is to blame."""
+    function: str = ""
+    text: str = ""
+    """The line itself."""
+
+    def __str__(self) -> str:
+        if not self.location:
+            return self.problem
+        return f"{self.location}, in {self.function}: {self.problem}\n    {self.text}".rstrip()
+
+
+class Guard:
+    """Watches the code of one run."""
+
+    def __init__(self, sources: Sources, blocking: Mapping[Place, int]) -> None:
+        """`blocking` has the lines that blocked before, each with `total_lines` at that time."""
+        self._sources = sources
+        self._blocking = dict.fromkeys(_blocking_calls(sources), 0) | dict(blocking)
+        self.total_lines = 0
+        self.place = Place("", 0)
+        """The last line that has begun."""
+        self.is_watching = False
+        """Whether the thread is running the student's code, as opposed to the engine or a hook."""
+        self._limit = MAX_LINES
+
+    def renew(self) -> None:
+        """Allow another `MAX_LINES`."""
+        self._limit = self.total_lines + MAX_LINES
+
+    def watch(self, tracer: TraceFunction | None) -> None:
+        """Set a trace function that calls `trace`, or None. Python removes one that raises."""
+        self.is_watching = tracer is not None
+        sys.settrace(tracer)
+
+    @contextmanager
+    def watching(self, tracer: TraceFunction | None) -> Iterator[None]:
+        """Use another trace function in a block."""
+        previous: Any = sys.gettrace()
+        self.watch(tracer)
+        try:
+            yield
+        finally:
+            self.watch(previous)
+
+    def trace(self, frame: FrameType, event: str, _argument: object) -> Any:  # noqa: ANN401 (itself, or None)
+        """Count a line; see `sys.settrace`."""
+        path = frame.f_code.co_filename
+        if path not in self._sources.texts:
+            return None
+        if event == "line":
+            self.total_lines += 1
+            self.place = Place(path, frame.f_lineno)
+            if self.place in self._blocking and self.total_lines >= self._blocking[self.place]:
+                raise Blocked
+            if self.total_lines > self._limit:
+                self.renew()  # for the other members
+                raise EndlessLoop
+        return self.trace
+
+    def describe(self, error: BaseException) -> Failure:
+        """Find the line that is to blame for an error."""
+        error = unwrap_exception_group(error)
+        frames = [
+            (frame, line)
+            for frame, line in traceback.walk_tb(error.__traceback__)
+            if line and frame.f_code.co_filename in self._sources.texts
+        ]
+        if not frames:
+            return Failure(_problem(error))
+        frame, line = frames[-1]
+        if isinstance(error, EndlessLoop):
+            frame, line = self._outermost_loop(frames) or frames[-1]
+        path = frame.f_code.co_filename
+        is_cell = not Path(path).stem.isidentifier()  # IPython names its files by number
+        location = f"{'your cell' if is_cell else Path(path).name}, line {line}"
+        text = self._sources.line(path, line)
+        return Failure(_problem(error), location, frame.f_code.co_name, text)
+
+    def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
+        """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""
+        plain = [
+            (frame, line) for frame, line in frames if not frame.f_code.co_flags & CO_COROUTINE
+        ]
+        for kind, candidates in (ast.While, plain), (ast.For, plain), (ast.While, frames[::-1]):
+            for frame, line in candidates:
+                source = parse_source(self._sources.texts[frame.f_code.co_filename])
+                for _, node in sorted(source.statements.items()):
+                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
+                        return frame, node.lineno
+        return None
+
+
+def _problem(error: BaseException) -> str:
+    match error:
+        case EndlessLoop():
+            return "this loop never ends."
+        case Blocked():
+            return "this call blocks, and with it every task of the member."
+        case NotImplementedError():
+            return "this is not written yet."
+        case InterfaceError():
+            return str(error)
+        case _:
+            return f"{type(error).__name__}: {error}".removesuffix(": ")
+
+
+def _blocking_calls(sources: Sources) -> Iterator[Place]:
+    """The calls that are known to wait. They would slow every step, or take the keyboard."""
+    for path, text in sources.texts.items():
+        for number, line in enumerate(text.split("\n"), start=1):
+            if "await " in line or not any(f"{name}(" in line for name in BLOCKING_CALLS):
+                continue
+            match parse_source(text).statements.get(number):
+                case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
+                    if ast.unparse(called) in BLOCKING_CALLS:
+                        yield Place(path, number)

@@ -1,0 +1,267 @@
+"""The recorder: executes a command in the world, and keeps what the views need as a moment."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import combinations
+from typing import Literal
+
+from learnetcd import stage
+from learnetcd.errors import UserError
+from learnetcd.stage.code import NO_CODE
+from learnetcd.stage.run import Topic, Verb
+from learnetcd.tiny_cluster import frames
+from learnetcd.tiny_cluster.captions import describe
+from learnetcd.tiny_cluster.client import Response
+from learnetcd.tiny_cluster.code import code_of
+from learnetcd.tiny_cluster.details import details_of
+from learnetcd.tiny_cluster.guard import Failure
+from learnetcd.tiny_cluster.machine import NAMES, Gate
+from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.step import Step
+from learnetcd.tiny_cluster.world import Packet, World
+from learnetcd.verification.tiny.drawing import Animation
+
+HEALTHY_TICKS = 5
+"""How long Next waits for something to happen while all running members follow one leader."""
+MAX_TICKS = 60
+"""How long it waits otherwise: longer than an election timeout and a request's timeout."""
+MAX_QUIET_STEPS = 1000
+"""Members that answer each other forever would otherwise never let the clock advance."""
+
+
+@dataclass(frozen=True)
+class Command:
+    """What the user has done. A run is determined by its sources, its seed and its commands."""
+
+    verb: Verb | Literal["start", "next"]
+    name: str = ""
+    message: str = ""
+    """The ID that the stage has for it."""
+    key: str = ""
+    value: str | None = None
+    is_local: bool = False
+    groups: tuple[tuple[str, ...], ...] = ()
+
+
+@dataclass(frozen=True)
+class Moment:
+    """The run after a command. It shares nothing with the world, which may move on or end."""
+
+    command: Command
+    beat: stage.Beat
+    states: Mapping[str, State]
+    details: Mapping[str, Mapping[Topic, list[str]]]
+    busy: frozenset[str]
+    """The members whose loops wait at a gate."""
+    failures: Mapping[str, Failure]
+    responses: tuple[Response, ...]
+    """One for each request so far."""
+    is_quiet: bool
+    """Nothing but heartbeats is under way."""
+
+    @property
+    def leader(self) -> str:
+        """The running leader with the highest term, or ""."""
+        leaders = [state for state in self.states.values() if state.role == "leader"]
+        return max(leaders, key=lambda state: state.term).name if leaders else ""
+
+
+class Recorder:
+    """Makes one beat of each command."""
+
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.animation = Animation(NAMES)
+
+    async def execute(self, command: Command) -> Moment:
+        """Execute a command that is possible now."""
+        world = self.world
+        step = await self._dispatch(command)
+        machines = world.machines
+        return Moment(
+            command,
+            self._add_beat(step),
+            world.states,
+            details={name: details_of(machine) for name, machine in machines.items()},
+            busy=frozenset(name for name in NAMES if world.gates(name, "proposal", "fsync")),
+            failures={name: one.failure for name, one in machines.items() if one.failure},
+            responses=tuple(request.response for request in world.requests),
+            is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
+        )
+
+    async def _dispatch(self, command: Command) -> Step:
+        world = self.world
+        name = command.name
+        match command.verb:
+            case "start":
+                return await self._take(Step("start", NAMES[0]), self._start_all)
+            case "next":
+                return await self._next(skips_routine=True)
+            case "step":
+                return await self._next(skips_routine=False)
+            case "deliver":
+                return await self._advance(self._packet(command.message))
+            case "drop":
+                packet = self._packet(command.message)
+                world.pending.remove(packet)
+                return await self._take(Step("drop", packet.message.receiver, packet))
+            case "put" | "get":
+                send = partial(world.request, name, command.key, command.value, command.is_local)
+                step = await self._take(Step("request", name), send)
+                return replace(step, request=world.requests[-1])
+            case "time_out":
+                return await self._time_out(name)
+            case "crash":
+                return await self._take(Step("crash", name), partial(world.crash, name))
+            case "restart":
+                return await self._take(Step("restart", name), partial(world.start, name))
+            case "partition" | "heal":
+                sides = {member: group for group in command.groups for member in group}
+                pairs = combinations(NAMES, 2)
+                world.cut({frozenset((a, b)) for a, b in pairs if sides.get(a) != sides.get(b)})
+                return await self._take(Step("partition" if world.cut_links else "heal"))
+
+    async def _start_all(self) -> None:
+        await self.world.load()
+        for name in NAMES:
+            await self.world.start(name)
+
+    def _packet(self, message_id: str) -> Packet:
+        for packet in self.world.packets:
+            if frames.drawn(self.animation, packet).id == message_id:
+                return packet
+        raise UserError("That message is no longer in flight.")
+
+    async def _next(self, *, skips_routine: bool) -> Step:
+        """Take steps until one is worth a beat."""
+        world = self.world
+        ticks_left = HEALTHY_TICKS if _is_healthy(world) else MAX_TICKS
+        for _ in range(MAX_QUIET_STEPS):
+            if world.pending:
+                step = await self._advance(world.pending[0])
+            elif ticks_left:
+                ticks_left -= 1
+                step = await self._take(Step("tick"), world.tick)
+            else:
+                break
+            if not skips_routine:
+                for packet in step.sent:
+                    packet.is_routine = False
+            if self._is_notable(step) or (step.packet and not skips_routine):
+                return step
+        return await self._take(Step("idle"))
+
+    async def _time_out(self, name: str) -> Step:
+        for _ in range(MAX_TICKS):
+            step = await self._take(Step("tick", name), partial(self.world.hurry, name))
+            if self._is_notable(step) or step.sent:
+                return step
+        return await self._take(Step("idle"))
+
+    async def _advance(self, item: Packet | Gate) -> Step:
+        if isinstance(item, Gate):
+            step = Step(item.kind, item.name, gate=item, request=item.request)
+        else:
+            step = Step("message", item.message.receiver, packet=item)
+        return await self._take(step, partial(self.world.advance, item))
+
+    async def _take(self, step: Step, cause: Callable[[], Awaitable[object]] | None = None) -> Step:
+        """Let something happen, and fill in a step with what has changed."""
+        world = self.world
+        world.sent = step.sent
+        step.before = world.states
+        earlier_failures = {name: machine.failure for name, machine in world.machines.items()}
+        for machine in world.machines.values():
+            machine.calls = []
+        step.was_busy = bool(world.gates(step.name, "proposal", "fsync"))
+        step.was_unsynced = self._is_unsynced(step.name)
+        if cause:
+            await cause()
+        step.after = world.states
+        for name, machine in world.machines.items():
+            if machine.failure and machine.failure is not earlier_failures[name]:
+                step.failures[name] = machine.failure
+        for packet in step.sent:
+            _classify(packet, step)
+        if step.failures or step.cause == "tick":
+            changed = [name for name in NAMES if step.before[name] != step.after[name]]
+            senders = sorted(step.sent, key=lambda packet: packet.is_routine)
+            names = [*step.failures, *changed, *(packet.message.sender for packet in senders)]
+            step.name = names[0] if names else step.name
+        step.is_syncing = bool(world.gates(step.name, "fsync"))
+        step.is_unsynced = self._is_unsynced(step.name)
+        return step
+
+    def _is_unsynced(self, name: str) -> bool:
+        files = self.world.machines[name].disk.files.values() if name else ()
+        return any(file.data != file.durable for file in files)
+
+    def _is_notable(self, step: Step) -> bool:
+        """A message that is sent again and again over a cut link is not notable."""
+        if step.gate or step.failures or step.before != step.after:
+            return True
+        if step.packet and not step.packet.is_routine:
+            return True
+        return any(not packet.is_routine and packet in self.world.pending for packet in step.sent)
+
+    def _add_beat(self, step: Step) -> stage.Beat:
+        animation = self.animation
+        world = self.world
+        frame = frames.draw(animation, world)
+        before = animation.beats[-1].after if animation.beats else frame
+        frame = replace(frame, clients=frames.clients(world.requests, before.clients))
+        delivered = [step.packet] if step.packet and step.cause == "message" else []
+        flights = frames.message_flights(
+            before,
+            frame,
+            [frames.drawn(animation, packet) for packet in delivered],
+            [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine],
+        )
+        words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])
+        animation.add(
+            step.effect or step.cause,
+            words.caption,
+            frame,
+            *flights,
+            *frames.client_flights(before, frame),
+            why=words.why,
+            label=words.label,
+            focus=step.name,
+        )
+        code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
+        beat = replace(animation.beats[-1], code=code)
+        return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
+
+
+def _is_healthy(world: World) -> bool:
+    """Whether no timeout is to be expected."""
+    if any(request.response.state == "waiting" for request in world.requests):
+        return False
+    states = world.states
+    return all(
+        state.leader in states
+        and states[state.leader].role == "leader"
+        and {state.name, state.leader} not in world.cut_links
+        for state in states.values()
+        if state.is_up
+    )
+
+
+def _classify(packet: Packet, step: Step) -> None:
+    """Recognize heartbeats by who sends them and why, since each design has its own messages."""
+    sender = packet.message.sender
+    is_leader = step.after[sender].role == "leader"
+    body = packet.message.body
+    is_empty = b'"type": "Entry"' not in packet.data and b'"type": "Snapshot"' not in packet.data
+    is_vote = type(body).__name__ == "RequestVoteReply"
+    packet.is_heartbeat = is_leader and is_empty and not is_vote
+    if packet.is_heartbeat:
+        is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
+        packet.is_routine = is_idle and step.before[sender] == step.after[sender]
+    elif step.packet and not is_leader:
+        packet.is_routine = (
+            step.packet.is_heartbeat and step.packet.message.term == packet.message.term
+        )

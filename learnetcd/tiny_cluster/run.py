@@ -1,0 +1,203 @@
+"""A run of the tiny edition, as the TUI and the notebook's stage see it: a `stage.run.Run`.
+
+Every moment is kept, so moving through the run executes nothing. Only a new action after going
+back needs a new world, in which the earlier commands are replayed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from threading import current_thread
+
+from learnetcd.code_view import CodeView
+from learnetcd.errors import UserError
+from learnetcd.stage.code import NO_CODE
+from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
+from learnetcd.stage.run import Action, Topic
+from learnetcd.tiny_cluster.guard import Place
+from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
+from learnetcd.tiny_cluster.machine import NAMES
+from learnetcd.tiny_cluster.recorder import Command, Moment, Recorder
+from learnetcd.tiny_cluster.sources import Sources, read_sources
+from learnetcd.tiny_cluster.world import Hook, World
+
+TITLE = "The tiny edition"
+LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
+
+
+def open_run(folder: str | Path | None = None, seed: int = 1) -> TinyRun:
+    """Start three members of the tiny edition, or of a copy of its folder."""
+    return TinyRun(read_sources(folder), seed, title_of(folder))
+
+
+def title_of(folder: str | Path | None, replacement: type | None = None) -> str:
+    """Say whose code runs."""
+    if replacement:
+        return f"{TITLE}, with {replacement.__name__}"
+    return TITLE if folder is None else f"{TITLE} in {Path(folder).resolve().name}/"
+
+
+class TinyRun:
+    """The moments of a run, and the current one."""
+
+    def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
+        self.title = title
+        self.hooks: list[Hook] = []
+        self.moments: list[Moment] = []
+        self.number = -1
+        self._sources = sources
+        self._seed = seed
+        self._blocking: dict[Place, int] = {}
+        self._engine: tuple[Host, Recorder] | None = None
+        """A world that is at the last moment, if there is one."""
+        self.perform(Command("start"))
+
+    @property
+    def moment(self) -> Moment:
+        """The current moment."""
+        return self.moments[self.number]
+
+    def perform(self, command: Command) -> None:
+        """Execute a command after the current moment, in place of the moments ahead."""
+        if current_thread().name == THREAD_NAME:
+            raise UserError("A hook runs in the middle of a step, so it cannot change the cluster.")
+        while True:
+            try:
+                self._perform(command)
+            except BlockedError as error:
+                if self._blocking.get(error.place) == error.total_lines:
+                    where = f"{Path(error.place.path).name}, line {error.place.line}"
+                    raise UserError(f"The code near {where} never returns.") from None
+                self._blocking[error.place] = error.total_lines
+            else:
+                return
+
+    def _perform(self, command: Command) -> None:
+        if self._engine is None or self.number < len(self.moments) - 1:
+            self._engine = self._replay()
+        host, recorder = self._engine
+        self._engine = None  # after an error, such as Ctrl+C, nobody knows where the world is
+        world = recorder.world
+        world.hooks = tuple(self.hooks)
+        try:
+            moment = host.call(lambda _: recorder.execute(command))
+        finally:
+            world.hooks = ()
+        self._engine = host, recorder
+        self.number += 1
+        self.moments[self.number :] = [moment]
+        print(host.output, end="")
+        error, world.hook_error = world.hook_error, None
+        if error:
+            raise error
+
+    def _replay(self) -> tuple[Host, Recorder]:
+        """Bring a new world to the current moment."""
+        moments = self.moments[: self.number + 1]
+
+        async def replay(world: World) -> Recorder:
+            recorder = Recorder(world)
+            for moment in moments:
+                if (await recorder.execute(moment.command)).beat.after != moment.beat.after:
+                    raise UserError(
+                        "The run went differently when it was replayed, so it cannot be changed "
+                        "here. Read no clock, and take random numbers only from `self.random`."
+                    )
+            return recorder
+
+        host = Host(self._sources, self._seed, self._blocking)
+        return host, host.call(replay)
+
+    # Looking and moving
+
+    def view(self) -> StageView:
+        """The current beat and its context."""
+        return StageView(
+            title=self.title,
+            layers=LAYERS,
+            beat=self.moment.beat,
+            number=self.number,
+            stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats()),
+            can_go_back=self.number > 0,
+            at_end=self.number == len(self.moments) - 1,
+        )
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`."""
+        end = None if last is None else last + 1
+        return tuple(moment.beat for moment in self.moments[first:end])
+
+    def code(self, beat: Beat) -> CodeView:
+        """The lines that ran in a beat."""
+        return beat.code or NO_CODE
+
+    def details(self, topic: Topic, member: int) -> Sequence[str]:
+        """The lines that describe a member's store, disk or tasks."""
+        return self.moment.details[NAMES[member - 1]][topic]
+
+    def next(self) -> StageView:
+        """Play one beat. At the end, run until something other than a heartbeat happens."""
+        if self.number < len(self.moments) - 1:
+            return self.seek(self.number + 1)
+        self.perform(Command("next"))
+        return self.view()
+
+    def back(self) -> StageView:
+        """Go back one beat."""
+        return self.seek(self.number - 1)
+
+    def seek(self, number: int) -> StageView:
+        """Go to a beat, or to the nearest one."""
+        self.number = max(0, min(number, len(self.moments) - 1))
+        return self.view()
+
+    # Acting
+
+    def actions(self) -> Sequence[Action]:
+        """What is possible after the current beat. The leader's actions come first."""
+        frame = self.moment.beat.after
+        actions = [self._action("Take one step, even a heartbeat", Command("step"))]
+        for member in sorted(frame.members, key=lambda one: (one.role != "leader", -one.term)):
+            actions += self._member_actions(member)
+        for message in frame.messages:
+            route = f"from {frame.name(message.sender)} to {frame.name(message.receiver)}"
+            what = f"{message.detail.partition('(')[0]} {route}"
+            actions.append(self._action(f"Deliver {what}", Command("deliver", message=message.id)))
+            actions.append(self._action(f"Drop {what}", Command("drop", message=message.id)))
+        if frame.groups:
+            actions.append(self._action("Heal the network", Command("heal")))
+        return actions
+
+    def _member_actions(self, member: Member) -> Iterator[Action]:
+        name = member.name
+        if not member.up:
+            yield self._action(f"Restart {name}", Command("restart", name))
+            return
+        yield self._action(f"Crash {name}", Command("crash", name))
+        if member.role != "leader" and name not in self.moment.busy:
+            yield self._action(f"Time out {name}", Command("time_out", name))
+        if (member.id,) not in self.moment.beat.after.groups:
+            yield self._action(f"Isolate {name}", Command("partition", name, groups=((name,),)))
+        put = partial(self._put, name)
+        yield Action("put", f"Write to {name}", put, member.id, question="key=value", default="x=1")
+        for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):
+            get = partial(self._get, name, is_local)
+            yield Action("get", text, get, member.id, question="key", default="x")
+
+    def _action(self, text: str, command: Command) -> Action:
+        assert command.verb not in ("start", "next")
+        member = NAMES.index(command.name) + 1 if command.name else 0
+        return Action(command.verb, text, lambda _: self.perform(command), member, command.message)
+
+    def _put(self, name: str, answer: str) -> None:
+        key, equals, value = answer.partition("=")
+        if not equals or not key.strip():
+            raise UserError(f"Expected key=value, such as x=1, but got {answer!r}.")
+        self.perform(Command("put", name, key=key.strip(), value=value.strip()))
+
+    def _get(self, name: str, is_local: bool, answer: str) -> None:
+        if not answer.strip():
+            raise UserError("Expected a key, such as x.")
+        self.perform(Command("get", name, key=answer.strip(), is_local=is_local))

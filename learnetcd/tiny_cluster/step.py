@@ -1,0 +1,112 @@
+"""A step: one cause, and the cluster before and after it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from learnetcd.tiny.raft import Entry
+from learnetcd.tiny_cluster.client import Request
+from learnetcd.tiny_cluster.guard import Failure
+from learnetcd.tiny_cluster.machine import Gate
+from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.world import Packet
+
+Cause = Literal[
+    "start",
+    "tick",
+    "idle",
+    "message",
+    "request",
+    "proposal",
+    "fsync",
+    "response",
+    "drop",
+    "crash",
+    "restart",
+    "partition",
+    "heal",
+]
+Effect = Literal[
+    "stop", "elected", "timeout", "deposed", "snapshot", "stored", "commit", "vote", "follow", ""
+]
+
+
+@dataclass
+class Step:
+    """What the captions, the flights and the code of a beat are derived from."""
+
+    cause: Cause
+    name: str = ""
+    """The member that it is about, if any."""
+    packet: Packet | None = None
+    gate: Gate | None = None
+    request: Request | None = None
+    before: dict[str, State] = field(default_factory=dict)
+    after: dict[str, State] = field(default_factory=dict)
+    sent: list[Packet] = field(default_factory=list)
+    failures: dict[str, Failure] = field(default_factory=dict)
+    """The members that have stopped in this step."""
+    was_busy: bool = False
+    """The member's loop was waiting at a gate, so it could take no input."""
+    is_syncing: bool = False
+    """The member now waits for an fsync."""
+    was_unsynced: bool = False
+    is_unsynced: bool = False
+    """Whether its files hold bytes that a power failure would lose, before and after the step."""
+
+    @property
+    def old(self) -> State:
+        """The member before the step."""
+        return self.before[self.name]
+
+    @property
+    def new(self) -> State:
+        """The member after the step."""
+        return self.after[self.name]
+
+    @property
+    def shown(self) -> list[Packet]:
+        """The packets that the member has sent, except for routine ones."""
+        own = [packet for packet in self.sent if packet.message.sender == self.name]
+        return [packet for packet in own if not packet.is_routine]
+
+    @property
+    def sends_before_saving(self) -> bool:
+        """Whether messages have left before the fsync that the same input caused."""
+        return self.is_syncing and bool(self.shown) and self.cause != "fsync"
+
+    @property
+    def appended(self) -> list[Entry]:
+        """The entries that are new in the member's log."""
+        return [entry for entry in self.new.log.entries if not self.old.log.holds(entry)]
+
+    @property
+    def committed(self) -> list[Entry]:
+        """The entries that the member has learned to be committed."""
+        indexes = range(self.old.commit_index + 1, self.new.commit_index + 1)
+        entries = self.new.log.entries or self.old.log.entries  # a snapshot may have taken them
+        return [entry for entry in entries if entry.index in indexes]
+
+    @property
+    def effect(self) -> Effect:
+        """The most important change to the member."""
+        if self.failures:
+            return "stop"
+        if not self.name or not (self.old.is_up and self.new.is_up):
+            return ""
+        old = self.old
+        new = self.new
+        has_new_role = (old.role, old.term) != (new.role, new.term)
+        has_voted = (old.voted_for, old.term) != (new.voted_for, new.term) and bool(new.voted_for)
+        changes: dict[Effect, bool] = {
+            "elected": has_new_role and new.role == "leader",
+            "timeout": has_new_role and new.role == "candidate",
+            "deposed": has_new_role and old.role == "leader",
+            "snapshot": new.log.snapshot != old.log.snapshot,
+            "stored": bool(self.appended),
+            "commit": bool(self.committed),
+            "vote": has_voted,
+            "follow": has_new_role or old.leader != new.leader,
+        }
+        return next((effect for effect, has_happened in changes.items() if has_happened), "")
