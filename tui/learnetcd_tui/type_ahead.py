@@ -64,5 +64,9 @@ class TypeAhead:
 async def _drain(node: DOMNode) -> None:
     """Wait until a node has handled the messages in its queue, or has been removed."""
     handled: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-    if node.call_later(handled.set_result, None):
+    if not node.call_later(handled.set_result, None):
+        return
+    if isinstance(node, App):  # it has a task only under the pilot, and outlives its workers
+        await handled
+    else:
         await asyncio.wait([handled, node.task], return_when=asyncio.FIRST_COMPLETED)
