@@ -325,6 +325,11 @@ class Controller:
         """Return the cluster and the user's selections, ready for any user interface to draw."""
         return display.build_view_state(self)
 
+    @property
+    def watched(self) -> str:
+        """The watched expression and its value, or "" if there is none."""
+        return display.format_watch_expression(self)
+
     def pass_time(self, seconds: float) -> None:
         """Run the cluster for `seconds` of wall-clock time."""
         playback.pass_time(self, seconds)

@@ -1148,7 +1148,6 @@ RENAMED: dict[str, dict[str, str]] = {
         "milliseconds": "format_ms",
         "scrolled": "visible_lines",
     },
-    "learnetcd_tui.overlays.overlay": {"Ended": "OverlayClosed"},
 }
 """Old and new names, by the current path of their module.
 

@@ -55,7 +55,7 @@ BROWSER_NAMES = {
 }
 """The browser's names for keys other than letters."""
 
-BROWSER_HANDLED_ACTIONS = ("pane_after", "pane_before", "jump", "light", "menu", "quit")
+BROWSER_HANDLED_ACTIONS = ("switch_picture", "toggle_pane", "toggle_focus", "light", "menu", "quit")
 
 WIDGET_KEYS = tuple(key for key in KEYS if key.action not in BROWSER_HANDLED_ACTIONS)
 

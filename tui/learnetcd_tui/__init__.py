@@ -1,16 +1,18 @@
-"""The terminal application (TUI), in which a lecturer can single-step a cluster for a class.
+"""The terminal application (TUI): one screen on which a run is stepped, broken and explained.
 
-    keys, clicks  ->  controller  ->  session  ->  picture  ->  panes  ->  the rows that differ
+    keys, clicks  ->  controller  ->  session  ->  stage  ->  picture, caption and tabs
 
-Three design decisions shape these modules. First, one *controller* implements every user action,
-and two front ends share it: the TUI, and `--narrate` for pipes and screen readers. Second, each
-pane is a pure function from a picture and a size to lines, so it is independent of widgets and can
-be tested as text. Third, no module here computes anything about Raft; `learnetcd.session` supplies
-everything ready to draw.
+Three decisions shape these modules. First, one *controller* implements every user action, and two
+front ends share it: the TUI, and `--narrate` for pipes and screen readers. Second, Textual does the
+layout, the focus, the fields and the lists; only the pictures are our own, and each is a function
+that returns lines. Third, no module here computes anything about Raft.
 
-Modules, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how
-a pane is displayed); `selection`, `prompt`, `guide` (what the application in `app/` uses); `main`,
-`options`, `terminal`, `tolerant_driver`, `terminal_app`, `recovery`, `saved_score`, `preferences`,
-`narrate` (startup, shutdown and the text-only mode); `dump`, `export`, `screencast`, `measure`;
-`line_editor`; `drawing`, `type_ahead`; `shell_input`, `console`, `lesson_page`; `data_files_app`.
+The packages are `app` (the screen and its keys), `stage` (the pictures), `tabs` (the pane),
+`dialogs` and `console` (the etcdctl prompt).
+
+Modules, in reading order: `canvas`, `theme`, `drawing` (styled lines); `terminal_app`,
+`type_ahead`, `tolerant_driver`, `terminal`, `shell_input` (Textual and the terminal); `guide`,
+`lesson_page` (lessons); `main`, `options`, `recovery`, `saved_score`, `preferences`, `narrate`
+(startup, shutdown and the text-only mode); `dump`, `export`, `screencast`, `measure`,
+`data_files_app`.
 """

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from rich.segment import Segment
+from rich.style import Style
 from rich.text import Text
 from textual import events
 from textual.geometry import Region
@@ -73,6 +74,11 @@ def to_text(lines: Iterable[Line], *, light: bool) -> Text:
     """Join lines into styled text, in which Textual does not look for markup."""
     rows = []
     for line in lines:
-        spans = [(span.text, span_style(span.style, light)) for span in line.spans]
-        rows.append(Text.assemble(*spans))
+        row = Text()
+        for span in line.spans:
+            style = span_style(span.style, light)
+            if span.target and span.target.kind == "press":
+                style += Style.on(click=f"app.press({span.target.name!r})")
+            row.append(span.text, style)
+        rows.append(row)
     return Text("\n").join(rows)

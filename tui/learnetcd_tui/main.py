@@ -27,11 +27,12 @@ from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui import recovery
 from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 from learnetcd_tui.options import has_no_session_options, open_session, resolve_source
-from learnetcd_tui.preferences import load_preferences, starts_on_stage
+from learnetcd_tui.preferences import load_preferences
 from learnetcd_tui.saved_score import SavedScore
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 if TYPE_CHECKING:
+    from learnetcd.stage.run import Run
     from learnetcd_tui.app import Application
 
 NO_TERMINAL = (
@@ -124,30 +125,35 @@ def run_on_screen(
 ) -> int:
     """Run the TUI, and then print the name of the recovery file, if a run was saved to one.
 
-    `view` is "stage" or "inspect", and defaults to the view that the user last switched to.
+    If `view` is "inspect", the pane of details starts open.
     """
     import_at_startup("learnetcd_tui.app")
     from learnetcd_tui.app import Application
-    from learnetcd_tui.app.state import BACK_TO_STAGE
 
-    controller = create_controller(session)
-    stage = starts_on_stage(view)
-    remembers_inspect = not stage and view is None
-    if remembers_inspect and not (controller.notice or controller.on_call):
-        controller.notice = BACK_TO_STAGE
     application = Application(
-        controller,
+        create_controller(session),
         light=light,
         ascii_only=is_ascii_only(),
         guide=guide,
         lessons=lessons,
         search=search,
         is_new=is_new,
-        stage=stage,
+        shows_details=view == "inspect",
         animates=animates and is_animation_enabled(),
         preferences=load_preferences(),
     )
     return run_application(application)
+
+
+def show_run(run: Run, *, light: bool = False, animates: bool = True) -> int:
+    """Show a run that has no session, such as a film, and return the exit code."""
+    from learnetcd_tui.app.run_application import RunApplication
+
+    application = RunApplication(
+        run, light=light, ascii_only=is_ascii_only(), animates=animates and is_animation_enabled()
+    )
+    application.run()
+    return recovery.INTERNAL_ERROR_EXIT_CODE if application.return_code else 0
 
 
 def run_application(application: Application) -> int:

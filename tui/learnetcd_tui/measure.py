@@ -176,7 +176,7 @@ class FirstFrameDriver(TimingDriver):
 
 def time_first_frame() -> float:
     """Start `learnetcd tui` twice, and return the second start's CPU time up to its first frame."""
-    command = [sys.executable, "-m", "learnetcd", "tui", "--view", "stage"]
+    command = [sys.executable, "-m", "learnetcd", "tui"]
     variables = os.environ | {"TEXTUAL_DRIVER": f"{__name__}:{FirstFrameDriver.__name__}"}
     output_of(command, variables)  # warms the caches
     return float(output_of(command, variables))

@@ -28,7 +28,6 @@ from learnetcd.simulator.recording import HEADER
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.share import is_share_code
 from learnetcd.text import printable, user_path
-from learnetcd_tui.preferences import starts_on_stage
 
 if TYPE_CHECKING:
     from learnetcd.student_code.file import StudentCode
@@ -120,7 +119,7 @@ def _open_simulation(
     options = {name: getattr(args, name, None) for name in ("members", "profile", "seed")}
     given = {name: value for name, value in options.items() if value is not None}
     is_plain_scene = args.scene and not (given or student_code or args.narrate)
-    if is_plain_scene and starts_on_stage(getattr(args, "view", "inspect")):
+    if is_plain_scene and hasattr(args, "view"):  # only the commands with a screen have one
         from learnetcd.stage import Stage
 
         return Stage.open(args.scene, api=SCENE_API).session

@@ -1,4 +1,4 @@
-"""What the TUI remembers between runs: the preferred view, and whether the tour was shown."""
+"""What the TUI remembers between runs: whether the tour was shown."""
 
 from __future__ import annotations
 
@@ -35,10 +35,3 @@ class Preferences:
 def load_preferences() -> Preferences:
     """Load the preferences saved by earlier runs."""
     return Preferences(user_state_path("learnetcd") / "tui.json")
-
-
-def starts_on_stage(view: str | None) -> bool:
-    """Whether to start on the stage: as requested, or else as the user last chose."""
-    if view:
-        return view == "stage"
-    return not load_preferences().get("inspect")

@@ -1,12 +1,11 @@
-"""Records a run as an asciicast for terminal players, with one frame per message.
+"""Records a run as an asciicast for terminal players, with one frame per beat.
 
     {"version": 2, "width": 120, "height": 40, "title": "cut-leader"}
     [0.0, "o", "...the whole screen..."]
     [1.5, "o", "...the rows that differ..."]
 
-No terminal is recorded and no clock is read, so the same run always produces the same bytes. The
-panes draw their lines as usual, and each frame is shown long enough to see what changed, or longer
-if the run passed a landmark.
+No terminal is recorded and no clock is read, so the same run always produces the same bytes. Each
+frame shows the picture and the caption, long enough to read them.
 
 Source: asciinema, asciicast v2.
 """
@@ -15,28 +14,29 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from dataclasses import replace
 from itertools import groupby
 
 from rich.color import ColorSystem
 
-from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.contents import CONTENTS
-from learnetcd_tui.layout import lay_out
-from learnetcd_tui.pane import Pane
-from learnetcd_tui.panes.members import preferred_heights
-from learnetcd_tui.picture import Picture
+from learnetcd.stage import Stage, Stop
+from learnetcd_tui.canvas import Line, fill
+from learnetcd_tui.stage.caption import draw_sentence
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import style_of
 
 SIZE = (120, 40)
 """The smallest size, in columns and rows, at which everything important is visible."""
 
+CAPTION_ROWS = 3
+
 FIRST_S = 2.0
-NEXT_S = 0.8
-LANDMARK_S = 2.0
+NEXT_S = 2.0
+LANDMARK_S = 3.0
 """How long a frame is shown: the first frame, an ordinary one, and one that passes a landmark."""
 
 MAX_STEPS = 1000
@@ -78,34 +78,26 @@ def redraw_sequence(previous: list[str], current: list[str]) -> str:
 
 
 def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line], float]]:
-    """Yield each frame and its duration."""
+    """Yield each frame and its duration: the start, and the end of each beat."""
+    stage = Stage(session)
+    player = Player(stage, animates=False)
     session.seek(max(0, first - 1))
-    controller = Controller(session)
-    yield render_screen(controller), FIRST_S
-    while (step := session.view().step) < last:
-        controller.do("step")
-        if session.view().step <= step:
-            return
-        if session.view().step > last:
-            session.seek(last)
-        narrations = session.narration(step + 1, session.view().step)
-        duration_s = LANDMARK_S if any(narration.landmark for narration in narrations) else NEXT_S
-        yield render_screen(controller), duration_s
+    yield render_screen(player.state()), FIRST_S
+    stops = [stop for stop in stage.view().stops if first <= stop.step < last]
+    for stop in (*stops, Stop(last, label="end")):
+        session.seek(stop.step)
+        yield render_screen(player.state()), LANDMARK_S if stop.label else NEXT_S
 
 
-def render_screen(controller: Controller) -> list[Line]:
-    """Lay out all panes as the application would, and return one line per row."""
+def render_screen(state: StageState) -> list[Line]:
+    """The title, the picture and the caption, with one line per row."""
     width, height = SIZE
-    picture = replace(Picture.of(controller.view_state()), focus="story")
-    layout = lay_out(width, height, preferred_heights(len(picture.view.members)), recent=())
-    layout = layout.for_api(picture.view.api)
-    rows = [Line() for _ in range(height)]
-    for name, rect in sorted(layout.rects.items(), key=lambda item: item[1].x):
-        pane = Pane(CONTENTS[name], CONTENTS)
-        pane.rect = rect
-        for y, line in enumerate(pane.draw_lines(picture, layout)):
-            rows[rect.y + y].pad_to(rect.x).append(line)
-    return [row.fit(width) for row in rows]
+    title = draw_title(state, width, offers_help=False)
+    picture_height = height - len(title) - CAPTION_ROWS
+    picture = fill(draw_picture(state, width, picture_height), picture_height)
+    caption = [Line(" ").append(row) for row in draw_sentence(state.view.beat.caption, width - 2)]
+    rows = fill([*title, *picture, Line(), *caption], height)
+    return [Line().append(row).fit(width) for row in rows]
 
 
 def to_ansi(line: Line, light: bool) -> str:

@@ -1,21 +1,21 @@
-"""The base classes of all Textual applications."""
+"""The base class of all Textual applications."""
 
 from __future__ import annotations
 
+import os
+import signal
 from collections.abc import Sequence
 from typing import TypeVar
 
 from rich.segment import Segment
 from textual import events
-from textual.app import App, ComposeResult
+from textual.app import App, SuspendNotSupported
 from textual.color import Color
 from textual.driver import Driver
 from textual.filter import LineFilter
 from textual.theme import Theme
 
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.layout import Rect
-from learnetcd_tui.pane import Pane, PaneSpec
+from learnetcd.platforms import IS_WINDOWS
 from learnetcd_tui.theme import ASCII, COLORS
 from learnetcd_tui.type_ahead import TypeAhead
 
@@ -56,6 +56,23 @@ class TerminalApp(App[Result]):
     def get_line_filters(self) -> Sequence[LineFilter]:
         """Also limit the output to ASCII, if the terminal requires it."""
         return [*super().get_line_filters(), *self._ascii_filters]
+
+    def suspend_job(self) -> bool:
+        """Return to the shell until `fg`, and return whether that was possible.
+
+        Like a terminal, this signals the whole process group. Textual's own action stops only this
+        process, so a `make` that started it would keep the terminal.
+        """
+        if IS_WINDOWS:
+            return False
+        try:
+            with self.suspend():
+                handler = signal.signal(signal.SIGTSTP, signal.SIG_DFL)
+                os.killpg(os.getpgrp(), signal.SIGTSTP)
+                signal.signal(signal.SIGTSTP, handler)
+        except SuspendNotSupported:
+            return False
+        return True
 
     def get_driver_class(self) -> type[Driver]:
         """Keep any driver that `TEXTUAL_DRIVER` names, such as the browser's."""
@@ -101,36 +118,3 @@ def build_theme(name: str) -> Theme:
             "scrollbar-background": colors["surface"],
         },
     )
-
-
-class SinglePaneApp(TerminalApp[int]):
-    """An application whose only pane fills the terminal."""
-
-    CSS = "Screen { overflow: hidden; }"
-
-    def __init__(self, *, light: bool, ascii_only: bool) -> None:
-        super().__init__(light=light)
-        # `redraw` sets the lines, so the pane's own drawing function is never used.
-        spec = PaneSpec("stage", title="", letter="", draw=lambda *_: [])
-        self.pane = Pane(spec, contents={})
-        self.pane.light = light
-        self.pane.ascii = ascii_only
-
-    def compose(self) -> ComposeResult:
-        """Mount the pane."""
-        yield self.pane
-
-    def draw(self, width: int, height: int) -> list[Line]:
-        """Return all rows of the screen. Subclasses implement this."""
-        raise NotImplementedError
-
-    def redraw(self) -> None:
-        """Show the rows for the terminal's size."""
-        width, height = self.size
-        self.pane.move(Rect(0, 0, width, height))
-        self.pane.lines = [Line().append(line).fit(width) for line in self.draw(width, height)]
-        self.pane.refresh()
-
-    def on_resize(self) -> None:
-        """Draw for the new size."""
-        self.call_after_refresh(self.redraw)

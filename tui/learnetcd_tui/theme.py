@@ -18,7 +18,7 @@ from functools import cache
 from rich.style import Style
 
 from learnetcd.figures.svg import COLOURS
-from learnetcd.stage.palette import PALETTE, Color
+from learnetcd.stage.palette import PALETTE, Color, recede
 
 ASCII = str.maketrans(
     {
@@ -44,6 +44,7 @@ ASCII = str.maketrans(
 COLORS = PALETTE | {
     **{f"{name}-text": COLOURS[name] for name in ("rule", "leader", "follower")},
     "dim-text": Color(PALETTE["dim"].light, PALETTE["wire"].dark),
+    "faint": recede(PALETTE["dim"], 0.6),
     "strong": Color("#000000", "#ffffff"),
     "title": Color("#1d4f82", "#8fb8de"),
     "timer": Color("#0b6b80", "#7fd1e6"),
@@ -56,6 +57,13 @@ STYLES = {
     "": "ink on ground",
     "dim": "dim-text",
     "stored": "dim-text",
+    "past": "dim",
+    "faint": "faint",
+    "leader-line": "leader-text",
+    "cut-off": "on fault-receded",
+    "on-disk": "entry on entry-receded",
+    "is-committed": "commit on commit-receded",
+    "ink-fill": "bold ground on ink",
     "key": "bold leader-text",
     "leader": "bold leader-text",
     "vote": "bold vote",

@@ -92,7 +92,7 @@ def add_appearance_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--view",
         choices=("stage", "inspect"),
-        help="start on the stage or in Inspect (default: the view that you last used)",
+        help="with inspect, start with the pane of details open",
     )
     parser.add_argument(
         "--no-animation",

@@ -131,7 +131,16 @@ def _flights(journeys: Sequence[Journey], shown: Sequence[HopPlan]) -> Iterator[
             continue
         departs = first / count
         arrives = (last + 1) / count
-        yield Flight(journey.message, departs, arrives, start, journey.end, journey.fate)
+        yield Flight(
+            journey.message,
+            departs,
+            arrives,
+            start,
+            journey.end,
+            journey.fate,
+            step=journey.ended_in or journey.sent_in or 0,
+            repeats=journey.repeats,
+        )
 
 
 def _hop_with(step: int, hops: Sequence[HopPlan]) -> int:

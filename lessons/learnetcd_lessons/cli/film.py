@@ -10,6 +10,7 @@ import io
 import sys
 from argparse import Namespace
 from contextlib import redirect_stdout
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -23,6 +24,7 @@ from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 if TYPE_CHECKING:
     from learnetcd.raft_lab.film import Film
+    from learnetcd.stage import Beat
 
 
 def run_film(args: Namespace) -> int:
@@ -37,10 +39,7 @@ def run_film(args: Namespace) -> int:
         for number, beat in enumerate(film.beats):
             print(wrap_feedback(f"{number}. {beat.caption}\n    {beat.why}".rstrip()))
         return 0
-    from learnetcd_tui.stage.film import FilmApplication
-
-    FilmApplication(film.title, film.beats, light=args.light).run()
-    return 0
+    return _show_beats(film.title, film.beats, light=args.light)
 
 
 def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None:
@@ -80,12 +79,14 @@ def play_walk(*, light: bool) -> int:
     if not has_terminal():
         print(walk_text())
         return 0
-    from learnetcd_tui.stage.film import FilmApplication
+    return _show_beats(walk.TITLE, walk.beats(), light=light)
 
-    application = FilmApplication(walk.TITLE, walk.beats(), light=light)
-    application.shows_why = True
-    application.run()
-    return 0
+
+def _show_beats(title: str, beats: Sequence[Beat], *, light: bool) -> int:
+    from learnetcd.stage import run
+    from learnetcd_tui.main import show_run  # the TUI takes a while to import
+
+    return show_run(run.Film(title, beats), light=light)
 
 
 def has_terminal() -> bool:

@@ -1,11 +1,14 @@
-"""The Textual application, in five parts.
+"""The one screen, and the applications that show a run on it.
 
-    key or click -> Application -> StageInput, Commands -> UiState -> PaneScreen
-                    routes it      act on it               changes    draws it
+    key or click -> StageApp.press -> Player -> StageState -> MainScreen
+                    acts on it        moves     describes     shows it
 
-Modules, in reading order: `state`, `commands`, `stage_input`, `pane_screen`, `application`.
+`Application` shows a session, and `RunApplication` a film or the tiny edition.
+
+Modules, in reading order: `screen`, `question`, `stage_app`; `application`, `commands`, `footer`,
+`incident`; `run_application`.
 """
 
-from learnetcd_tui.app.application import QUIT_KEYS, Application
+from learnetcd_tui.app.application import Application
 
-__all__ = ["QUIT_KEYS", "Application"]
+__all__ = ["Application"]

@@ -1,71 +1,45 @@
-"""The application: it routes input to its parts, runs the timers, and exits on a signal.
-
-While the cluster runs, a timer advances it by some milliseconds and then draws once.
-"""
+"""The TUI for a session, with a lesson's page and the etcdctl prompt if they are open."""
 
 from __future__ import annotations
 
 import asyncio
-import gc
-import os
-import re
-import signal
-import subprocess
-import sys
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import cache
-from importlib import import_module
 from pathlib import Path
-from time import monotonic
+from typing import TYPE_CHECKING
 
 from textual import events
-from textual.app import ComposeResult, SuspendNotSupported
+from textual.widget import Widget
 
-from learnetcd import garbage_collection
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import KEYS_BY_NAME, SAVE_PROMPT_KEY
-from learnetcd.platforms import IS_WINDOWS
+from learnetcd.controller.keys import SAVE_PROMPT
+from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.session import Session
-from learnetcd.simulator.log_tables.table import is_table
 from learnetcd_tui.app.commands import Commands
-from learnetcd_tui.app.pane_screen import PaneScreen
-from learnetcd_tui.app.stage_input import ON_CALL_KEYS, StageInput
-from learnetcd_tui.app.state import UiState
-from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson
-from learnetcd_tui.pane import Pane
+from learnetcd_tui.app.footer import footer_keys
+from learnetcd_tui.app.screen import Parts
+from learnetcd_tui.app.stage_app import StageApp
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.recovery import EXIT_CODES, save_recovery_file
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.terminal_app import TerminalApp
+from learnetcd_tui.stage.session_player import SessionPlayer
+from learnetcd_tui.stage.state import StageState
 
-QUIT_KEYS = ("ctrl+c", "ctrl+q")
-"""These keys quit, even from within a list or prompt."""
-
-FIGURES_MODULE = "learnetcd.figures.exports"
-CONSOLE_MODULE = "learnetcd_tui.stage.console"
-
-FRAMES_PER_SECOND = 20
-"""The frame rate while the cluster is running."""
-
-MAX_FRAME_S = 0.25
-"""The most time that one frame covers, so that the run does not jump ahead after a stall."""
-
-MAX_RUN_S = 0.03
-"""The seconds per frame spent on the cluster when it runs as fast as possible."""
+if TYPE_CHECKING:
+    from learnetcd_tui.app.incident import Incident
+    from learnetcd_tui.console import Console
+    from learnetcd_tui.lesson_page import LessonPage
+    from learnetcd_tui.tabs import Subject
+    from learnetcd_tui.tabs.pane import DetailsPane
 
 SCREENCAST_STEPS = 200
-"""The steps in a screencast made by a key, which takes two seconds; `learnetcd export` allows more.
-"""
+"""The steps in a screencast made by a key; `learnetcd export` allows more."""
 
 
-class Application(TerminalApp[int]):
+class Application(StageApp[SessionPlayer]):
     """The TUI."""
-
-    CSS = """
-    PaneScreen { layers: panes over; overflow: hidden; }
-    Pane { position: absolute; layer: panes; }
-    #over { layer: over; }
-    """
 
     def __init__(
         self,
@@ -76,253 +50,263 @@ class Application(TerminalApp[int]):
         guide: Guide | None = None,
         lessons: Callable[[], Sequence[Lesson]] = lambda: (),
         is_new: bool = False,
-        stage: bool = False,
+        shows_details: bool = False,
         animates: bool = True,
         preferences: Preferences | None = None,
         search: CourseSearch = lambda query: (),
     ) -> None:
-        """Display a controller, with a lesson's guide next to it if there is one.
-
-        If `is_new`, the user didn't request a particular cluster, so the TUI shows where to begin.
-        If `stage`, it starts on the stage instead of in Inspect.
-        """
-        super().__init__()
+        """Show a controller's session. If `is_new`, the user asked for none, and gets the tour."""
+        player = SessionPlayer(controller, animates=animates)
+        super().__init__(player, light=light, ascii_only=ascii_only)
         self.controller = controller
         controller.render_screencast = self.make_screencast
         controller.is_interactive = True
-        if stage and not (controller.session.missing or controller.is_loading):
-            controller.notice = ""  # the stage has its own title and hint
-        player = Player(controller, animates=animates)
-        preferences = preferences or Preferences()
-        player.is_touring = stage and is_new and not preferences.get("has_seen_tour")
-        self.ui = UiState(controller, player, preferences, guide, light, prefers_stage=stage)
-        if guide is not None:
-            self.ui.focus_state.focus_pane("guide")
-        elif is_new and not stage:
-            self.ui.focus_state.focus_pane("start")
-        self.commands = Commands(self.ui, cache(lessons), search, self.exit)
-        self.stage_input = StageInput(self.ui, self.commands)
-        self.pane_screen = PaneScreen(self.ui, self.draw, ascii_only=ascii_only)
-        self.last_frame = monotonic()
-        self.restore_garbage_collection: Callable[[], None] = lambda: None
-        self.loop: asyncio.AbstractEventLoop | None = None
+        if not (controller.session.missing or controller.is_loading):
+            controller.notice = ""  # the screen has its own title and hint
+        self.preferences = preferences or Preferences()
+        player.hints.is_touring = is_new and not self.preferences.get("has_seen_tour")
+        self.commands = Commands(self, cache(lessons), search)
+        self.guide = guide
+        self.shows_page = True
+        """The reader of a lesson can hide its page, to see the whole picture."""
+        self.is_console_open = False
+        self.incident: Incident | None = None
         self.recovery_file: Path | None = None
         """The recovery file for an unsaved run, after a signal or a second Ctrl+C."""
-
-    def compose(self) -> ComposeResult:
-        """Every pane."""
-        yield from self.pane_screen.panes
-
-    def get_default_screen(self) -> PaneScreen:
-        """The panes."""
-        return self.pane_screen
+        self._explained_step: int | None = None
+        """The step at which the user asked about a selection."""
+        self._console: Console | None = None
+        self._lesson_page: LessonPage | None = None
+        self._event_loop: asyncio.AbstractEventLoop | None = None
+        if shows_details:
+            self.open_tab("why")
 
     def on_mount(self) -> None:
-        """Start the timers and draw the first frame."""
-        self.set_interval(1 / FRAMES_PER_SECOND, self.on_frame)
-        self.set_interval(garbage_collection.TUI_INTERVAL_S, garbage_collection.collect_and_freeze)
-        self.restore_garbage_collection = garbage_collection.tune_for_tui()
-        self.loop = asyncio.get_running_loop()
-        self.draw()
-        self.call_after_refresh(self.commands.lessons)  # preload them for F1
-        self.call_after_refresh(Session.scenes)  # preload them for S
-        self.call_after_refresh(import_module, FIGURES_MODULE)  # preload it for p
-        self.call_after_refresh(import_module, CONSOLE_MODULE)  # preload it for $
-        self.call_after_refresh(gc.freeze)  # everything so far is long-lived
+        """Remember the loop for signal handlers."""
+        self._event_loop = asyncio.get_running_loop()
 
-    def on_unmount(self) -> None:
-        """Restore the garbage collector's setting, since our timer has stopped."""
-        self.restore_garbage_collection()
+    # --- drawing --------------------------------------------------------------------------------
 
-    def draw(self) -> None:
-        """Show the current state."""
-        self.pane_screen.draw()
+    @property
+    def is_guided(self) -> bool:
+        """Whether a lesson or a lecture is guiding the user."""
+        return self.guide is not None
 
-    def on_frame(self) -> None:
-        """Advance the cluster if it is running."""
-        controller = self.controller
-        screen = self.pane_screen
-        now = monotonic()
-        seconds = min(MAX_FRAME_S, now - self.last_frame)
-        self.last_frame = now
-        while controller.is_loading and monotonic() < now + MAX_RUN_S:
-            controller.continue_loading()
-            screen.needs_redraw = True  # the progress hasn't been drawn yet
-        if controller.running:
-            controller.pass_time(seconds)
-            while controller.pace.is_unlimited and monotonic() < now + MAX_RUN_S:
-                controller.pass_time(seconds)
-            self.draw()
-        elif self.ui.tick_stage(seconds) or screen.needs_redraw or controller.poll_updates():
-            self.draw()
-        else:
-            screen.animate_stage()
+    @property
+    def keeps_running(self) -> bool:
+        """Real members, and their clients, do not wait for a dialog."""
+        return self.controller.session.is_live
 
-    def make_screencast(self, session: Session, last: int) -> str:
-        """Record the steps up to `last`, using a copy so that the session doesn't move."""
-        from learnetcd_tui.screencast import record_screencast  # lazy, to keep startup fast
+    @property
+    def has_prompt(self) -> bool:
+        """Whether the cluster takes etcdctl commands."""
+        session = self.controller.session
+        return isinstance(session, Session) and session.has_prompt
 
-        copy = Session.load(session.share_code())
-        first = max(1, last - SCREENCAST_STEPS + 1)
-        return record_screencast(copy, first, last, light=self.ui.light)
+    @property
+    def explanation(self) -> Explanation | None:
+        """The answer to a question about the selection, until the run moves on."""
+        is_current = self._explained_step == self.controller.session.view().step
+        return self.controller.explanation if is_current or self.player.selected else None
+
+    def screen_state(self) -> StageState:
+        """Catch up with the session, and return what to draw."""
+        self._follow_incident()
+        if self.guide is not None:
+            self.guide.check_run(self.controller.session.full())
+        if self.incident:
+            return self.incident.state()
+        self.player.is_guided = self.is_guided
+        state = super().screen_state()
+        if self.is_console_open:
+            state = replace(state, hint="")
+        return replace(state, keys=footer_keys(self, state))
+
+    def _follow_incident(self) -> None:
+        """A new incident opens the prompt, unless a lesson has the keys."""
+        on_call = self.controller.on_call
+        if on_call is None:
+            self.incident = None
+        elif self.incident is None or self.incident.on_call is not on_call:
+            from learnetcd_tui.app.incident import Incident  # lazy: it needs `ctl`
+
+            self.incident = Incident(self, on_call)
+            self.close_pane()
+            if not self.is_guided:
+                self.open_console()
+        if self.is_console_open and not self.has_prompt:
+            self.close_console()
+
+    def screen_parts(self) -> Parts:
+        """The pane, the page and the prompt."""
+        console = self._console if self.is_console_open else None
+        parts = super().screen_parts()._replace(page=self.page_widget(), console=console)
+        if self.incident:
+            parts = self.incident.screen_parts(parts, self.prompt_widget)
+        if parts.console:
+            welcome = self.incident.welcome if self.incident else ""
+            parts.console.show(self.player.replayed_step, welcome)
+        return parts
+
+    def page_widget(self) -> Widget | None:
+        """The text beside or below the picture: here, the open page of a lesson."""
+        if self.guide is None or not self.shows_page:
+            return None
+        if self._lesson_page is None:
+            from learnetcd_tui.lesson_page import LessonPage  # lazy: it needs Markdown
+
+            self._lesson_page = LessonPage(self.guide)
+        self._lesson_page.show(self.guide)
+        return self._lesson_page
+
+    def scroll_page(self) -> bool:
+        """Scroll a lesson's page down. Return False if its end was already visible."""
+        return self._lesson_page is not None and self._lesson_page.page_down()
+
+    @property
+    def is_page_visible(self) -> bool:
+        """Whether a lesson's page is on the screen."""
+        return self._lesson_page is not None and self._lesson_page.display
+
+    def pane_subject(self, state: StageState) -> Subject:
+        """The current beat, and the member that is selected or else the one that it is about."""
+        from learnetcd_tui.tabs import Subject  # lazy: the first frame has no pane
+
+        stage = self.player.stage
+        view = stage.view() if self.incident else state.view
+        member = self.controller.member
+        if self.tab == "why" and self.controller.follows_leader and view.beat.focus:
+            member = view.beat.focus[0]
+        return Subject(stage, view, member, self.controller, self.explanation)
 
     # --- input ----------------------------------------------------------------------------------
 
-    async def on_event(self, event: events.Event) -> None:
-        """Handle keys immediately and in order, and leave all other events to Textual."""
-        if not isinstance(event, events.Key):
-            await super().on_event(event)
-        elif event.key == "ctrl+z" and not self.ui.is_console_shown:
-            self.suspend_job()
+    def press(self, name: str) -> None:
+        """Handle a key that no field or dialog has taken."""
+        self.player.skip_replay()
+        if self.incident and self.incident.press(name):
+            return
+        name = self.commands.normalize_case(name)
+        if not self.commands.handle_key(name):
+            super().press(name)
+
+    def click(self, target: Target) -> None:
+        """A click on a wall heals a link, and one on anything else in the picture explains it."""
+        self.player.skip_replay()
+        if target.kind == "press" and self.is_console_open and not self.incident:
+            self.close_console()
+        if self.incident:
+            self.incident.click(target)
+        elif target.kind in ("press", "beat", "member", "flight"):
+            super().click(target)
+        elif target.kind == "link":
+            self.player.move(lambda: self.player.stage.toggle_link(*target.link))
         else:
-            self.handle_key(event.key, event.character)
+            self.controller.select(target)
+            self.explain("why")
 
-    def handle_key(self, pressed: str, character: str | None) -> None:
-        """Route a key to the open overlay, prompt or jump mode, or else treat it as an action."""
-        ui = self.ui
-        ui.player.skip_replay()
-        is_typing = ui.is_console_shown and pressed not in ("ctrl+q", "f1")
-        if pressed in QUIT_KEYS and not is_typing:
-            if ui.player.console:
-                ui.player.console.is_open = False
-            if ui.prompt.key is SAVE_PROMPT_KEY:  # pressed again at the save prompt
-                self.recovery_file = save_recovery_file(self.controller.session)
-                self.exit(0)
-                return
-            ui.overlay = None
-            ui.prompt.close()
-        self._route_key(pressed, character, is_typing=is_typing)
-        ui.check_goal()
-        self.draw()
+    def explain(self, action: str, text: str = "") -> None:
+        """Perform an action that explains something, and show its answer under Why."""
+        self.controller.do(action, text)
+        if not self.controller.was_rejected:
+            self.show_explanation()
 
-    def _route_key(self, pressed: str, character: str | None, *, is_typing: bool) -> None:
-        ui = self.ui
-        if pressed in ON_CALL_KEYS and self.controller.on_call and ui.overlay is None:
-            self.stage_input.handle_key(pressed)
-        elif is_typing:
-            self.stage_input.handle_console_key(pressed, character)
-        elif ui.overlay is not None:
-            if ended := ui.overlay.handle_key(pressed, character):
-                self.commands.close_overlay(ended.picked)
-        elif ui.prompt.key is not None:
-            ui.prompt.handle_key(pressed, character)
-        elif ui.focus_state.jumping:
-            ui.focus_state.jump(pressed)
-        elif self.is_answer(pressed):
-            self.controller.do("predict", pressed)
-        elif ui.guide is not None and pressed in GUIDE_KEYS:
-            self.commands.turn_page(GUIDE_KEYS[pressed])
-        elif ui.guide is not None and ui.guide.page.command and pressed in ("right", "n"):
-            self.run_command(ui.guide.page.command)
-        elif ui.is_stage_shown and pressed not in QUIT_KEYS:
-            self.stage_input.handle_key(pressed)
-        elif pressed == "I" or (pressed == "escape" and self.has_nothing_to_close):
-            ui.switch_view()
-        elif key := KEYS_BY_NAME.get(pressed):
-            if key.action:
-                self.commands.press_key(key)
-            else:  # an arrow key
-                self.commands.move(pressed)
-        elif character and character.isprintable():
-            self.controller.notice = f"{character!r} does nothing here. F1 lists all keys."
+    def show_explanation(self) -> None:
+        """Open Why at the controller's explanation."""
+        self._explained_step = self.controller.session.view().step
+        self.open_tab("why")
 
-    @property
-    def has_nothing_to_close(self) -> bool:
-        """Whether Inspect shows no question or opened pane, so that Esc leaves it."""
-        if self.ui.is_lecture:
-            return False  # Esc returns to the slide instead
-        is_home = self.ui.focus_state.focus in ("next", "guide")
-        return is_home and self.controller.card is None and not self.ui.is_peeking
+    def close_pane(self) -> None:
+        """Close the pane, and forget what was explained in it."""
+        super().close_pane()
+        self.forget_explanation()
 
-    def is_answer(self, pressed: str) -> bool:
-        """Whether a key answers the open question, whose letters override other keys."""
-        assert self.ui.picture is not None
-        card = self.ui.picture.card
-        return card is not None and pressed.upper() in card.answer_keys
+    def forget_explanation(self) -> None:
+        """Let Why show the beat's reason again."""
+        self.controller.explanation = None
+        self.controller.explained_target = None
+
+    def on_details_pane_selected(self, event: DetailsPane.Selected) -> None:
+        """Follow the highlighted row of the pane."""
+        self.commands.select(event.target)
+
+    def on_details_pane_activated(self, event: DetailsPane.Activated) -> None:
+        """Act on a row of the pane."""
+        self.commands.activate(event.target)
+        self.redraw()
 
     def on_paste(self, event: events.Paste) -> None:
-        """Send pasted text to the open overlay or prompt. A table of logs opens its editor."""
-        ui = self.ui
-        text = " ".join(event.text.split())
-        if ui.is_console_shown:
-            self._paste_into_console(event.text)
-        elif ui.overlay is self.commands.table_editor:
-            self.commands.table_editor.paste(event.text)
-        elif ui.overlay is not None:
-            ui.overlay.handle_key(pressed="", character=text)
-        elif ui.prompt.key is not None:
-            ui.prompt.handle_key(pressed="", character=text)
-        elif is_table(event.text):
-            ui.overlay = self.commands.table_editor
-            self.commands.table_editor.clear()
-            self.commands.table_editor.paste(event.text)
-        self.draw()
+        """A table of logs that is pasted onto the picture opens its editor."""
+        from learnetcd.simulator.log_tables.table import is_table
 
-    def _paste_into_console(self, text: str) -> None:
-        """Type each line at the prompt, and press Enter for each line break."""
-        for number, line in enumerate(re.split(r"\r\n?|\n", text)):
-            if number > 0:
-                self.stage_input.handle_console_key("enter", None)
-            self.stage_input.handle_console_key(pressed="", character=line.replace("\t", " "))
+        if self.screen is self.main_screen and not self.is_typing and is_table(event.text):
+            self.commands.dialogs.table(event.text)
 
-    def on_pane_clicked(self, event: Pane.Clicked) -> None:
-        """Pick the clicked row of an overlay, or select the clicked target in a pane."""
-        target = event.target
-        self.ui.player.skip_replay()
-        if event.pane.content.letter:
-            self.ui.focus_state.focus = event.pane.content.name
-        if target is not None:
-            if self.ui.overlay is not None:
-                picked = target.name if target.kind == "row" else None
-                self.commands.close_overlay(picked)
-            elif event.pane.content.name == "stage":
-                self.stage_input.click(target)
-            else:
-                self.commands.click(target)
-        self.draw()
+    # --- the prompt -----------------------------------------------------------------------------
 
-    def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
-        """Handle the mouse wheel, which acts as an arrow key in an overlay."""
-        direction = "down" if event.lines > 0 else "up"
-        if self.ui.overlay is not None:
-            self.ui.overlay.handle_key(direction, None)
-        elif self.ui.is_console_shown and event.pane.content.name == "stage":
-            self.stage_input.handle_console_key(f"page{direction}", None)
-        else:
-            self.ui.focus_state.scroll_pane(event.pane.content.name, event.lines)
-        self.draw()
+    @property
+    def prompt_widget(self) -> Console:
+        """The etcdctl prompt."""
+        if self._console is None:
+            from learnetcd_tui.console import Console  # lazy: it needs `ctl`
 
-    # --- suspending and exiting -----------------------------------------------------------------
+            self._console = Console(self.controller, self._run_line)
+        return self._console
 
-    def run_command(self, command: str) -> None:
-        """Lend the terminal to another `learnetcd` command until it ends."""
-        try:
-            with self.suspend():
-                options = ["--light"] if self.ui.light else []
-                subprocess.run([sys.executable, "-m", *command.split(), *options], check=False)
-        except SuspendNotSupported:
-            self.controller.notice = f"Run `{command}` in a terminal."
-
-    def suspend_job(self) -> None:
-        """Return to the shell until `fg`.
-
-        Like a terminal, this signals the whole process group. Textual's own action stops only this
-        process, which hangs under `make tui` and where no shell has job control.
-        """
-        if IS_WINDOWS:
-            self.controller.notice = "To undo, press z."
-            self.draw()
+    def open_console(self) -> None:
+        """Open the etcdctl prompt, and give it the focus."""
+        if not self.has_prompt:
+            self.controller.notice = "These members are real. Run etcdctl in another terminal."
             return
-        try:
-            with self.suspend():
-                handler = signal.signal(signal.SIGTSTP, signal.SIG_DFL)
-                os.killpg(os.getpgrp(), signal.SIGTSTP)
-                signal.signal(signal.SIGTSTP, handler)
-        except SuspendNotSupported:
-            self.controller.notice = (
-                "Ctrl+Z can only suspend the TUI in a terminal with a shell. To undo, press z."
-            )
-        self.draw()
+        self.is_console_open = True
+        self.controller.notice = ""
+        self.call_later(
+            self._focus_when_mounted, self.prompt_widget, self.prompt_widget.focus_input
+        )
+
+    def close_console(self) -> None:
+        """Close the prompt, which keeps its transcript."""
+        self.is_console_open = False
+        self.main_screen.set_focus(None)
+
+    def on_console_closed(self) -> None:
+        """Return to the picture."""
+        self.close_console()
+        self.redraw()
+
+    def _run_line(self, line: str) -> None:
+        self.player.skip_replay()
+        self.player.run_line(line)
+        self.redraw()
+
+    # --- leaving --------------------------------------------------------------------------------
+
+    def quit(self) -> None:
+        """Quit, first offering to save an unsaved run."""
+        if self.controller.session.unsaved:
+            self.ask(SAVE_PROMPT, self._save_and_quit)
+        else:
+            self.exit(0)
+
+    def _save_and_quit(self, text: str) -> None:
+        name = text.strip()
+        if name not in ("", "q"):  # a second q is not meant as a file name
+            self.controller.do("save", name)
+            if self.controller.session.unsaved:  # saving failed
+                return
+        self.exit(0)
+
+    def action_interrupt(self) -> None:
+        """Quit like `q`. At the offer to save, keep the run in a recovery file."""
+        if self.question and self.question.question == SAVE_PROMPT:
+            self.recovery_file = save_recovery_file(self.controller.session)
+            self.exit(0)
+            return
+        while self.screen is not self.main_screen:
+            self.pop_screen()
+        self.close_console()
+        self.quit()
+        self.redraw()
 
     def exit_on_signal(self, number: int) -> None:
         """Save any unsaved run, restore the terminal, and exit with the conventional code."""
@@ -331,5 +315,13 @@ class Application(TerminalApp[int]):
 
     def schedule_exit(self, number: int) -> None:
         """Schedule `exit_on_signal` from a signal handler, so that it interrupts nothing."""
-        if self.loop is not None:
-            self.loop.call_soon_threadsafe(self.exit_on_signal, number)
+        if self._event_loop is not None:
+            self._event_loop.call_soon_threadsafe(self.exit_on_signal, number)
+
+    def make_screencast(self, session: Session, last: int) -> str:
+        """Record the steps up to `last`, using a copy so that the session doesn't move."""
+        from learnetcd_tui.screencast import record_screencast  # lazy, to keep startup fast
+
+        copy = Session.load(session.share_code())
+        first = max(1, last - SCREENCAST_STEPS + 1)
+        return record_screencast(copy, first, last, light=self.is_light)

@@ -1,12 +1,9 @@
-"""The stage in the terminal: one picture, one caption and a few keys.
+"""What the screen shows of a run. Each part is a function from a `StageState` to lines.
 
-A *beat* is one step of the story, with one caption. The beats come from `learnetcd.stage`, and
-this package only draws and animates them.
+Nothing here imports Textual, so a screencast and the tests draw the same lines without it.
 
-Modules, in reading order: `state`, `grid`, `geometry`, `members`, `partition`, `network`, `logs`,
-`log_grid`, `board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);
-`tour`, `hints`, `key_defaults`, `player`, `keys` (behavior);
-`data_files` (the stage for a real member's files);
-`film` (a run without a session);
-`console` (the etcdctl prompt), `file_editor`, `on_call` (an incident).
+Modules, in reading order: `state`, `timing`, `player`, `session_player` (what is shown when);
+`grid`, `picture`, `diagram`, `logs`, `meters`, `log_grid`, `board`, `board_layout`, `board_arrows`,
+`data_files` (the pictures); `title`, `caption`, `timeline`, `keys`, `key_defaults`, `hints`, `tour`
+(the text around them).
 """

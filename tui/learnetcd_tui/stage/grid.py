@@ -13,10 +13,6 @@ from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.theme import emphasis
 
-BRAILLE = 0x2800
-DOTS = ((0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80))
-"""The bit of each dot in a braille character, by column and row."""
-
 Point = tuple[float, float]
 
 
@@ -80,11 +76,6 @@ class Grid:
         grid._emphasis = emphasis(element, self._subjects)
         return grid
 
-    def count_filled(self, box: Box) -> int:
-        """How many cells of a box have been drawn on."""
-        rows = self._rows[box.y : box.y + box.height]
-        return sum(cell.text != " " for row in rows for cell in row[box.x : box.x + box.width])
-
     def put(self, x: int, y: int, text: str, style: str = "", target: Target | None = None) -> int:
         """Write text, and return the column after it."""
         cells = _text_to_cells(text, style + self._emphasis, target)
@@ -104,22 +95,6 @@ class Grid:
             if end - x < len(cells) and not cells[end - x].text:
                 row[end - 1] = BLANK
         return x + len(cells)
-
-    def shade(self, x: int, y: int, style: str) -> None:
-        """Add a style, such as a background, to one cell."""
-        cell = self._rows[y][x]
-        self._rows[y][x] = Cell(cell.text, f"{cell.style} {style}", cell.target)
-
-    def line(self, start: Point, end: Point, style: str, target: Target | None = None) -> None:
-        """Draw a straight line: with box characters if it is level or upright, else with dots."""
-        (x0, y0), (x1, y1) = start, end
-        if int(y0) == int(y1):
-            self.put(int(min(x0, x1)), int(y0), "─" * int(abs(x1 - x0)), style, target)
-            return
-        for (column, row), dots in _braille_dots(start, end).items():
-            if 0 <= column < self.width and 0 <= row < self.height:
-                glyph = "│" if int(x0) == int(x1) else chr(BRAILLE + dots)
-                self._rows[row][column] = Cell(glyph, style + self._emphasis, target)
 
     def box(
         self, box: Box, border: str, edge: str, fill: str, target: Target | None = None
@@ -167,19 +142,3 @@ def _text_to_cells(text: str, style: str, target: Target | None) -> tuple[Cell, 
         if width > 1:
             cells.append(Cell("", style, target))
     return tuple(cells)
-
-
-@lru_cache(maxsize=256)
-def _braille_dots(start: Point, end: Point) -> dict[tuple[int, int], int]:
-    """Return the dots of a line as a bit mask per cell. A cell is 2 dots wide and 4 high."""
-    (x0, y0), (x1, y1) = start, end
-    count = max(1, int(max(2 * abs(x1 - x0), 4 * abs(y1 - y0))))
-    cells: dict[tuple[int, int], int] = {}
-    for at in range(count + 1):
-        x = x0 + (x1 - x0) * at / count
-        y = y0 + (y1 - y0) * at / count
-        cell = int(x), int(y)
-        dot_column = int(x * 2) % 2
-        dot_row = int(y * 4) % 4
-        cells[cell] = cells.get(cell, 0) | DOTS[dot_column][dot_row]
-    return cells

@@ -7,6 +7,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, StageView
 from learnetcd_tui.stage import tour
+from learnetcd_tui.stage.state import StageState
 
 END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
 AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table."
@@ -17,7 +18,42 @@ MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
 PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
 
 
-def left_scene_hint(session: ReadableSession) -> str:
+class Hints:
+    """What the user has been through, as far as the next hint depends on it."""
+
+    def __init__(self) -> None:
+        self.is_touring = False
+        self._has_stepped_to_end = False
+        self._left_scene_at: int | None = None
+        """The beat at which the user was told that the run has left the scene."""
+
+    def begin_beat(self, view: StageView, old: StageView | None) -> None:
+        """Notice a step onto the last recorded beat."""
+        self._has_stepped_to_end = False
+        if old and view.beat.first == old.beat.last + 1:
+            self._has_stepped_to_end = view.at_end and not old.at_end and view.stops == old.stops
+
+    def hint(self, session: ReadableSession, state: StageState, *, is_guided: bool) -> str:
+        """What the user could do next; "" if that needs no hint."""
+        view = state.view
+        if not view.has_left_scene:
+            self._left_scene_at = None
+        elif self._left_scene_at is None:
+            self._left_scene_at = view.number
+        if self._left_scene_at is not None and view.number <= self._left_scene_at + 1:
+            return _left_scene_hint(session)
+        if is_guided:
+            return ""
+        if self.is_touring and not session.view().scene and view.title != table_runs.HEADING:
+            return tour.next_tour_hint(view.beat.after)
+        if state.selected:
+            return ""
+        if self._has_stepped_to_end and session.view().scene:
+            return END_OF_SCENE
+        return _next_action_hint(session, view, is_playing=state.is_playing)
+
+
+def _left_scene_hint(session: ReadableSession) -> str:
     """How to get back to the scene that a run has left."""
     if session.script():
         return LEFT_SCENE.format("r to restart the scene")
@@ -26,25 +62,13 @@ def left_scene_hint(session: ReadableSession) -> str:
     return ""
 
 
-def next_action_hint(
-    session: ReadableSession,
-    view: StageView,
-    *,
-    is_touring: bool,
-    is_playing: bool,
-    has_stepped_to_end: bool,
-) -> str:
-    """What the user could do next; "" if that needs no hint."""
+def _next_action_hint(session: ReadableSession, view: StageView, *, is_playing: bool) -> str:
     if view.beat.caption.startswith(table_runs.QUESTION):
         return AT_TABLE
     if view.title == table_runs.HEADING:
         return ""
-    if is_touring and not session.view().scene:
-        return tour.next_tour_hint(view.beat.after)
-    if has_stepped_to_end and session.view().scene:
-        return END_OF_SCENE
     if not isinstance(session, Session):
-        hint = "These servers run on their own. Press I for their events."
+        hint = "These servers run on their own. Press I for their details."
         return hint if session.is_live else ""
     if session.is_live:
         return _live_hint(session, view.beat, is_playing=is_playing)

@@ -1,0 +1,71 @@
+"""Which keys the footer offers for a session."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.controller.acts import what_if
+from learnetcd.session.session import Session
+from learnetcd_tui.stage import keys
+from learnetcd_tui.stage.state import KeyHint, StageState
+
+if TYPE_CHECKING:
+    from learnetcd_tui.app.application import Application
+
+CONSOLE_KEYS = (
+    KeyHint("escape", "Esc", "close"),
+    KeyHint("tab", "Tab", "complete"),
+    KeyHint("up", "↑", "history"),
+    KeyHint("pageup", "PgUp", "scroll"),
+    KeyHint("ctrl+c", "Ctrl+C", "stop a job"),
+)
+PAST = KeyHint("v", "v", "past")
+PRESENT = KeyHint("v", "v", "present")
+LOSS = KeyHint("Y", "Y", "show me a loss")
+
+
+def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
+    """Moving comes first, then what is open or selected, and then what can be done."""
+    session = app.controller.session
+    if app.is_console_open:
+        return CONSOLE_KEYS
+    hints = [keys.NEXT, PAST if session.is_live else keys.BACK]
+    pane = keys.pane_keys(app.tab, has_focus=app.has_pane_focus)
+    if not isinstance(session, Session):  # attached servers can only be watched
+        hints = [PAST] if session.is_live else [*hints, PRESENT]
+        return (*hints, *pane, keys.SELECT, keys.QUIT)
+    if state.is_playing:
+        hints.append(keys.PAUSE)
+    if state.selected:
+        pane = [key for key in pane if key != keys.CLOSE]
+        first, *others = keys.selection_keys(state)
+        hints = [first, *others[:2], *pane[:1], keys.DESELECT, *hints, *others[2:]]
+        return (*hints, keys.MENU)
+    hints = _lesson_keys(app) + hints
+    if state.shows_why and what_if.offers_loss(app.controller):
+        hints.append(LOSS)
+    view = state.view
+    if view.switch and (
+        view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
+    ):
+        hints.append(KeyHint("tab", "tab", view.switch.label[0].lower() + view.switch.label[1:]))
+    cluster = keys.cluster_keys(state, app.player.target_member, has_prompt=app.has_prompt)
+    if state.is_playing:
+        cluster.remove(keys.PLAY)
+    if state.selected_member and not app.tab:
+        cluster.insert(3, keys.DESELECT)
+    hints += pane + cluster if app.tab else cluster[:2] + pane + cluster[2:]
+    return (*hints, keys.MENU, keys.QUIT)
+
+
+def _lesson_keys(app: Application) -> list[KeyHint]:
+    if app.guide is None:
+        return []
+    if not app.shows_page:
+        return [KeyHint("escape", "Esc", "back to the page")]
+    hints = [KeyHint("pagedown", "PgDn", "read on")]
+    if app.guide.page.check_answer:
+        hints.append(KeyHint("a", "a", "answer"))
+    if app.main_screen.is_short_and_narrow and not app.tab:
+        hints.append(KeyHint("escape", "Esc", "picture"))
+    return hints

@@ -1,0 +1,189 @@
+"""The screen: its parts, their places, and the keys in its footer.
+
+    title
+    page | picture | pane        what does not fit beside the picture goes below it
+    caption
+    timeline, or the prompt
+    footer, or a question
+
+On a short screen, a text below the picture leaves it only its cards.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from textual.app import ComposeResult
+from textual.binding import ActiveBinding, Binding
+from textual.containers import Vertical
+from textual.screen import Screen
+from textual.widget import AwaitMount, Widget
+from textual.widgets import Footer, Static
+
+from learnetcd.controller.keys import KEYS_BY_NAME
+from learnetcd_tui.canvas import Line, paragraph
+from learnetcd_tui.drawing import Drawing, to_text
+from learnetcd_tui.stage.caption import draw_caption
+from learnetcd_tui.stage.keys import fit_keys
+from learnetcd_tui.stage.picture import brief_height, draw_picture
+from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.stage.timeline import draw_timeline
+from learnetcd_tui.stage.title import draw_title
+
+if TYPE_CHECKING:
+    from learnetcd_tui.console import Console
+    from learnetcd_tui.tabs.pane import DetailsPane
+
+MIN_WIDTH = 60
+MIN_HEIGHT = 16
+TALL_HEIGHT = 30
+
+MIN_PICTURE_WIDTH = 72
+PAGE_WIDTHS = range(38, 65)
+
+STEP_KEYS = ("left", "right")
+"""These step the run even if a list or a text has the focus."""
+
+
+class Parts(NamedTuple):
+    """The optional widgets that are open."""
+
+    pane: DetailsPane | None = None
+    page: Widget | None = None
+    """A lesson's text, or a lecture's question."""
+    console: Console | None = None
+    cover: Widget | None = None
+    """It takes the place of the picture and the caption."""
+
+
+class MainScreen(Screen[None]):
+    """Shows a `StageState`, and leaves every key to the application's `press`."""
+
+    AUTO_FOCUS = ""
+    VERTICAL_BREAKPOINTS = [(0, "-short"), (TALL_HEIGHT, "-tall")]
+    BINDINGS = [
+        Binding(name, f"app.press({name!r})", show=False, priority=name in STEP_KEYS)
+        for name in KEYS_BY_NAME
+    ]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.title_bar = Drawing(id="title")
+        self.picture = Drawing(id="picture")
+        self.middle = Vertical(self.picture, id="middle")
+        self.caption = Static(id="caption", markup=False)
+        self.caption.auto_links = False
+        self.timeline = Drawing(id="timeline")
+        self.footer = Footer(show_command_palette=False, compact=True)
+        self.is_picture_covered = False
+        """Whether the picture is down to its cards."""
+        self.parts = Parts()
+        self._mounts: dict[Widget, AwaitMount] = {}
+        self._keys: tuple[KeyHint, ...] = ()
+
+    def compose(self) -> ComposeResult:
+        """The parts that are always there."""
+        yield from (self.title_bar, self.middle, self.caption, self.timeline, self.footer)
+
+    @property
+    def active_bindings(self) -> dict[str, ActiveBinding]:
+        """The keys for the footer, whose order and descriptions follow the situation."""
+        bindings = (
+            Binding(key.name, f"app.press({key.name!r})", key.text, key_display=key.label)
+            for key in self._keys
+        )
+        return {binding.key: ActiveBinding(self, binding, enabled=True) for binding in bindings}
+
+    @property
+    def is_short_and_narrow(self) -> bool:
+        """Whether a page would take the place of the diagram."""
+        width, height = self.app.size
+        return height < TALL_HEIGHT and width < MIN_PICTURE_WIDTH + PAGE_WIDTHS.start
+
+    async def wait_until_mounted(self, part: Widget) -> None:
+        """Wait until a part that `show` has been given is ready for the focus."""
+        if mounting := self._mounts.pop(part, None):
+            await mounting
+
+    def show(self, state: StageState, parts: Parts) -> None:
+        """Bring everything but the contents of the optional parts up to date."""
+        width, _ = self.app.size
+        self._swap_parts(parts)
+        self._arrange(state, parts)
+        self.title_bar.styles.height = len(draw_title(state, width))
+        self.title_bar.show(lambda width, height: draw_title(state, width))
+        self.show_picture(state)
+        self._show_caption(state)
+        self.timeline.show(partial(draw_timeline, state))
+        if (keys := fit_keys(state.keys, width)) != self._keys:
+            self._keys = keys
+            self.refresh_bindings()
+
+    def show_picture(self, state: StageState) -> None:
+        """Draw one frame of an animation."""
+        width, height = self.app.size
+        if width < MIN_WIDTH or height < MIN_HEIGHT:
+            self.picture.show(_draw_too_small)
+        else:
+            self.picture.show(partial(draw_picture, state))
+
+    def _show_caption(self, state: StageState) -> None:
+        text = to_text(draw_caption(state), light=not self.app.current_theme.dark)
+        if text != self.caption.content:
+            self.caption.update(text)
+
+    def _swap_parts(self, parts: Parts) -> None:
+        """Hide the widgets that have closed, and mount those that open for the first time."""
+        for name, old, new in zip(Parts._fields, self.parts, parts, strict=True):
+            if old is not None and old is not new:
+                old.display = False
+            if new is not None and new.parent is None:
+                new.add_class(f"-{name}")
+                if name == "console":
+                    self._mounts[new] = self.mount(new, before=self.footer)
+                elif name == "cover":
+                    self._mounts[new] = self.mount(new, before=self.middle)
+                else:
+                    self._mounts[new] = self.middle.mount(new)
+        self.parts = parts
+
+    def _arrange(self, state: StageState, parts: Parts) -> None:
+        """Put the page and the pane beside the picture if they fit. Only one part goes below it."""
+        width, height = self.app.size
+        spare = width - MIN_PICTURE_WIDTH
+        below: Widget | None = parts.console
+        if parts.pane is not None:
+            page_width = PAGE_WIDTHS.start if parts.page else 0
+            fits = parts.pane.wanted_width + page_width <= spare
+            below = _place(parts.pane, parts.pane.wanted_width if fits else 0, below)
+            spare -= parts.pane.wanted_width if fits else 0
+        if parts.page is not None:
+            fits = spare >= PAGE_WIDTHS.start
+            below = _place(parts.page, min(spare, PAGE_WIDTHS[-1]) if fits else 0, below)
+
+        has_text_below = below is not None and below is not parts.console
+        self.is_picture_covered = has_text_below and height < TALL_HEIGHT
+        self.picture.styles.height = brief_height(state) if self.is_picture_covered else "1fr"
+        self.middle.display = parts.cover is None
+        self.caption.display = parts.cover is None or bool(state.notice or state.hint)
+        self.caption.set_class(below is not None, "-brief")
+        self.timeline.set_class(below is None and parts.cover is None, "-wanted")
+        if parts.cover is not None:
+            parts.cover.display = True
+        if console := parts.console:
+            console.display = True
+            rows = max(height * 3 // 10, min(console.wanted_rows, height // 2 + 3))
+            console.styles.height = "1fr" if parts.cover else rows
+
+
+def _place(widget: Widget, width_beside: int, below: Widget | None) -> Widget | None:
+    """Put a widget beside the picture, or else below it if that is free. Return what is below."""
+    widget.set_class(width_beside > 0, "-beside")
+    widget.styles.width = width_beside or "100%"
+    widget.display = width_beside > 0 or below is None
+    return below if width_beside else below or widget
+
+
+def _draw_too_small(width: int, height: int) -> list[Line]:
+    return paragraph(f"Enlarge the terminal to at least {MIN_WIDTH}x{MIN_HEIGHT}.", width, "warn")

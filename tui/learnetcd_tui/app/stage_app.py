@@ -1,0 +1,360 @@
+"""What every application of the one screen does: stepping, the pane, questions, and the clock.
+
+The clock runs only while something moves, so an idle screen does no work.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from time import monotonic
+from typing import TYPE_CHECKING, Generic, TypeVar
+
+from textual import events
+from textual.binding import Binding
+from textual.message import Message
+from textual.timer import Timer
+from textual.widget import Widget
+
+from learnetcd import garbage_collection
+from learnetcd.controller.keys import KEYS_BY_NAME
+from learnetcd_tui.app.screen import MainScreen, Parts
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.terminal import is_output_blocked
+from learnetcd_tui.terminal_app import TerminalApp
+
+if TYPE_CHECKING:
+    from learnetcd_tui.app.question import Question
+    from learnetcd_tui.tabs import Subject
+    from learnetcd_tui.tabs.pane import DetailsPane
+
+FRAMES_PER_SECOND = 20
+
+MAX_FRAME_S = 0.25
+"""The most time that one frame covers, so that the run does not jump ahead after a stall."""
+
+SCROLL_ROWS = 4
+
+PlayerType = TypeVar("PlayerType", bound=Player)
+
+
+class StageApp(TerminalApp[int], Generic[PlayerType]):
+    """A player on the screen. Subclasses say what is shown, and what else the keys do."""
+
+    CSS_PATH = Path(__file__).with_name("screen.tcss")
+    BINDINGS = [
+        Binding("ctrl+q", "interrupt", show=False, priority=True),
+        Binding("ctrl+c", "copy_or_interrupt", show=False, priority=True),
+        Binding("ctrl+z", "suspend_job", show=False, priority=True),
+    ]
+
+    KEYS_WHILE_TYPING: tuple[str, ...] = ("f1", "f2", "f3", "f4")
+    """The keys that reach `press` even if a text field has the focus."""
+
+    def __init__(self, player: PlayerType, *, light: bool, ascii_only: bool) -> None:
+        super().__init__(light=light, ascii_only=ascii_only)
+        self.player = player
+        self.main_screen = MainScreen()
+        self.state: StageState | None = None
+        """What was last drawn."""
+        self.question: Question | None = None
+        self.is_pane_open = False
+        self._pane: DetailsPane | None = None
+        self._clock: Timer | None = None
+        self._last_frame = monotonic()
+        self._is_outdated = False
+        """Whether a redraw is overdue, because the terminal was not accepting output."""
+        self._collection: Timer | None = None
+        self._restore_garbage_collection: Callable[[], None] = lambda: None
+
+    def get_default_screen(self) -> MainScreen:
+        """The one screen."""
+        return self.main_screen
+
+    def on_mount(self) -> None:
+        """Draw the first frame."""
+        self._restore_garbage_collection = garbage_collection.tune_for_tui()
+        self._clock = self.set_interval(1 / FRAMES_PER_SECOND, self._tick, pause=True)
+        self.redraw()
+
+    def on_unmount(self) -> None:
+        """Restore the garbage collector's setting, since our timer has stopped."""
+        self._restore_garbage_collection()
+
+    def on_resize(self) -> None:
+        """Arrange the parts for the new size."""
+        self.call_later(self.redraw)
+
+    # --- drawing --------------------------------------------------------------------------------
+
+    def screen_state(self) -> StageState:
+        """Catch up with the run, and return what to draw."""
+        return replace(self.player.state(), shows_why=self.tab == "why")
+
+    def screen_parts(self) -> Parts:
+        """The optional widgets that are open."""
+        return Parts(pane=self._pane if self.is_pane_open else None)
+
+    def pane_subject(self, state: StageState) -> Subject:
+        """What the tabs describe."""
+        raise NotImplementedError
+
+    def redraw(self) -> None:
+        """Show the current state, and start the clock if anything is going to move."""
+        if self._clock is None:  # there is no screen yet
+            return
+        state = self.screen_state()
+        if self.question:
+            state = replace(state, notice="", card=None, hint=self.question.question)
+        self.state = state
+        parts = self.screen_parts()
+        self._is_outdated = is_output_blocked(is_web=self.is_web)
+        if not self._is_outdated or parts != self.main_screen.parts:
+            if parts.pane:
+                parts.pane.show(self.pane_subject(state))
+            self.main_screen.show(state, parts)
+        self._last_frame = monotonic()
+        self._set_clock()
+        if self._collection is None:
+            self._collection = self.set_timer(garbage_collection.TUI_INTERVAL_S, self._collect)
+
+    def _set_clock(self) -> None:
+        assert self._clock is not None
+        if self.player.needs_clock or self._is_outdated:
+            self._clock.resume()
+        else:
+            self._clock.pause()
+
+    def _tick(self) -> None:
+        """Let the time of one frame pass. Play waits while a dialog is open."""
+        now = monotonic()
+        seconds = min(MAX_FRAME_S, now - self._last_frame)
+        self._last_frame = now
+        if self.screen is not self.main_screen and not self.keeps_running:
+            seconds = 0
+        if self.player.tick(seconds) or self._is_outdated:
+            self.redraw()
+        elif self.state and self.state.elapsed_s is not None:
+            self.state = self.player.animated_state(self.state)
+            self._is_outdated = is_output_blocked(is_web=self.is_web)
+            if not self._is_outdated:
+                self.main_screen.show_picture(self.state)
+        self._set_clock()
+
+    @property
+    def keeps_running(self) -> bool:
+        """Whether time passes even behind a dialog."""
+        return False
+
+    def _collect(self) -> None:
+        self._collection = None
+        garbage_collection.collect_and_freeze()
+
+    # --- keys and clicks ------------------------------------------------------------------------
+
+    @property
+    def is_typing(self) -> bool:
+        """Whether a text field has the focus."""
+        return self.question is not None or self._has_terminal_focus
+
+    @property
+    def _has_terminal_focus(self) -> bool:
+        return self.focused is not None and self.focused.has_class("-terminal")
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Leave most keys to a text field, and Ctrl+C and Ctrl+Z to the prompt."""
+        if action == "press" and self.is_typing:
+            return parameters[0] in self.KEYS_WHILE_TYPING
+        if action in ("copy_or_interrupt", "suspend_job"):
+            return not self._has_terminal_focus
+        return True
+
+    async def on_key(self, event: events.Key) -> None:
+        """Pass on the keys that the table lacks, such as the answers to a question."""
+        if self.screen is self.main_screen and event.key not in KEYS_BY_NAME:
+            await self.run_action(f"press({event.key!r})")
+
+    def action_press(self, name: str) -> None:
+        """Handle a key, and show the result."""
+        self.press(name)
+        self.redraw()
+
+    def press(self, name: str) -> None:
+        """Handle one of the keys that mean the same for every run."""
+        player = self.player
+        actions: dict[str, Callable[[], None]] = {
+            **dict.fromkeys(("right", "enter", "pagedown"), player.next),
+            **dict.fromkeys(("left", "pageup"), player.back),
+            **dict.fromkeys(("plus", "equals_sign"), partial(player.change_speed, +1)),
+            "minus": partial(player.change_speed, -1),
+            "home": partial(player.seek, 0),
+            "space": player.toggle_play,
+            "down": partial(self.move_selection, +1),
+            "up": partial(self.move_selection, -1),
+            "question_mark": self.cycle_explanation,
+            "I": self.toggle_pane,
+            "j": self.toggle_focus,
+            "t": self.toggle_theme,
+        }
+        if name in actions:
+            actions[name]()
+        elif len(name) == 1:
+            player.notice = f"{name!r} does nothing here. F1 lists the keys."
+
+    def move_selection(self, by: int) -> None:
+        """Select the next member or message, or scroll a pane that hides the messages."""
+        if self._pane and self.is_pane_open and self.main_screen.is_picture_covered:
+            self._pane.scroll_content(by * SCROLL_ROWS)
+        else:
+            self.player.select_neighbor(by)
+
+    def toggle_theme(self) -> None:
+        """Switch between the light and the dark colors."""
+        self.theme = "dark" if self.is_light else "light"
+
+    def on_drawing_clicked(self, event: Drawing.Clicked) -> None:
+        """Act on a click in the title, the picture or the timeline."""
+        self.click(event.target)
+        self.redraw()
+
+    def click(self, target: Target) -> None:
+        """Press a key, go to a beat, or select a member or a message."""
+        if target.kind == "press":
+            self.press(target.name)
+        elif target.kind == "beat":
+            self.player.seek(target.index)
+        elif target.kind in ("member", "flight"):
+            self.player.select(target)
+
+    # --- the pane -------------------------------------------------------------------------------
+
+    @property
+    def tab(self) -> str:
+        """The name of the open tab; "" if the pane is closed."""
+        return self._pane.current if self._pane and self.is_pane_open else ""
+
+    @property
+    def has_pane_focus(self) -> bool:
+        """Whether the arrow keys move within the pane."""
+        focused = self.main_screen.focused
+        return focused is not None and self._pane in focused.ancestors
+
+    def open_tab(self, name: str) -> None:
+        """Open the pane at a tab, or at one of the sections of More."""
+        if self._pane is None:
+            from learnetcd_tui.tabs.pane import DetailsPane  # lazy: the first frame has no pane
+
+            self._pane = DetailsPane()
+        self.is_pane_open = True
+        self._pane.open(name)
+
+    def toggle_tab(self, name: str) -> None:
+        """Open a tab or a section, or close the pane if it already shows that."""
+        if self._pane and self.is_pane_open and self._pane.section == name:
+            self.close_pane()
+        else:
+            self.open_tab(name)
+
+    def close_pane(self) -> None:
+        """Close the pane, and take the focus from it."""
+        if self.has_pane_focus:
+            self.main_screen.set_focus(None)
+        self.is_pane_open = False
+
+    def toggle_pane(self) -> None:
+        """Open the pane at More, which lists every detail, or close it from there."""
+        self.toggle_tab("more")
+
+    def cycle_explanation(self) -> None:
+        """Go from Why to Code, and then close the pane."""
+        if self.tab == "code":
+            self.close_pane()
+        else:
+            self.open_tab("code" if self.tab == "why" else "why")
+
+    def toggle_focus(self) -> None:
+        """Move the focus into the pane, or out of it."""
+        if self.has_pane_focus:
+            self.main_screen.set_focus(None)
+            return
+        if not self.is_pane_open:
+            self.open_tab(self._pane.section if self._pane else "why")
+            self.redraw()
+        assert self._pane is not None
+        self.call_later(self._focus_when_mounted, self._pane, self._pane.focus_content)
+
+    async def _focus_when_mounted(self, widget: Widget, focus: Callable[[], None]) -> None:
+        """The application waits for this, so the next key finds the focus in its new place."""
+        await self.main_screen.wait_until_mounted(widget)
+        focus()
+        self.redraw()
+
+    def on_details_pane_tab_changed(self, event: Message) -> None:
+        """The new tab may need another place."""
+        self.redraw()
+
+    # --- questions ------------------------------------------------------------------------------
+
+    def ask(self, question: str, on_answer: Callable[[str], None], text: str = "") -> None:
+        """Ask for one line of text, in place of the footer."""
+        from learnetcd_tui.app.question import Question  # lazy: the first frame has no field
+
+        self.action_close_question()
+        self.question = Question(question, on_answer, text)
+        self.main_screen.footer.display = False
+        self.main_screen.mount(self.question)
+        self.main_screen.set_focus(self.question)
+
+    def on_input_submitted(self, event: Message) -> None:
+        """Act on the answer to the open question."""
+        if event.control is self.question:
+            self.submit_question()
+
+    def submit_question(self) -> None:
+        """Close the open question, and act on what has been typed."""
+        assert self.question is not None
+        question = self.question
+        self._remove_question()
+        question.on_answer(question.value)
+        self.redraw()
+
+    def action_close_question(self) -> None:
+        """Close any open question without an answer."""
+        if self.question:
+            self._remove_question()
+            self.redraw()
+
+    def _remove_question(self) -> None:
+        assert self.question is not None
+        self.main_screen.set_focus(None)
+        self.question.display = False
+        self.question.remove()
+        self.question = None
+        self.main_screen.footer.display = True
+
+    # --- leaving --------------------------------------------------------------------------------
+
+    def action_copy_or_interrupt(self) -> None:
+        """Copy the text that has been selected with the mouse. Without one, quit."""
+        if text := self.screen.get_selected_text():
+            self.copy_to_clipboard(text)
+            self.screen.clear_selection()
+            self.player.notice = "Copied."
+            self.redraw()
+        else:
+            self.action_interrupt()
+
+    def action_interrupt(self) -> None:
+        """Quit, also from a dialog or a question."""
+        self.exit(0)
+
+    def action_suspend_job(self) -> None:
+        """Return to the shell until `fg`."""
+        if not self.suspend_job():
+            self.player.notice = "Ctrl+Z suspends the TUI only in a Unix shell. To undo, press z."
+        self.redraw()

@@ -1,0 +1,79 @@
+"""The caption: the beat's sentence, and below it the one thing that matters most right now."""
+
+from __future__ import annotations
+
+from string import ascii_uppercase
+
+from learnetcd.controller.view_state import PredictionCard
+from learnetcd.stage import Frame
+from learnetcd.stage.sentence import Noun, Sentence
+from learnetcd_tui.canvas import Line, Target, wrap
+from learnetcd_tui.stage.state import StageState
+
+UNWRAPPED = 10_000
+
+NOUN_STYLES = {
+    "plain": "strong",
+    "member": "here",
+    "leader": "leader-fill",
+    "vote": "vote-fill",
+    "entry": "entry-fill",
+    "committed": "commit-fill",
+    "fault": "bad",
+}
+
+
+def draw_caption(state: StageState) -> list[Line]:
+    """The paragraphs of the caption, not yet wrapped."""
+    lines = draw_sentence(state.view.beat.caption, UNWRAPPED)
+    if state.notice:
+        return lines + _draw_text(state.notice, "warn")
+    if state.card:
+        return lines + _draw_question(state.card)
+    if state.selected and not state.hint:
+        return lines + _draw_text(_describe(state.selected, state.view.beat.after), "title")
+    return lines + _draw_text(state.hint, "leader-line")
+
+
+def draw_sentence(caption: str, width: int) -> list[Line]:
+    """A sentence whose nouns have the colors of their objects."""
+    rows = (row for part in caption.split("\n") for row in wrap(part, width))
+    lines = []
+    for parts in Sentence(caption).split_into(rows):
+        line = Line()
+        for part in parts:
+            if isinstance(part, Noun):
+                line.add(part.text, NOUN_STYLES[part.look])
+            else:
+                line.add(part, "strong")
+        lines.append(line)
+    return lines
+
+
+def _describe(selected: Target, frame: Frame) -> str:
+    for message in frame.messages:
+        if message.id == selected.name:
+            return (
+                f"{frame.name(message.sender)} → {frame.name(message.receiver)}: {message.detail}"
+            )
+    for member in frame.members:
+        if member.id == selected.member:
+            timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""
+            return f"{member.name} is selected: {member.status}{timer}."
+    return ""
+
+
+def _draw_question(card: PredictionCard) -> list[Line]:
+    lines = _draw_text(card.question, "title")
+    if card.verdict:
+        style = "good" if card.is_correct else "wall"
+        return lines + _draw_text(f"{card.verdict} ({card.score})", style)
+    options = Line()
+    for letter, option in zip(ascii_uppercase, card.options, strict=False):
+        target = Target("press", name=letter)
+        options.add(letter, "key", target).add(f" {option}", "", target).add("    ")
+    return [*lines, options, Line("Press a letter to answer, or Esc to skip.", "dim")]
+
+
+def _draw_text(text: str, style: str) -> list[Line]:
+    return [Line(row, style) for row in text.splitlines()]

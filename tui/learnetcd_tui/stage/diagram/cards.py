@@ -1,0 +1,164 @@
+"""The cards at the top of the lanes. A member's color shows its role and health, and nothing else.
+
+╭ S1 ──── voted S2 ╮   ┏ S2 ━━━━━━━━━━━━━┓   ╭ S3 ─ t1╮
+│ follower  term 1 │   ┃ ★ leader term 1 ┃   │follower│
+│ ▇▇▇▇▇▇▁▁▁   1.2s │   ┃                 ┃   │▇▇▁ 0.4s│
+╰────────┬─────────╯   ┗━━━━ cut off ━━━━┛   ╰───┬────╯
+
+A heavy border marks the members that the caption is about.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from math import ceil
+
+from learnetcd.stage import Client, Frame, Member
+from learnetcd.stage.labels import abbreviate
+from learnetcd_tui.canvas import Line, Target, width_of, wrap
+from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls
+from learnetcd_tui.stage.diagram.model import Backdrop
+from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
+
+CARD_ROWS = 4
+MAX_LABEL_ROWS = 2
+
+LIGHT = "╭╮╰╯─│"
+HEAVY = "┏┓┗┛━┃"
+DASHED = "╭╮╰╯╌╎"
+
+EDGES = {"leader": "leader-line", "candidate": "vote", "pre-vote": "vote", "crashed": "cut"}
+FILLS = {
+    "leader": "leader-fill",
+    "candidate": "vote-fill",
+    "pre-vote": "vote",
+    "crashed": "wall",
+    "paused": "wall",
+}
+SYMBOLS = {"leader": "★ ", "crashed": "✕ ", "paused": "‖ "}
+CLIENT_STYLES = {"ok": "committed", "stale": "wall", "failed": "wall", "unknown": "wall"}
+
+URGENT = 0.2
+"""A timer changes color for this last fraction of its time."""
+
+
+def draw_cards(
+    frame: Frame, clients: Sequence[Client], lanes: Lanes, subjects: Collection[int], selected: int
+) -> list[Line]:
+    """The cards, and below them any labels that the scene has given the members."""
+    labels = {
+        member.id: wrap(" · ".join(member.notes), lanes.pitch - 1) for member in frame.members
+    }
+    label_rows = min(MAX_LABEL_ROWS, max(map(len, labels.values())))
+    grid = Grid(lanes.width, CARD_ROWS + label_rows)
+    for y in range(grid.height):
+        draw_walls(grid, y, lanes, Backdrop.of(frame))
+    requests = {client.name: client for client in clients}
+    for name in lanes.clients:
+        box = Box(lanes.left(name), 0, lanes.client_width, CARD_ROWS)
+        _draw_client(grid, box, name, requests.get(name))
+    for member in frame.members:
+        box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
+        _draw_member(grid, box, member, frame, member.id in subjects, member.id == selected)
+        for y, text in enumerate(labels[member.id], CARD_ROWS):
+            grid.put(box.x, y, center_text(text, box.width), "warn")
+    return grid.lines()
+
+
+def _draw_client(grid: Grid, box: Box, name: str, client: Client | None) -> None:
+    """The client's name, its latest request and the response."""
+    if client is None:
+        grid.put(box.x, 1, center_text(name, box.width), "dim")
+        grid.put(box.x + box.width // 2, box.bottom, "╷", "rule")
+        return
+    target = Target("client", index=client.id)
+    rows = (
+        (name, "strong"),
+        (abbreviate(client.request), ""),
+        (client.status, CLIENT_STYLES.get(client.state, "dim")),
+    )
+    for y, (text, style) in enumerate(rows):
+        grid.put(box.x, y, center_text(text, box.width), style, target)
+    grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
+
+
+def _draw_member(
+    grid: Grid, box: Box, member: Member, frame: Frame, is_subject: bool, is_selected: bool
+) -> None:
+    target = Target("member", member=member.id) if member.has_started else None
+    edge = EDGES.get(member.status, "link")
+    border = HEAVY if is_subject else LIGHT
+    if not member.up:
+        border = DASHED
+    grid.box(box, border, edge, "", target)
+    inner = box.width - 2
+
+    role = SYMBOLS.get(member.status, "") + member.status
+    if width_of(role) > inner:
+        role = member.status
+    term = _term_text(member, frame, inner - width_of(role) - 3)
+    vote = _vote_text(member, frame)
+    if term:
+        role = f" {role}".ljust(inner - len(term) - 1) + f"{term} "
+    grid.put(box.x + 1, 1, center_text(role, inner), FILLS.get(member.status, ""), target)
+
+    name = clip_text(f"▸{member.name}◂" if is_selected else f" {member.name} ", inner)
+    corner = f" {vote} " if vote else ""
+    if not term and frame.shows_terms and member.has_started:
+        corner = f"t{member.term}"
+    grid.put(box.x + 1, 0, name, "focus" if is_selected else "strong", target)
+    if len(corner) <= inner - width_of(name):
+        grid.put(box.right - len(corner), 0, corner, "dim" if term else "", target)
+    elif not term:
+        grid.put(box.right + 1 - len(corner), 0, corner, "", target)
+
+    padding = 1 if inner > 10 else 0
+    room = Box(box.x + 1 + padding, 2, inner - 2 * padding, 1)
+    if member.outdated:
+        grid.put(room.x, room.y, center_text("outdated", room.width), "wall", target)
+    elif member.timer is not None:
+        _draw_timer(grid, room, member, frame, target)
+    _draw_foot(grid, box, member, frame, edge, is_subject)
+
+
+def _term_text(member: Member, frame: Frame, room: int) -> str:
+    """The term, if it fits beside the role."""
+    if not (frame.shows_terms and member.has_started):
+        return ""
+    wordings = [f"term {member.term}"]
+    if member.was_term:
+        wordings.insert(0, f"term {member.was_term}→{member.term}")
+    return next((text for text in wordings if len(text) <= room), "")
+
+
+def _vote_text(member: Member, frame: Frame) -> str:
+    if member.was_leader:
+        return "was leader"
+    return f"voted {frame.name(member.voted_for)}" if member.voted_for else ""
+
+
+def _draw_foot(
+    grid: Grid, box: Box, member: Member, frame: Frame, edge: str, is_subject: bool
+) -> None:
+    """The start of the lifeline, or else a warning, on the lower border."""
+    if member.up and Backdrop.of(frame).is_cut_off(member.id):
+        text = " cut off " if box.width > 10 else "cut off"
+        grid.put(box.x + (box.width - len(text)) // 2, box.bottom, text, "wall")
+    elif member.up:
+        grid.put(box.x + box.width // 2, box.bottom, "┳" if is_subject else "┬", edge)
+
+
+def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Target | None) -> None:
+    """The time left, and a bar whose whole length is proportional to the election timeout."""
+    assert member.timer is not None
+    longest_ms = max(1, *(other.timeout_ms for other in frame.members))
+    left_ms = round(member.timer * member.timeout_ms)
+    label = f"{left_ms:>4}ms" if longest_ms < 1000 else f" {left_ms / 1000:.1f}s"
+    if not member.timeout_ms or bar.width < len(label) + 2:
+        label = ""
+    room = bar.width - len(label)
+    length = max(1, round(room * member.timeout_ms / longest_ms))
+    filled = ceil(member.timer * length)
+    x = grid.put(bar.x, bar.y, "━" * filled, "vote" if member.timer < URGENT else "timer", target)
+    grid.put(x, bar.y, "─" * (length - filled), "rule", target)
+    grid.put(bar.x + room, bar.y, label, "dim", target)

@@ -1,0 +1,82 @@
+"""Lanes: the column of each client and member, and the walls of a partition between them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from itertools import pairwise
+
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage.diagram.model import Backdrop, Party
+from learnetcd_tui.stage.grid import Grid
+
+MAX_PITCH = 28
+FULL_PITCH = 22
+"""From this distance between lifelines on, a card has room for everything."""
+
+CLIENT_WIDTHS = range(8, 19)
+
+WALL = "╏"
+LIFELINES = {"leader": "┃", "crashed": " ", "paused": "╎", "removed": " ", "not started": " "}
+
+
+@dataclass(frozen=True, slots=True)
+class Lanes:
+    """The clients on the left, and then the members, all centered in a width."""
+
+    width: int
+    clients: tuple[str, ...]
+    members: tuple[int, ...]
+
+    @property
+    def client_width(self) -> int:
+        """The columns of each client's card."""
+        spare = (self.width - FULL_PITCH * len(self.members)) // len(self.clients)
+        return max(CLIENT_WIDTHS.start, min(spare, CLIENT_WIDTHS[-1]))
+
+    @property
+    def pitch(self) -> int:
+        """The distance between two members: the width of a card, and a gap for a wall."""
+        room = self.width - self.client_width * len(self.clients)
+        return min(MAX_PITCH, room // len(self.members))
+
+    def left(self, party: Party) -> int:
+        """The first column of a card."""
+        clients_width = self.client_width * len(self.clients)
+        margin = (self.width - clients_width - self.pitch * len(self.members)) // 2
+        if party in self.members:
+            return margin + clients_width + self.pitch * self.members.index(party) + 1
+        return margin + self.client_width * self.clients.index(party)
+
+    def x(self, party: Party) -> int:
+        """The column of a lifeline. A party that has no card is at the edge."""
+        if party in self.members:
+            return self.left(party) + (self.pitch - 1) // 2
+        if party in self.clients:
+            return self.left(party) + self.client_width // 2
+        return 0 if isinstance(party, str) else self.width - 1
+
+    def walls(self, backdrop: Backdrop) -> dict[int, tuple[int, int]]:
+        """The column of each wall, with the members on its two sides."""
+        members = [member for member in self.members if backdrop.side_of(member)]
+        return {
+            self.left(b) - 1: (a, b)
+            for a, b in pairwise(members)
+            if backdrop.side_of(a) != backdrop.side_of(b)
+        }
+
+
+def draw_lifelines(grid: Grid, lanes: Lanes, backdrop: Backdrop) -> None:
+    """Draw the lifelines and the walls in the first row of a grid."""
+    for name in lanes.clients:
+        grid.put(lanes.x(name), 0, "│", "rule")
+    for member, status in backdrop.lifelines:
+        if member in lanes.members:
+            style = "leader-line" if status == "leader" else "rule"
+            grid.put(lanes.x(member), 0, LIFELINES.get(status, "│"), style)
+    draw_walls(grid, 0, lanes, backdrop)
+
+
+def draw_walls(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop) -> None:
+    """Draw one row of the walls. A click on one heals the link between its neighbors."""
+    for x, link in lanes.walls(backdrop).items():
+        grid.put(x, y, WALL, "wall", Target("link", link=link))

@@ -1,0 +1,79 @@
+"""The picture: the sequence diagram with the logs and the meters, the logs alone, or a board."""
+
+from __future__ import annotations
+
+from learnetcd_tui.canvas import Line, fill
+from learnetcd_tui.stage.board import draw_board
+from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
+from learnetcd_tui.stage.diagram.drawing import draw_rows
+from learnetcd_tui.stage.diagram.lanes import Lanes
+from learnetcd_tui.stage.log_grid import draw_log_grid
+from learnetcd_tui.stage.logs import draw_logs
+from learnetcd_tui.stage.meters import draw_meter, meters_of
+from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.stage.timing import duration_s
+
+MAX_BOARD_WIDTH = 130
+MIN_BOARD_ROWS = 10
+
+MIN_DIAGRAM_ROWS = 3
+"""With less room than this, the diagram takes the rows of the logs."""
+
+ROOMY_DIAGRAM_ROWS = 8
+"""With this much room, the diagram gives up a row to set the meters apart."""
+
+
+def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
+    """Draw the picture of the current beat."""
+    beat = state.view.beat
+    if beat.board:
+        return _draw_centered_board(state, width, height)
+    if logs := state.frame.log_grid:
+        if state.shows_why and beat.verdicts:
+            logs = beat.verdicts
+        return draw_log_grid(logs, width, height, beat.subjects, state.selected_member)
+    return _draw_cluster(state, width, height)
+
+
+def brief_height(state: StageState) -> int:
+    """The rows that the picture keeps if a text takes its place: for a cluster, the cards."""
+    beat = state.view.beat
+    return MIN_BOARD_ROWS if beat.board or beat.after.log_grid else CARD_ROWS
+
+
+def _draw_centered_board(state: StageState, width: int, height: int) -> list[Line]:
+    beat = state.view.beat
+    assert beat.board is not None
+    board_width = min(width - 2, MAX_BOARD_WIDTH)
+    progress = 1.0
+    if state.elapsed_s is not None:
+        progress = state.elapsed_s / (duration_s(beat) or 1)  # a beat without arrows takes no time
+    lines = draw_board(beat.board, board_width, height, beat.board_before, progress, beat.subjects)
+    indent = " " * ((width - board_width) // 2)
+    return [Line(indent).append(line) for line in lines]
+
+
+def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
+    """The parts have the heights of the beat's end, so that nothing moves during its animation."""
+    beat = state.view.beat
+    frame = state.frame
+    names = tuple(client.name for client in state.history.clients) or ("client",)
+    members = {member.id for member in (*frame.members, *beat.after.members)}
+    lanes = Lanes(width, names, tuple(sorted(members)))
+    clients = state.history.clients_in(frame)
+    cards = draw_cards(frame, clients, lanes, beat.focus, state.selected_member)
+
+    room = height - len(cards)
+    meter_rows = max(1, len(meters_of(beat.after)))
+    log_rows = 1 + len(members) if beat.after.last_index else 0
+    if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
+        meter_rows = 1
+    if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
+        log_rows = 0
+    gap = [Line()] if room - log_rows - meter_rows > ROOMY_DIAGRAM_ROWS else []
+    diagram = draw_rows(state, lanes, max(0, room - log_rows - len(gap) - meter_rows))
+
+    subjects = state.evidence if state.hops_played is None else ()
+    logs = fill(draw_logs(frame, subjects, width), log_rows) if log_rows else []
+    meters = [draw_meter(meter, frame, subjects, width) for meter in meters_of(frame)]
+    return [*cards, *diagram, *logs, *gap, *meters[:meter_rows]][:height]

@@ -1,0 +1,298 @@
+"""The player of a controller's session, which may be running, loading, or live.
+
+A command may span many beats, and a *replay* then shows a few of them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from time import monotonic
+
+from learnetcd.controller.acts import prediction
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import Key
+from learnetcd.errors import UserError
+from learnetcd.session.session import Session
+from learnetcd.session.views import ClusterView
+from learnetcd.stage import Beat, Member, Stage, StageView
+from learnetcd.stage.steps import MINOR_KINDS
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage import hints, key_defaults
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.stage.timing import duration_s
+
+HURRIED_S = 0.2
+"""The whole length of a beat while a real client waits. etcdctl gives up after 5 s."""
+
+MAX_WORK_S = 0.03
+"""The time per frame that is spent on loading a recording."""
+
+MIN_REPLAYED_MS = 1000
+"""A command is replayed if it takes this much of the cluster's time."""
+
+REPLAY_READING_S = 1.0
+MAX_REPLAYED_BEATS = 4
+
+DETAILS = MINOR_KINDS | {"vote", "stored", "sync", "lost"}
+"""The kinds of beat that a replay leaves out first."""
+
+
+class SessionPlayer(Player):
+    """The user's place in the controller's current session."""
+
+    def __init__(self, controller: Controller, *, animates: bool = True) -> None:
+        super().__init__(controller.stage, animates=animates)
+        self.controller = controller
+        self.hints = hints.Hints()
+        self.is_guided = False
+        """Whether a lesson or a lecture gives the instructions, and may ask what comes next."""
+        self._replay: list[int] = []
+        """The numbers of the latest command's beats that remain to be shown before its last one."""
+
+    @property
+    def notice(self) -> str:  # type: ignore[override]
+        """The controller's notice."""
+        return self.controller.notice
+
+    @notice.setter
+    def notice(self, text: str) -> None:
+        self.controller.notice = text
+
+    @property
+    def stage(self) -> Stage:
+        """The stage of the current session. A new stage makes the player forget its last view."""
+        if self.run is not self.controller.stage:
+            self.run = self.controller.stage
+            self._last_view = None
+            self._replay = []
+        return self.controller.stage
+
+    @property
+    def replayed_step(self) -> int | None:
+        """The step that is shown while a replay lags behind the session."""
+        return self._last_view.beat.last if self._replay and self._last_view else None
+
+    @property
+    def target_member(self) -> int:
+        """The member that keys act on."""
+        return key_defaults.target_member(self.controller, self._members())
+
+    # --- drawing --------------------------------------------------------------------------------
+
+    def state(self) -> StageState:
+        """Catch up with the session, and return what to draw."""
+        controller = self.controller
+        view = self.stage.view()
+        if self._replay:
+            number = self._replay[0]
+            (beat,) = self.stage.beats(number, number)
+            view = replace(view, beat=beat, number=number)
+        state = self._state_of(view)
+        self._update_selection()
+        marks = (controller.cluster_mode.value, controller.loading_progress, controller.watched)
+        hint = self.hints.hint(controller.session, state, is_guided=self.is_guided)
+        return replace(
+            state,
+            selected=self.selected,
+            selected_member=0 if controller.follows_leader else controller.member,
+            hides_future=self.is_guided,
+            marks=marks,
+            goals=self.stage.goals(),
+            hint=hint,
+            card=controller.card,
+        )
+
+    def _begin_beat(self, view: StageView, old: StageView | None) -> None:
+        super()._begin_beat(view, old)
+        self.hints.begin_beat(view, old)
+        if self.controller.running:
+            self._is_animating = False
+        members = view.beat.after.members + (old.beat.after.members if old else ())
+        if not any(member.up for member in members if member.id == self.controller.member):
+            self.controller.follows_leader = True  # the selected member is still down after a move
+
+    def _update_selection(self) -> None:
+        controller = self.controller
+        if controller.follows_leader and controller.selected is None:
+            self.selected = None  # it belonged to another run
+        if self.has_selected_message and not controller.selected_packet:
+            self.selected = None  # the user has asked about something else
+        if self.hints.is_touring and self.selected is None:
+            controller.follows_leader = True  # as the tour's hints assume
+        if controller.follows_leader and not self.is_guided:
+            controller.member = key_defaults.default_member(self._members())
+
+    # --- timing ---------------------------------------------------------------------------------
+
+    @property
+    def needs_clock(self) -> bool:
+        """Whether anything happens without a key, as it does with real members."""
+        controller = self.controller
+        is_busy = controller.running or controller.is_loading or bool(self._replay)
+        is_real = controller.session.is_live or not isinstance(controller.session, Session)
+        return super().needs_clock or is_busy or is_real
+
+    def tick(self, seconds: float) -> bool:
+        """Load, run, replay or play for one frame, and return whether the session has changed."""
+        controller = self.controller
+        if controller.is_loading:
+            deadline = monotonic() + MAX_WORK_S
+            while controller.is_loading and monotonic() < deadline:
+                controller.continue_loading()
+            return True
+        if controller.running:
+            controller.pass_time(seconds)
+            return True
+        return super().tick(seconds) or self._continue_replay() or controller.poll_updates()
+
+    def _continue_replay(self) -> bool:
+        if not self._replay or self._last_view is None:
+            return False
+        if self._elapsed_s < duration_s(self._last_view.beat) + REPLAY_READING_S:
+            return False
+        del self._replay[0]
+        self._elapsed_s = 0.0
+        self._animates_next = True
+        return True
+
+    def _play_duration_s(self, beat: Beat) -> float:
+        if self.controller.session.is_live and hints.has_waiting_client(beat):
+            return HURRIED_S * self._speed  # the same real time at every speed
+        return super()._play_duration_s(beat)
+
+    def toggle_play(self) -> None:
+        """Play or pause. This also stops real members that run until a condition holds."""
+        if self.controller.running:
+            self.controller.pause()
+        else:
+            super().toggle_play()
+
+    def _play_beat(self) -> None:
+        """Play also stops at a question, but goes on while real members have nothing to do."""
+        was_recorded = not self.stage.view().at_end
+        self.next()
+        is_over = was_recorded and self.stage.view().at_end
+        is_stopped = self.controller.was_rejected or self.controller.card is not None
+        self.is_playing = not (is_over or is_stopped)
+        self._elapsed_s = 0.0
+
+    # --- moving ---------------------------------------------------------------------------------
+
+    def next(self) -> None:
+        """Go to the next beat."""
+        self.is_playing = False
+        self.controller.do("next_beat")
+
+    def back(self) -> None:
+        """Go to the previous beat. For real members with a filter, that opens their past."""
+        session = self.controller.session
+        notice = ""
+        if isinstance(session, Session) and session.background:
+            self.controller.do("past")
+            notice = self.notice
+        self.move(self.stage.back)
+        self.notice = self.notice or notice
+
+    def move(self, action: Callable[[], object]) -> bool:
+        """Pause and run an action on the stage, and let the controller follow it."""
+        controller = self.controller
+        controller.pause()
+        controller.pending_seek = None
+        before = controller.session.view()
+        if not super().move(action):
+            return False
+        controller.highlight_new_sentences(before)
+        if controller.predictions_enabled:
+            prediction.show_next_question(controller)
+        controller.refresh_explanation()
+        return True
+
+    def switch_picture(self) -> None:
+        """Show the same step in the next picture."""
+        if switch := self.stage.view().switch:
+            self.show_picture(switch.picture)
+        else:
+            self.notice = "This run has only the picture of Raft so far."
+
+    def show_picture(self, name: str) -> None:
+        """Show the same step in this picture."""
+        if self.move(lambda: self.stage.show(name)):
+            self._last_view = None
+
+    def run_line(self, line: str) -> None:
+        """Type a line at the prompt. If it waits for a second or more, replay that wait."""
+        before = self.controller.session.view()
+        if self.move(lambda: self.controller.prompt.enter(line)) and not self.controller.on_call:
+            self._replay_since(before)
+            self._report_hidden_crash(before.step)
+
+    def _report_hidden_crash(self, since: int) -> None:
+        """Say that a member stopped in the middle of a command that is not replayed."""
+        if self._replay:
+            return
+        view = self.stage.view()
+        for number, stop in enumerate(view.stops[: view.number]):
+            if stop.step > since and stop.kind == "crash":
+                (beat,) = self.stage.beats(number, number)
+                self.notice = f"During that command: {beat.caption}"
+
+    def run_command(self, command: str) -> None:
+        """Run a command from the menu. If it spans several beats, replay them, and say so."""
+        controller = self.controller
+        before = controller.session.view()
+        controller.do("more", command)
+        if controller.was_rejected or controller.on_call or controller.session.is_live:
+            return
+        self._replay_since(before)
+        view = self.stage.view()
+        earlier = [stop for stop in view.stops[: view.number] if stop.step > before.step]
+        if earlier and not self.notice:
+            self.notice = hints.MANY_BEATS
+
+    def _replay_since(self, before: ClusterView) -> None:
+        """Queue the main beats of a command, if it has taken a while."""
+        view = self.stage.view()
+        self._animates_next = view.beat.first > before.step
+        if not self.animates or view.beat.after.now_ms - before.now_ms < MIN_REPLAYED_MS:
+            return
+        stops = view.stops
+        numbers = [
+            number
+            for number in range(1, view.number)
+            if stops[number - 1].step >= before.step and stops[number].kind != "heartbeat"
+        ]
+        numbers.sort(key=lambda number: stops[number].kind not in DETAILS)
+        self._replay = sorted(numbers[-MAX_REPLAYED_BEATS:])
+
+    def skip_replay(self) -> None:
+        """Show the end of the latest command at once."""
+        self._replay = []
+
+    # --- selecting ------------------------------------------------------------------------------
+
+    def select(self, target: Target) -> None:
+        """Select a member or a message, here and in the controller."""
+        if target.kind == "member":
+            self.controller.select(target)
+        else:
+            try:
+                self.controller.select(Target.of_packet(self.stage.packet(target.name)))
+            except UserError as error:
+                self.notice = str(error)
+                return
+        self.controller.follows_leader = target.kind != "member"
+        super().select(target)
+
+    def prepare_key_defaults(self, key: Key) -> Key:
+        """Aim a key at what the picture shows as selected, and give its prompt a default."""
+        controller = self.controller
+        if controller.selected_packet and not self.has_selected_message:
+            controller.selected = None
+        key_defaults.aim(controller, key.action, self._members())
+        return key_defaults.with_default(key, controller, self._members())
+
+    def _members(self) -> tuple[Member, ...]:
+        frame = (self._last_view or self.stage.view()).beat.after
+        return tuple(member for member in frame.members if member.has_started)

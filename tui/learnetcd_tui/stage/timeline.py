@@ -1,0 +1,52 @@
+"""The timeline: a clickable track of all beats."""
+
+from __future__ import annotations
+
+from learnetcd.stage import StageView
+from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd_tui.stage.grid import Grid
+from learnetcd_tui.stage.state import StageState
+
+MAX_COLUMNS_PER_BEAT = 8
+
+
+def draw_timeline(state: StageState, width: int, height: int) -> list[Line]:
+    """Draw the track, and the labels below it."""
+    view = state.view
+    last = len(view.stops) - 1
+    if last == 0:
+        return []
+    length = min(width, MAX_COLUMNS_PER_BEAT * last + 1)
+    grid = Grid(width, height)
+    columns = [round(number * (length - 1) / last) for number in range(last + 1)]
+    for x in range(length):
+        target = Target("beat", index=round(x * last / (length - 1)))
+        if x <= columns[view.number]:
+            grid.put(x, 0, "─", "link", target)
+        else:
+            grid.put(x, 0, "─", "rule", target)
+    _draw_stops(grid, view, columns, hides_future=state.hides_future)
+    grid.put(columns[view.number], 0, "◉", "key")
+    return grid.lines()
+
+
+def _draw_stops(grid: Grid, view: StageView, columns: list[int], *, hides_future: bool) -> None:
+    """Mark each labeled beat. Where labels collide, the one nearest to the current beat wins."""
+    width = grid.width
+    taken: list[range] = []
+    for number in sorted(range(len(view.stops)), key=lambda number: abs(number - view.number)):
+        label = view.stops[number].label
+        target = Target("beat", index=number)
+        if not label or (hides_future and number > view.number):
+            continue
+        mark = "●" if number <= view.number else "○"
+        grid.put(columns[number], 0, mark, "link", target)
+        x = max(0, min(columns[number] - width_of(label) // 2, width - width_of(label)))
+        cells = range(x - 1, x + width_of(label) + 1)
+        if any(cells.start < other.stop and other.start < cells.stop for other in taken):
+            continue
+        taken.append(cells)
+        if number > view.number:  # a bare "S1 crashes" would read as if S1 were down
+            label = f"({label})"
+            x = max(0, min(cells.start, width - len(cells)))
+        grid.put(x, 1, label, "faint", target)
