@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Any, NoReturn
 
 from textual import events
 from textual.app import App
@@ -36,7 +36,7 @@ class TypeAhead:
         """Wait until all queued input has had its effect."""
         await self._events.join()
 
-    async def keep_delivering(self) -> None:
+    async def keep_delivering(self) -> NoReturn:
         """Deliver the input, for as long as the application runs."""
         await self._settle()
         while True:

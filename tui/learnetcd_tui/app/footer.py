@@ -45,16 +45,15 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
     if state.shows_why and what_if.offers_loss(app.controller):
         hints.append(LOSS)
     view = state.view
-    if view.switch and (
-        view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
-    ):
+    has_pictures = view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
+    if view.switch and has_pictures:
         hints.append(KeyHint("tab", "tab", view.switch.label[0].lower() + view.switch.label[1:]))
     cluster = keys.cluster_keys(state, app.player.target_member, has_prompt=app.has_prompt)
     if state.is_playing:
         cluster.remove(keys.PLAY)
     if state.selected_member and not app.tab:
         cluster.insert(3, keys.DESELECT)
-    hints += pane + cluster if app.tab else cluster[:2] + pane + cluster[2:]
+    hints += pane + cluster if app.tab or has_pictures else cluster[:2] + pane + cluster[2:]
     return (*hints, keys.MENU, keys.QUIT)
 
 

@@ -25,13 +25,16 @@ PARTITION = KeyHint("C", "C", "partition")
 KEPT_KEYS = (MENU, QUIT)
 """These stay at the end of a footer that is too narrow for all keys."""
 
+MAX_KEYS = 8
+"""Even a wide footer has no more keys than this, besides those."""
+
 GAP = 2
 
 
 def fit_keys(keys: tuple[KeyHint, ...], width: int) -> tuple[KeyHint, ...]:
     """Leave out the last keys until the rest fit."""
     kept = [key for key in keys if key in KEPT_KEYS]
-    others = [key for key in keys if key not in KEPT_KEYS]
+    others = [key for key in keys if key not in KEPT_KEYS][:MAX_KEYS]
     while others and sum(len(f"{key.label} {key.text}") + GAP for key in others + kept) > width:
         others.pop()
     return (*others, *kept)

@@ -1,6 +1,6 @@
 """The meters, which count toward a majority.
 
-S2 counts votes   ●S2 ◐S1 ┃majority ◐S3   needs 1 more; 2 on the way
+S2 counts votes  majority[ ● S2 ◐ S1 ] ◐ S3  needs 1 more; 2 on the way
 
 A full dot has been counted. A half dot is a member whose response is still under way.
 """
@@ -60,7 +60,7 @@ def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
     members = {member.id: member for member in frame.members}
     cut_links = {(link.a, link.b) for link in frame.links if not link.a_to_b}
     cut_links |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
-    senders = []
+    senders: list[int] = []
     for message in frame.messages:
         if (message.kind, message.receiver) != (RESPONSES.get(meter.kind), meter.owner):
             continue
@@ -83,9 +83,9 @@ def _draw_dots(
     dots += [(dot("◐", member), "past") for member in on_the_way]
     dots += [("○ ", "dim")] * (meter.slots - len(dots) - len(meter.no))
     dots += [(dot("✗", member), "") for member in meter.no]
-    line = Line()
+    line = Line("majority[ " if has_label else "[ ", "dim")
     for position, (text, style) in enumerate(dots, 1):
         line.add(text, style)
         if position == meter.needed:
-            line.add("◂majority│ " if has_label else "│ ", "dim")
+            line.add("] ", "dim")
     return line

@@ -20,7 +20,8 @@ MIN_DIAGRAM_ROWS = 3
 """With less room than this, the diagram takes the rows of the logs."""
 
 ROOMY_DIAGRAM_ROWS = 8
-"""With this much room, the diagram gives up a row to set the meters apart."""
+"""With this much room, the diagram gives up a row to set the meters apart, and with twice as
+much, another for the logs."""
 
 
 def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
@@ -71,7 +72,11 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
         log_rows = 0
     gap = [Line()] if room - log_rows - meter_rows > ROOMY_DIAGRAM_ROWS else []
-    diagram = draw_rows(state, lanes, max(0, room - log_rows - len(gap) - meter_rows))
+    diagram_rows = max(0, room - log_rows - len(gap) - meter_rows)
+    if diagram_rows > 2 * ROOMY_DIAGRAM_ROWS:
+        diagram = [*draw_rows(state, lanes, diagram_rows - 1), Line()]
+    else:
+        diagram = draw_rows(state, lanes, diagram_rows)
 
     subjects = state.evidence if state.hops_played is None else ()
     logs = fill(draw_logs(frame, subjects, width), log_rows) if log_rows else []

@@ -52,7 +52,7 @@ class SessionPlayer(Player):
         """The numbers of the latest command's beats that remain to be shown before its last one."""
 
     @property
-    def notice(self) -> str:  # type: ignore[override]
+    def notice(self) -> str:
         """The controller's notice."""
         return self.controller.notice
 
@@ -139,7 +139,7 @@ class SessionPlayer(Player):
         controller = self.controller
         if controller.is_loading:
             deadline = monotonic() + MAX_WORK_S
-            while controller.is_loading and monotonic() < deadline:
+            while monotonic() < deadline and controller.is_loading:
                 controller.continue_loading()
             return True
         if controller.running:

@@ -36,6 +36,7 @@ FILLS = {
     "paused": "wall",
 }
 SYMBOLS = {"leader": "★ ", "crashed": "✕ ", "paused": "‖ "}
+SHORT_ROLES = {"follower": "foll.", "candidate": "cand.", "leader": "lead.", "crashed": "down"}
 CLIENT_STYLES = {"ok": "committed", "stale": "wall", "failed": "wall", "unknown": "wall"}
 
 URGENT = 0.2
@@ -96,6 +97,8 @@ def _draw_member(
     role = SYMBOLS.get(member.status, "") + member.status
     if width_of(role) > inner:
         role = member.status
+    if width_of(role) > inner:
+        role = SHORT_ROLES.get(role, role)
     term = _term_text(member, frame, inner - width_of(role) - 3)
     vote = _vote_text(member, frame)
     if term:
@@ -105,7 +108,7 @@ def _draw_member(
     name = clip_text(f"▸{member.name}◂" if is_selected else f" {member.name} ", inner)
     corner = f" {vote} " if vote else ""
     if not term and frame.shows_terms and member.has_started:
-        corner = f"t{member.term}"
+        corner = f" t{member.term} " if inner > 8 else f"t{member.term}"
     grid.put(box.x + 1, 0, name, "focus" if is_selected else "strong", target)
     if len(corner) <= inner - width_of(name):
         grid.put(box.right - len(corner), 0, corner, "dim" if term else "", target)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.stage.diagram import arrows
 from learnetcd_tui.stage.diagram.history import Age
-from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
+from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines, draw_walls
 from learnetcd_tui.stage.diagram.model import Arrow, Backdrop, Row
 from learnetcd_tui.stage.grid import Grid, clip_text
 from learnetcd_tui.stage.state import StageState
@@ -96,19 +96,28 @@ def _draw_legend(state: StageState, lanes: Lanes) -> Line:
 @lru_cache(maxsize=256)
 def _draw_row(row: Row, lanes: Lanes, emphasis: Emphasis) -> Line:
     grid = Grid(lanes.width, 1)
-    draw_lifelines(grid, lanes, row.backdrop)
+    draw_lifelines(grid, lanes, row.backdrop, is_faint=emphasis.age == "faint")
     if row.arrows:
         _draw_arrows(grid, row, lanes, emphasis)
     elif row.notes:
         _draw_notes(grid, row, lanes, emphasis)
     elif row.network:
-        style = "wall" if row.is_fault else "strong"
-        grid.put(0, 0, "╌" * lanes.width, "cut" if row.is_fault else "rule")
-        grid.put(2, 0, f" {row.network} ", style if emphasis.age == "now" else emphasis.age)
+        _draw_divider(grid, row, lanes, emphasis.age)
     elif row.waited_ms:
         style = "past" if emphasis.age == "now" else emphasis.age
         grid.put(lanes.x(lanes.clients[0]) + 2, 0, f"+{row.waited_ms / 1000:.1f} s ", style)
     return grid.lines()[0]
+
+
+def _draw_divider(grid: Grid, row: Row, lanes: Lanes, age: Age) -> None:
+    line_style = "rule"
+    text_style: str = "strong" if age == "now" else age
+    if row.is_fault:
+        line_style = "cut" if age == "now" else "faint-wall"
+        text_style = "bad" if age == "now" else "cut"
+    grid.put(0, 0, "╌" * lanes.width, line_style)
+    draw_walls(grid, 0, lanes, row.backdrop)
+    grid.put(2, 0, f" {row.network} ", text_style)
 
 
 def _draw_arrows(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
@@ -146,6 +155,8 @@ def _draw_notes(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
             style = arrows.FILLS[note.style]
         text = f" {note.text} "
         if width_of(text) > room:
-            text = clip_text(note.text, room)
+            text = note.text
+        if width_of(text) > room:
+            text = clip_text(note.short_text, room)
         x = lanes.x(note.member) - width_of(text) // 2
         grid.put(max(0, min(x, lanes.width - width_of(text))), 0, text, style)

@@ -65,18 +65,19 @@ class Lanes:
         }
 
 
-def draw_lifelines(grid: Grid, lanes: Lanes, backdrop: Backdrop) -> None:
+def draw_lifelines(grid: Grid, lanes: Lanes, backdrop: Backdrop, *, is_faint: bool = False) -> None:
     """Draw the lifelines and the walls in the first row of a grid."""
+    leader_style = "faint-leader" if is_faint else "leader-line"
     for name in lanes.clients:
         grid.put(lanes.x(name), 0, "│", "rule")
     for member, status in backdrop.lifelines:
         if member in lanes.members:
-            style = "leader-line" if status == "leader" else "rule"
+            style = leader_style if status == "leader" else "rule"
             grid.put(lanes.x(member), 0, LIFELINES.get(status, "│"), style)
-    draw_walls(grid, 0, lanes, backdrop)
+    draw_walls(grid, 0, lanes, backdrop, "faint-wall" if is_faint else "wall")
 
 
-def draw_walls(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop) -> None:
+def draw_walls(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop, style: str = "wall") -> None:
     """Draw one row of the walls. A click on one heals the link between its neighbors."""
     for x, link in lanes.walls(backdrop).items():
-        grid.put(x, y, WALL, "wall", Target("link", link=link))
+        grid.put(x, y, WALL, style, Target("link", link=link))

@@ -60,6 +60,8 @@ class Note(NamedTuple):
 
     member: int
     text: str
+    short_text: str
+    """For a narrow lane. It leaves out the entry, which the log shows."""
     style: str
     element: str
     """What a caption calls its object (see `learnetcd.stage.sentence`)."""

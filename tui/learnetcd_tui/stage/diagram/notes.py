@@ -20,7 +20,7 @@ def note_rows(before: Frame, after: Frame) -> Iterator[tuple[Note, ...]]:
 
 
 def _member_note(member: Member, text: str, style: str) -> Note:
-    return Note(member.id, text, style, f"member-{member.id}")
+    return Note(member.id, text, text.lstrip("★✕‖ "), style, f"member-{member.id}")
 
 
 def _entry_note(member: Member, verb: str, tiles: list[Tile], style: str) -> Note:
@@ -28,7 +28,7 @@ def _entry_note(member: Member, verb: str, tiles: list[Tile], style: str) -> Not
     text = abbreviate(last.text)
     if len(tiles) > 1:
         text = f"up to {text}"
-    return Note(member.id, f"{verb} {text}", style, f"entry-{member.id}-{last.index}")
+    return Note(member.id, f"{verb} {text}", verb, style, f"entry-{member.id}-{last.index}")
 
 
 def _process_note(old: Member, new: Member) -> Note | None:
@@ -67,7 +67,7 @@ def _discard_note(old: Member, new: Member) -> Note | None:
         return None
     verb = "discards" if old.up and new.up else "loses"
     what = abbreviate(gone[0].text) if len(gone) == 1 else f"from entry {gone[0].index}"
-    return Note(new.id, f"{verb} {what}", "wall", f"entry-{new.id}-{gone[0].index}")
+    return Note(new.id, f"{verb} {what}", verb, "wall", f"entry-{new.id}-{gone[0].index}")
 
 
 def _log_note(old: Member, new: Member) -> Note | None:
