@@ -1,6 +1,5 @@
 """A real member's files in `learnetcd replay` and `learnetcd tui --recording`."""
 
-import asyncio
 import io
 import json
 import os
@@ -29,8 +28,10 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.disk.backend import serialize_store
 from learnetcd.etcd.disk.record import RecordType, make_record, pack_record
 from learnetcd_tui.data_files_app import DataFilesApplication
-from learnetcd_tui.stage.data_files import DataFilesScreen
+from learnetcd_tui.stage.data_files import DataFilesPlayer
+from learnetcd_tui.stage.picture import draw_picture
 from tests.paths import ROOT
+from tests.tui.terminal_user import screen_after, use
 
 VECTORS = ROOT / "tests/vectors"
 SECRET = "hunter2"
@@ -87,13 +88,20 @@ def write_member(folder: Path, pairs: list[tuple[bytes, bytes]]) -> Path:
     return folder
 
 
-def press(screen: DataFilesScreen, *keys: str, size: tuple[int, int] = (80, 24)) -> str:
+def open_app(browser: Browser) -> DataFilesApplication:
+    return DataFilesApplication(DataFilesPlayer(browser), light=False, ascii_only=False)
+
+
+def press(player: DataFilesPlayer, *keys: str) -> str:
+    """Return the picture, the caption and the open text, without running Textual."""
     for key in keys:
-        screen.press(key)
-    lines = screen.draw(*size)
-    assert len(lines) == size[1]
-    assert max(line.width for line in lines) <= size[0]
-    return "\n".join(line.text for line in lines)
+        player.press(key)
+    state = player.state()
+    picture = draw_picture(state, 80, 19) if state.view.beat.board else []
+    assert len(picture) <= 19
+    assert all(line.width <= 80 for line in picture)
+    text = player.text() if player.topic else []
+    return "\n".join([*(line.text for line in picture), state.view.beat.caption, *text])
 
 
 def all_text(browser: Browser) -> str:
@@ -133,7 +141,7 @@ def test_reading_continues_after_a_missing_or_corrupt_wal_file(tmp_path: Path):
     files = read(tmp_path)
     assert list(files.wal.indexes) == [1, 3, 5]
     assert [damage.kind for damage in files.damage] == ["missing data", "corruption"]
-    assert "Corruption in" in press(DataFilesScreen(browse(files)), "down")
+    assert "Corruption in" in press(DataFilesPlayer(browse(files)), "down")
 
 
 def test_files_that_disappear_after_reading_are_shown_as_gone(tmp_path: Path):
@@ -190,8 +198,8 @@ def test_by_default_nothing_that_a_user_has_named_is_shown(tmp_path: Path):
 
 def test_v_shows_and_hides_the_values(tmp_path: Path):
     files = read(write_member(tmp_path, [(b"a", SECRET.encode())]))
-    screen = DataFilesScreen(Browser(files, Redaction(shows_keys=True)))
-    assert [SECRET in press(screen, key) for key in ("tab", "v", "v")] == [False, True, False]
+    player = DataFilesPlayer(Browser(files, Redaction(shows_keys=True)))
+    assert [SECRET in press(player, key) for key in ("tab", "v", "v")] == [False, True, False]
 
 
 def test_a_log_that_depends_on_a_lost_snapshot_is_incomplete(tmp_path: Path):
@@ -223,24 +231,61 @@ def test_a_folder_of_snapshots_is_recognized_by_their_contents(
 def test_kubernetes_objects_are_decoded(tmp_path: Path):
     vectors = json.loads((VECTORS / "kubernetes.json").read_text())
     pairs = [(b64decode(vector["key"]), b64decode(vector["value"])) for vector in vectors]
-    screen = DataFilesScreen(browse(read(write_member(tmp_path, pairs))))
-    assert "create ConfigMap shop/hello" in press(screen, "home")
-    assert "creates ConfigMap shop/hello: data.greeting=world" in press(screen, "tab", "home")
-    assert "metadata.labels.tier: front" in press(screen, "enter")
+    player = DataFilesPlayer(browse(read(write_member(tmp_path, pairs))))
+    assert "create ConfigMap shop/hello" in press(player, "home")
+    assert "creates ConfigMap shop/hello: data.greeting=world" in press(player, "tab", "home")
+    assert "metadata.labels.tier: front" in press(player, "enter")
 
 
-def test_keys_step_jump_and_find(tmp_path: Path):
+def test_keys_step_jump_find_and_quit(tmp_path: Path):
     pairs = [(b"key%d" % (number % 3), b"v%d" % number) for number in range(20)]
-    screen = DataFilesScreen(browse(read(write_member(tmp_path, pairs))))
-    assert "Entry 19 (term 2): put key0=v18." in press(screen, "left")
-    assert "Entry 7 (term 2)" in press(screen, "g", "7", "enter")
-    assert "only 1 to 20" in press(screen, *"g99", "enter")
-    assert "Expected a number" in press(screen, *"gx", "enter")
-    assert "Revision 18 updates key1=v16." in press(screen, "tab", "up")
-    assert "key1" not in press(screen, *"/key2", "enter", size=(120, 40))
-    assert "Revision 20 updates key0" in press(screen, "escape", "right")
-    assert "No key contains 'zzz'" in press(screen, *"/zzz", "enter")
-    assert "commit index 20" in press(screen, "i")
+    app = open_app(browse(read(write_member(tmp_path, pairs))))
+    steps = [
+        (["left"], "Entry 19 (term 2): put key0=v18."),
+        (["g7", "enter"], "Entry 7 (term 2)"),
+        (["g99", "enter"], "only 1 to 20"),
+        (["gx", "enter"], "Expected a number"),
+        (["tab", "up"], "Revision 18 updates key1=v16."),
+        (["/key2", "enter"], "[matching 'key2']"),
+        (["escape", "right"], "Revision 20 updates key0"),
+        (["/zzz", "enter"], "No key contains 'zzz'"),
+        (["f1"], "go to a log index"),
+        (["escape", "i"], "commit index 20"),
+    ]
+
+    async def scenario(user):
+        for keys, expected in steps:
+            await user.type(*keys)
+            assert expected in user.screen
+            assert "key1" not in user.screen or "matching" not in user.screen
+        await user.type("q")
+
+    use(app, scenario, size=(80, 24))
+    assert app.return_value == 0
+
+
+@pytest.mark.parametrize(("size", "keeps_picture"), [((80, 24), False), ((120, 40), True)])
+def test_a_long_value_scrolls_and_follows_the_steps(tmp_path: Path, size, keeps_picture):
+    long_value = b"[b]first " + b"word " * 600 + b"the-end"
+    app = open_app(browse(read(write_member(tmp_path, [(b"a", b"short"), (b"b", long_value)]))))
+
+    async def scenario(user):
+        await user.type("enter")
+        assert "[b]first" in user.screen
+        assert "the-end" not in user.screen
+        assert ("log index" in user.screen) == keeps_picture
+        await user.type("end")
+        assert "the-end" in user.screen
+        await user.type("left")
+        assert "short" in user.screen
+
+    use(app, scenario, size)
+
+
+def test_files_without_entries_or_keys_show_their_summary(tmp_path: Path):
+    (tmp_path / "db").write_bytes(serialize_store(Mvcc()))
+    app = open_app(browse(read(tmp_path / "db")))
+    assert "No damage found" in screen_after(app, "right", "tab", "g", size=(80, 24))
 
 
 def test_stored_text_cannot_control_the_terminal(
@@ -253,18 +298,6 @@ def test_stored_text_cannot_control_the_terminal(
     output = capsys.readouterr().out
     assert r"Revision 2 creates \x1b[2J" in output
     assert "\x1b" not in output
-
-
-def test_the_application_takes_keys_and_quits(tmp_path: Path):
-    screen = DataFilesScreen(browse(read(write_member(tmp_path, [(b"a", b"1"), (b"b", b"2")]))))
-    application = DataFilesApplication(screen, light=False, ascii_only=False)
-
-    async def use() -> None:
-        async with asyncio.timeout(60), application.run_test() as pilot:
-            await pilot.press("tab", "/", "a", "enter", "q")
-
-    asyncio.run(use())
-    assert (screen.browser.filter, application.return_value) == ("a", 0)
 
 
 def test_files_of_etcd_3_5_are_intact_and_fully_decoded(tmp_path: Path):
@@ -307,7 +340,7 @@ def test_reading_a_database_costs_the_same_for_each_key_and_reports_progress(
 def test_a_snap_file_shows_its_v2_keys():
     files = read(max(VECTORS.glob("single/member/snap/*.snap")))
     assert files.keys is not None
-    assert "Index " in press(DataFilesScreen(browse(files)))
+    assert "Index " in press(DataFilesPlayer(browse(files)))
 
 
 def test_changed_bytes_never_cause_an_internal_error(tmp_path: Path):
@@ -323,7 +356,7 @@ def test_changed_bytes_never_cause_an_internal_error(tmp_path: Path):
             except UserError:
                 continue
             damaged += bool(files.damage)
-            press(DataFilesScreen(browse(files)), "tab")
+            press(DataFilesPlayer(browse(files)), "tab")
             report_lines(files, Redaction())
         path.write_bytes(original)
     assert damaged > 50

@@ -113,7 +113,8 @@ class MainScreen(Screen[None]):
         self._arrange(state, parts)
         self.title_bar.styles.height = len(draw_title(state, width))
         self.title_bar.show(lambda width, height: draw_title(state, width))
-        self.show_picture(state)
+        if parts.cover is None:
+            self.show_picture(state)
         self._show_caption(state)
         self.timeline.show(partial(draw_timeline, state))
         if (keys := fit_keys(state.keys, width)) != self._keys:

@@ -16,7 +16,7 @@ from textual import events
 from textual.binding import Binding
 from textual.message import Message
 from textual.timer import Timer
-from textual.widget import Widget
+from textual.widget import AwaitMount, Widget
 
 from learnetcd import garbage_collection
 from learnetcd.controller.keys import KEYS_BY_NAME
@@ -79,6 +79,11 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
     def on_mount(self) -> None:
         """Draw the first frame."""
         self._restore_garbage_collection = garbage_collection.tune_for_tui()
+        self.call_next(self._draw_first_frame)
+
+    async def _draw_first_frame(self) -> None:
+        """An optional part needs the widgets between which it opens."""
+        await AwaitMount(self.main_screen, [self.main_screen])
         self._clock = self.set_interval(1 / FRAMES_PER_SECOND, self._tick, pause=True)
         self.redraw()
 
