@@ -5,8 +5,8 @@
                                                    +---> record ---> the lecturer's notes
                                                    +---> recordings of the run, with the answers
 
-A lecture is a text file that contains no correct answers; the run determines them. The presenter
-view is `learnetcd tui` with slides overlaid on it, and students answer on their phones:
+A lecture is a text file that contains no correct answers; the run determines them. The class
+watches the projector page or the TUI's screen, and students answer on their phones:
 
     with serve_room(room, "192.168.1.23", 8000) as address:  the server has a thread of its own
         qr_code(address, is_dark=True)                       lines of text, for the students' phones
@@ -18,9 +18,9 @@ view is `learnetcd tui` with slides overlaid on it, and students answer on their
 | its rehearsal | `spoilers` `giveaways` `storyboards` `rehearsal` |
 | the room | `room` `cluster_feed` `room_picture` `room_files` |
 | its server | `addresses` `room_server` `qr_code` `measure` |
-| the lecturer's input | `page_commands` |
-| a class | `class_record` `resuming` `class_recordings` `presentation` `comparison` |
-| the displays | `big_type` `slides` `projector` `presenter` `notes` |
+| the pages' input | `page_commands` |
+| a class | `class_record` `class_recordings` `presentation` `comparison` |
+| the lecturer | the package `lecturer`, and then `terminal` |
 | the command | `chapter_lecture` `catalogue` `command` |
 """
 

@@ -1,7 +1,8 @@
 """`learnetcd class`: give a lecture in which the class votes on the run.
 
-$ learnetcd class election          the presenter view
-$ learnetcd class --notes           in a second terminal: what to say, the next key, the answers
+$ learnetcd class election              on a desktop: the projector page, with the notes here
+$ learnetcd class election --terminal   the lecture in this terminal
+$ learnetcd class --notes               in a second terminal: what to say, and the answers
 """
 
 from __future__ import annotations
@@ -25,12 +26,13 @@ from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.comparison import collect_votes, comparison_lines, resolve_answer_files
 from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.projector_window import ProjectorWindow, has_desktop
+from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
-from learnetcd_lectures.resuming import class_to_resume, resume_notice
 from learnetcd_lectures.room import Room
 from learnetcd_tui.main import run_application
-from learnetcd_tui.preferences import starts_on_stage
 from learnetcd_tui.recovery import INTERNAL_ERROR_EXIT_CODE
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
@@ -104,13 +106,13 @@ def print_comparison(names: list[str]) -> None:
 
 def show_notes(light: bool) -> int:
     """Show the lecturer's notes in this terminal."""
-    from learnetcd_lectures.terminal.notes import NotesApp
+    from learnetcd_lectures.terminal.notes_app import NotesApp
 
     return NotesApp(light=light).run() or 0
 
 
 def give_lecture(args: argparse.Namespace) -> int:
-    """Start the presenter view and serve the students' pages, by default only locally."""
+    """Present a lecture, and serve the students' pages, by default only locally."""
     from learnetcd_lectures.addresses import public_url, students_address
     from learnetcd_lectures.room_server import lecturers_address, projector_address
 
@@ -119,6 +121,7 @@ def give_lecture(args: argparse.Namespace) -> int:
     rehearsed = rehearse(parse(name, text), folder)
     _print_warnings(rehearsed, command=f"learnetcd class {shell_command(args.lecture)}")
     record = None if args.anew else class_to_resume(name, text, len(rehearsed.parts))
+    is_resumed = record is not None
     if record is None:
         record = ClassRecord.new(name, text, folder)
     record.pid = os.getpid()
@@ -128,9 +131,10 @@ def give_lecture(args: argparse.Namespace) -> int:
             address = serve(stack, room, record, args)
             record.page = lecturers_address(room, address)
             students = url or students_address(args.host, address)
-            projector = projector_address(room, address)
+            presentation = Presentation(rehearsed, record, room, Controller(Session.open()))
+            window = ProjectorWindow(projector_address(room, address), room.projectors)
             record.is_open = True
-            code = present(rehearsed, record, room, students, light=args.light, projector=projector)
+            code = present(Presenter(presentation, students), window, args, is_resumed=is_resumed)
             record.is_open = code == INTERNAL_ERROR_EXIT_CODE
             return code
     finally:  # even if the address is unusable
@@ -184,27 +188,22 @@ def save_class(rehearsed: RehearsedLecture, record: ClassRecord) -> None:
 
 
 def present(
-    rehearsed: RehearsedLecture,
-    record: ClassRecord,
-    room: Room,
-    address: str,
-    *,
-    light: bool,
-    projector: str = "",
+    presenter: Presenter, window: ProjectorWindow, args: argparse.Namespace, *, is_resumed: bool
 ) -> int:
-    """Open the presenter view at the position stored in the record."""
-    from learnetcd_lectures.presenter import Presenter
+    """Run the lecture's terminal, and on a desktop open its projector page."""
+    from learnetcd_lectures.terminal.app import LectureApp
 
-    presentation = Presentation(rehearsed, record, room, Controller(Session.open()))
-    presentation.controller.notice = resume_notice(record)
-    return run_application(
-        Presenter(
-            presentation,
-            address=address,
-            projector=projector,
-            light=light,
-            ascii_only=is_ascii_only(),
-            stage=starts_on_stage(None),
-            animates=is_animation_enabled(),
-        )
+    presenter.controller.notice = resume_notice(presenter.presentation.record)
+    presenter.publish()  # so that the page's first picture is the lecture's
+    opens_page = has_desktop() and not args.terminal
+    if opens_page:
+        window.open(may_be_open=is_resumed)
+    app = LectureApp(
+        presenter,
+        window,
+        shows_notes=opens_page,
+        light=args.light,
+        ascii_only=is_ascii_only(),
+        animates=is_animation_enabled(),
     )
+    return run_application(app)

@@ -55,6 +55,7 @@ export function countHands() {
   counts.title = `${options} numbers, with spaces between them`;
   countsLabel.textContent = `Hands for ${letters.join(", ")}: ${counts.title}`;
   counts.pattern = ` *\\d{1,5}([ ,]+\\d{1,5}){${options - 1}} *`;
+  counts.placeholder = screen.hands_example ?? "";
   counts.value = "";
   hands.showModal();
 }

@@ -6,7 +6,7 @@ import { follow } from "./news.js";
 /** @typedef {{kind: string, title?: string, points?: string[], script?: Script}} Slide */
 /** @typedef {{title: string, lines: string[]}} Why */
 /** @typedef {{is_detour?: boolean, members?: number[], pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
-/** @typedef {Slide & Detour & {address?: string, qr_code?: string, switch?: string, next?: Slide}} Screen */
+/** @typedef {Slide & Detour & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide}} Screen */
 
 /** @type {Record<string, Key>} */
 const KEYS = {

@@ -1,4 +1,4 @@
-"""The commands of the lecturer's pages, other than keys.
+"""What the lecturer's pages can send: an action for a key, and a command for anything else.
 
     {"do": "crash", "target": "member 2"}       a click on the stage; see `widgets.stage_bridge`
     {"do": "cut", "words": "12|345"}
@@ -13,9 +13,15 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass
+from typing import Literal, get_args
 
 from learnetcd.errors import UserError
 from learnetcd.simulator.log_tables.table import parse_table
+
+Action = Literal["next", "advance", "back", "blank", "address", "switch", "why", "close", "return"]
+"""What a key does. "advance" is like "next", but never closes a vote."""
+
+ACTIONS: dict[bytes, Action] = {action.encode(): action for action in get_args(Action)}
 
 NUMBER = "[0-9]{1,9}"
 MEMBER = "member [1-7]"

@@ -40,6 +40,7 @@ function draw() {
   find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
   const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);
   find("points").replaceChildren(...points.map((point) => element("li", "", point)));
+  find("keys").hidden = !screen.is_start || screen.kind === "blank" || Boolean(document.fullscreenElement);
   for (const image of document.images) {
     image.hidden = !screen.qr_code;
     if (screen.qr_code && image.src !== screen.qr_code) image.src = screen.qr_code;
@@ -74,6 +75,8 @@ function drawQuestion({ text, options }, result) {
     : screen.qr_code
       ? "Scan to vote"
       : "Raise your hand";
+  find("hands").hidden = !isOpen || total > 0 || !screen.hands_example;
+  find("hands").replaceChildren("Show of hands: type the counts, as in ", element("kbd", "", screen.hands_example ?? ""));
   shrinkToFit(find("panel"));
 }
 
@@ -91,6 +94,9 @@ lead({
     draw();
   },
 });
+
+addEventListener("fullscreenchange", draw);
+addEventListener("resize", draw);
 
 // The new window inherits the secret.
 addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {

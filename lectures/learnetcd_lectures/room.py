@@ -5,7 +5,7 @@
     room.counts()                                   (4, 19, 2) so far: no student sees them yet
     room.reveal(1, "S2's timer was the shortest.")
 
-The presenter view updates the room, and the students' pages display it (`room_server`). Without a
+The presenter updates the room, and the students' pages display it (`room_server`). Without a
 network, the lecturer counts hands and types in the counts.
 
 The room keeps a log of *facts*, one JSON line each, from which all of its state is derived:
@@ -20,7 +20,7 @@ A student's page follows this log much as a follower follows its leader: it repo
 it has and receives the rest. It therefore makes no difference whether the page is new, was asleep,
 or was disconnected by a restart. Votes are also logged, but are never broadcast to pages.
 
-The presenter view and the server call the room from different threads.
+The presenter and the server call the room from different threads.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ from learnetcd.session.session import Session
 from learnetcd.text import read_text
 from learnetcd_lectures import room_picture
 from learnetcd_lectures.cluster_feed import ClusterFeed
-from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers
 
 MAX_BROWSERS = 5_000
@@ -87,7 +87,7 @@ class Projectors:
 
 
 class Room:
-    """What the students see and how they vote, as updated by the presenter view."""
+    """What the students see and how they vote, as updated by the presenter."""
 
     def __init__(self, file: Path | None = None) -> None:
         """Start a room, or resume it from `file`. Without a file, the room is lost on restart."""
@@ -113,7 +113,7 @@ class Room:
         self.speaker_notes: dict[str, Any] = {}
         self.screen: dict[str, Any] = {"kind": "stage"}
         """What the projector page shows, and the next picture: only for the lecturer's pages."""
-        self.on_key: Callable[[str], object] = lambda key: None
+        self.on_key: Callable[[Action], object] = lambda key: None
         """Called in the server's thread with a key that the lecturer pressed on a page."""
         self.on_command: Callable[[PageCommand], object] = lambda command: None
         """Likewise, with anything else that the lecturer did there."""
@@ -143,11 +143,11 @@ class Room:
             self._append(secret=token_urlsafe(16))
             self._append(begin=token_urlsafe(6))
 
-    # -- the presenter view ------------------------------------------------------------------------
+    # -- the presenter -----------------------------------------------------------------------------
 
     @locked
     def show(self, run: Session, spoilers: Spoilers = NO_SPOILERS, picture: str = "") -> None:
-        """Show the cluster's current state. The presenter view calls this after each step."""
+        """Show the cluster's current state. The presenter calls this after each step."""
         if self._feed.capture(run, spoilers, picture, self._step):
             self.on_change()
 

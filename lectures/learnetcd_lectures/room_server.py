@@ -1,7 +1,7 @@
 r"""The room server, which serves the students' pages from a separate thread.
 
     with serve_room(room, "192.168.1.23", 8000) as address:   http://192.168.1.23:8000/
-        ...                                                   the presenter view runs here
+        ...                                                   the presenter runs here
 
     GET  /                        the page: `room.html`, its scripts, and the widget's own
     GET  /news?room=x2Pq&after=7  the room's news after the seventh, now and for as long as it lasts
@@ -58,7 +58,7 @@ from learnetcd.server.http.server import HttpServer
 from learnetcd.server.ports import listen_at
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd_lectures.addresses import ADVICE, WILDCARDS, check_host, http_url
-from learnetcd_lectures.page_commands import parse_page_command
+from learnetcd_lectures.page_commands import ACTIONS, parse_page_command
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_files import (
     SCRIPTS_AND_STYLES,
@@ -87,19 +87,6 @@ HEARTBEAT_S = 15
 RESTART_S = 0.5
 SHUTDOWN_TIMEOUT_S = 1
 """How long to wait at shutdown for slow pages to receive the final event."""
-
-KEYS = {
-    b"next": "pagedown",
-    b"back": "pageup",
-    b"blank": "b",
-    b"address": "Q",
-    b"switch": "switch",
-    b"advance": "advance",
-    b"why": "why",
-    b"close": "close",
-    b"return": "return",
-}
-"""The only presenter keys that a page can press."""
 
 GZIP_HEAD = bytes.fromhex("1f8b08000000000000ff")
 """The header that opens a gzip stream: deflate, with no file name or time (RFC 1952 §2.3)."""
@@ -330,10 +317,10 @@ class RoomServer:
         return compare_digest(text.encode(), self._room.secret.encode())
 
     def _press_key(self, body: bytes) -> HttpResponse:
-        if body not in KEYS:
-            names = b", ".join(KEYS).decode()
+        if body not in ACTIONS:
+            names = b", ".join(ACTIONS).decode()
             return error_response(400, f"Expected one of the keys {names}.")
-        self._room.on_key(KEYS[body])
+        self._room.on_key(ACTIONS[body])
         return HttpResponse(204, SECURITY_HEADERS)
 
     def _run_command(self, body: bytes) -> HttpResponse:

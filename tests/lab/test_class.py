@@ -9,10 +9,11 @@ from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
+from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
-from learnetcd_lectures.presenter import Presenter
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
+from learnetcd_lectures.terminal.app import LectureApp
 from tests.lab.conftest import (
     PAGE_ERRORS,
     REQUESTED_URLS,
@@ -22,7 +23,7 @@ from tests.lab.conftest import (
 )
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import SMALLEST_TEXT
-from tests.lectures.helpers import SHORT, start_presentation
+from tests.lectures.helpers import SHORT, lecture_app, start_presentation
 from tests.waiting import TIMEOUT_S, wait_until
 
 QUESTION = Question("Who stands <i>first</i>?", ("S1", "S2 & its timer", "S3"))
@@ -114,27 +115,28 @@ def test_three_phones_follow_a_lecture_through_a_restart(phones: list[Page], tmp
 @pytest.fixture
 def lecture(
     request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> Iterator[Presenter]:
-    """A lecture, by default a short one, with the presenter's screen running in a thread."""
+) -> Iterator[LectureApp]:
+    """A lecture, by default a short one, with its terminal running in a thread."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     presentation = start_presentation(getattr(request, "param", SHORT))
     with serve_room(presentation.room, port=0) as address, ThreadPoolExecutor() as thread:
-        projector = projector_address(presentation.room, address)
-        presenter = Presenter(presentation, address=address, projector=projector)
-        running = thread.submit(presenter.run, headless=True)
-        yield presenter
-        presenter.call_later(presenter.exit)
+        app = lecture_app(presentation, address)
+        app.window.address = projector_address(presentation.room, address)
+        running = thread.submit(app.run, headless=True)
+        wait_until(lambda: presentation.room.speaker_notes)  # it now takes the pages' keys
+        yield app
+        app.call_later(app.exit)
         running.result(TIMEOUT_S)
 
 
 def test_a_clicker_controls_a_lecture_on_the_projector(
-    lecture: Presenter, page: Page, phones: list[Page]
+    lecture: LectureApp, page: Page, phones: list[Page]
 ):
     phone, notes, _ = phones
     room = lecture.presentation.room
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1920, "height": 1080})
-    page.goto(lecture.projector)
+    page.goto(lecture.window.address)
     expect(page.locator("#slide img")).to_be_visible()
     assert room.secret not in page.url
     page.keyboard.press("PageDown")
@@ -144,7 +146,7 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
         page.keyboard.press("PageDown")
     expect(page.locator("#options li")).to_have_text(["AS1", "BS2", "CS3"])
     expect(page.locator(".meter")).to_have_count(0)
-    phone.goto(lecture.address)
+    phone.goto(lecture.presenter.address)
     phone.get_by_role("button", name="S3").click()
     expect(page.locator("#answers")).to_have_text("1 answer")
     assert page.locator("body").evaluate(SMALLEST_TEXT) >= 28
@@ -152,7 +154,7 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
     save_screenshot(page, "projector question")
 
     # The lecturer's page leads too. The run plays the answer before the votes are shown.
-    notes.goto(lecturers_address(room, lecture.address))
+    notes.goto(lecturers_address(room, lecture.presenter.address))
     expect(notes.locator("#preview .candidate .name")).to_have_text("S2")
     expect(notes.locator("#options li")).to_have_text(["AS10", "BS2 ✓ correct0", "CS31"])
     expect(notes.locator("#say")).to_have_text("Watch the timers run down.")
@@ -173,12 +175,12 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
 
 
 @pytest.mark.parametrize("lecture", ["election"], indirect=True)
-def test_a_phone_shows_the_summary(lecture: Presenter, phones: list[Page]):
+def test_a_phone_shows_the_summary(lecture: LectureApp, phones: list[Page]):
     phone, presentation = phones[0], lecture.presentation
-    phone.goto(lecture.address)
+    phone.goto(lecture.presenter.address)
     expect(phone.get_by_role("heading", name="Leader election")).to_be_visible()
     for _ in presentation.parts:  # the first press removes the invitation
-        presentation.room.on_key("pagedown")
+        presentation.room.on_key("next")
     expect(phone.locator("#points li")).to_have_text(presentation.parts[-1].points)
     expect(phone.locator("#stage")).to_be_hidden()
     assert phone.evaluate(CUT_OFF, "#title, #points li") == []
@@ -191,12 +193,12 @@ def test_a_phone_shows_the_summary(lecture: Presenter, phones: list[Page]):
 
 @pytest.mark.parametrize("lecture", ["lost-update"], indirect=True)
 def test_the_projector_and_the_phones_follow_a_switch_to_raft(
-    lecture: Presenter, page: Page, phones: list[Page]
+    lecture: LectureApp, page: Page, phones: list[Page]
 ):
     phone = phones[0]
     page.emulate_media(reduced_motion="reduce")
-    page.goto(lecture.projector)
-    phone.goto(lecture.address)
+    page.goto(lecture.window.address)
+    phone.goto(lecture.presenter.address)
     expect(page.locator("#slide img")).to_be_visible()
     for _ in range(5):
         page.keyboard.press("PageDown")
@@ -217,15 +219,15 @@ def test_the_projector_and_the_phones_follow_a_switch_to_raft(
 
 @pytest.mark.parametrize("lecture", ["election"], indirect=True)
 def test_the_presenter_page_is_enough_for_a_class_with_detours(
-    lecture: Presenter, page: Page, phones: list[Page]
+    lecture: LectureApp, page: Page, phones: list[Page]
 ):
     phone, projector, _ = phones
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1366, "height": 650})
     projector.set_viewport_size({"width": 1280, "height": 720})
-    projector.goto(lecture.projector)
-    phone.goto(lecture.address)
-    page.goto(lecturers_address(lecture.presentation.room, lecture.address))
+    projector.goto(lecture.window.address)
+    phone.goto(lecture.presenter.address)
+    page.goto(lecturers_address(lecture.presentation.room, lecture.presenter.address))
 
     def click(name: str) -> None:
         page.get_by_role("button", name=name).click()
@@ -319,7 +321,7 @@ def test_every_question_fits_a_phone_and_a_laptop(
             if index and not isinstance(part, QuestionPart):
                 continue
             presentation.go_to(index)
-            presenter.save_record()
+            presenter.publish()
             expect(page.locator("#position")).to_have_text(
                 f"{index + 1} of {len(presentation.parts)}"
             )

@@ -87,7 +87,7 @@ def nginx(folder: Path, setup: str, upstream_port: int) -> Iterator[str]:
 def lecture(port: int, url: str) -> Iterator[None]:
     """Run the command in a terminal, and kill it at the end."""
     terminal, device = pty.openpty()
-    command = [sys.executable, "-m", "learnetcd", "class", SHORT]
+    command = [sys.executable, "-m", "learnetcd", "class", SHORT, "--terminal"]
     process = subprocess.Popen(
         [*command, "--port", str(port), "--url", url],
         stdin=device,
@@ -157,7 +157,7 @@ def test_a_class_votes_through_a_proxy(setup: str, pages: list[Page], tmp_path: 
         expect(presenter.locator("#now h3")).to_have_text("Elections")
         with presenter.expect_response(lambda response: response.status == 204):
             presenter.get_by_role("button", name="Next").click()
-        assert pressed == ["pagedown"]
+        assert pressed == ["next"]
     assert [requested for requested in REQUESTED_URLS if not f"{requested}/".startswith(url)] == []
     assert PAGE_ERRORS == []
 

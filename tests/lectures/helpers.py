@@ -10,10 +10,14 @@ from learnetcd.session.session import Session
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecture import parse
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_lectures.room import Room
+from learnetcd_lectures.terminal.app import LectureApp
 from tests.paths import ROOT
+from tests.tui.terminal_user import screen_after
 
 SHORT = str(ROOT / "tests" / "released" / "b0fb9ffb" / "election.txt")
 """A copy of a released lecture, for tests that need questions at fixed positions."""
@@ -30,6 +34,17 @@ def start_presentation(name: str, record: ClassRecord | None = None) -> Presenta
     lecture = rehearsed_lecture(name)
     record = record or ClassRecord.new(lecture.lecture.name, lecture.lecture.text, Path())
     return Presentation(lecture, record, Room(), Controller(Session.open()))
+
+
+def lecture_app(lecture: Presentation, address: str = "", **options: bool) -> LectureApp:
+    """The lecture's terminal, without animations."""
+    window = ProjectorWindow("http://127.0.0.1:1/stage#secret", lecture.room.projectors)
+    return LectureApp(Presenter(lecture, address), window, animates=False, **options)
+
+
+def terminal_after(lecture: Presentation, *keys: str, size: tuple[int, int] = (80, 24)) -> str:
+    """Type in the lecture's terminal, and return the words on the screen."""
+    return screen_after(lecture_app(lecture), *keys, size=size)
 
 
 def published_script(lecture: Presentation) -> dict[str, Any]:

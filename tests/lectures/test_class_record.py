@@ -18,13 +18,16 @@ from learnetcd_lectures.class_record import (
     record_paths,
     records_folder,
 )
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.resuming import find_unfinished
+from learnetcd_lectures.page_commands import PageCommand
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
-from learnetcd_lectures.presenter import Presenter
-from learnetcd_lectures.resuming import find_unfinished
-from learnetcd_lectures.terminal.notes import NotesApp, note_lines
+from learnetcd_lectures.terminal.app import LectureApp
+from learnetcd_lectures.terminal.notes import note_lines
+from learnetcd_lectures.terminal.notes_app import NotesApp
 from tests.lectures.helpers import SHORT, rehearsed_lecture, start_presentation
-from tests.tui.screen_helpers import play
+from tests.tui.terminal_user import screen_after
 
 
 def resume_presentation(name: str) -> Presentation:
@@ -80,7 +83,7 @@ def test_corrupt_record_file_does_not_hide_other_class_records(
         (records_folder() / f"election-29991231-235959.{suffix}").write_text(damage, "utf-8")
     record.path.with_suffix(".room").write_text("damaged\n", "utf-8")
     assert resume_presentation(SHORT).position == 2
-    assert "3 of " in NotesApp().lines(80)[0].text
+    assert "3 of " in screen_after(NotesApp())
     command.print_comparison([])
     printed = capsys.readouterr()
     assert "19   76%" in printed.out
@@ -101,11 +104,11 @@ def test_glob_characters_in_a_lecture_name_are_literal():
 
 def run_class_command(
     monkeypatch: pytest.MonkeyPatch, port: int | None = None, **options: str
-) -> Presenter:
+) -> LectureApp:
     """Run `learnetcd class election` up to its screen, and return that."""
-    screens: list[Presenter] = []
+    screens: list[LectureApp] = []
     monkeypatch.setattr(command, "run_application", lambda screen: screens.append(screen) or 0)
-    arguments = Namespace(lecture="election", anew=False, port=port, light=False)
+    arguments = Namespace(lecture="election", anew=False, port=port, light=False, terminal=True)
     vars(arguments).update({"host": None, "url": None} | options)
     assert command.give_lecture(arguments) == 0
     return screens[0]
@@ -137,9 +140,9 @@ def test_a_resumed_class_keeps_the_address_of_its_pages(monkeypatch: pytest.Monk
     monkeypatch.setattr(
         room_server, "listen_at", lambda url, port: requested.append(port) or listen_at(url, port)
     )
-    port = urlsplit(run_class_command(monkeypatch).projector).port
+    port = urlsplit(run_class_command(monkeypatch).window.address).port
     with socket.create_server(("127.0.0.1", port)):
-        assert urlsplit(run_class_command(monkeypatch).projector).port != port
+        assert urlsplit(run_class_command(monkeypatch).window.address).port != port
     assert requested == [0, port, 0]
 
 
@@ -165,9 +168,9 @@ def test_listen_address_and_student_url_are_independent(
     monkeypatch.setattr(room_server, "listen_at", listen_on_loopback)
     monkeypatch.setattr(addresses, "interface_addresses", lambda: ["127.0.0.1", "192.0.2.7"])
     screen = run_class_command(monkeypatch, **options)
-    projector = urlsplit(screen.projector)
+    projector = urlsplit(screen.window.address)
     assert requested == [f"http://{listens_on}:8000"]
-    assert screen.address == student_url.format(port=projector.port)
+    assert screen.presenter.address == student_url.format(port=projector.port)
     assert projector.hostname == "127.0.0.1"
 
 
@@ -193,14 +196,20 @@ def test_an_interrupted_vote_keeps_its_answers(interruption: str):
     number = lecture.room.number
     assert lecture.room.vote("ann", number, 1) == ""
     lecture.record.write()
-    keys = {
-        "back": ["pagedown", "pageup"],
-        "detour": ["escape", "K", "backspace"],
-        "undo": ["escape", "K", "z"],
-    }
     if interruption == "restart":
         lecture = resume_presentation(SHORT)
-    play(Presenter(lecture), *keys.get(interruption, []))
+    presenter = Presenter(lecture)
+    presenter.publish()
+    if interruption == "back":
+        presenter.act("next")
+        presenter.act("back")
+    elif interruption != "restart":
+        presenter.execute(PageCommand("crash", "member 1"))
+        if interruption == "undo":
+            lecture.controller.do("undo")
+            presenter.follow_terminal(shows_why=False)
+        else:
+            presenter.act("return")
     lecture.room.draw()
     assert lecture.room.vote("ben", number, 0) == ""
     assert (lecture.position, lecture.room.counts()) == (6, (1, 1, 0))
@@ -214,5 +223,4 @@ def test_a_lecture_runs_with_a_warning_if_records_cannot_be_saved(
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "file"))
     screen = run_class_command(monkeypatch)
     assert "XDG_STATE_HOME" in capsys.readouterr().err
-    screen.save_record()
     assert "not being saved" in screen.controller.notice

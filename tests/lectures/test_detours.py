@@ -1,15 +1,14 @@
-"""Leaving the script and returning, from the terminal and from the lecturer's pages."""
+"""Leaving the script and returning, with the actions and commands of the lecturer's pages."""
 
 import random
 
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand, parse_page_command
 from learnetcd_lectures.parts import QuestionPart
-from learnetcd_lectures.presenter import Presenter
 from tests.lectures.helpers import start_presentation
-from tests.tui.screen_helpers import play
 
 QUESTION = 4
 CRASH = PageCommand("crash", "member 2")
@@ -17,29 +16,25 @@ FIGURE_8 = PageCommand("logs", words="1 2 4\n1 2\n1 2\n1\n1 3")
 
 
 def present(position, *inputs):
-    """Give the election lecture keys and commands, and call the functions between them."""
+    """Give the election lecture actions and commands, and call the functions between them."""
     lecture = start_presentation("election")
     lecture.go_to(position)
-    presenter = Presenter(lecture, stage=True, animates=False)
-
-    async def run(_):
-        for one in inputs:
-            if isinstance(one, PageCommand):
-                presenter.handle_command(one)
-            elif isinstance(one, str):
-                presenter.handle_key(one, one if len(one) == 1 else None)
-            else:
-                one(presenter)
-
-    return lecture, play(presenter, size=(80, 24), then=run)
+    presenter = Presenter(lecture)
+    presenter.publish()
+    for one in inputs:
+        if isinstance(one, PageCommand):
+            presenter.execute(one)
+        elif isinstance(one, str):
+            presenter.act(one)
+        else:
+            one(presenter)
+    return lecture
 
 
-@pytest.mark.parametrize("key", ["right", "pagedown"])
-def test_next_continues_a_detour(key):
-    lecture, text = present(2, "2", "K", *[key] * 6)
+def test_next_continues_a_detour():
+    lecture = present(2, CRASH, *["next"] * 6)
     roles = [member.role for member in lecture.controller.session.view().members]
     assert (lecture.position, roles[1], "leader" in roles) == (2, "down", True)
-    assert "Backspace returns" in text
 
 
 @pytest.mark.parametrize("mode", ["linearizable", "serializable"])
@@ -47,7 +42,7 @@ def test_a_page_can_read_from_a_member(mode):
     read = parse_page_command(
         b'{"do": "get", "target": "member 1", "words": "x %s"}' % mode.encode()
     )
-    lecture, _ = present(2, read)
+    lecture = present(2, read)
     assert lecture.controller.session.view().clients[-1].text.startswith("get x")
     assert not lecture.is_on_script
 
@@ -55,13 +50,13 @@ def test_a_page_can_read_from_a_member(mode):
 @pytest.mark.parametrize(("state", "role"), [("on", "pre-candidate"), ("off", "candidate")])
 def test_a_page_can_switch_pre_vote(state, role):
     switch = parse_page_command(b'{"do": "pre_vote", "words": "%s"}' % state.encode())
-    lecture, _ = present(2, switch, PageCommand("time_out", "member 3"))
+    lecture = present(2, switch, PageCommand("time_out", "member 3"))
     assert lecture.controller.session.view().members[2].role == role
 
 
-@pytest.mark.parametrize("way_back", [["backspace"], ["return"], ["left", "left"], ["z", "z"]])
+@pytest.mark.parametrize("way_back", [["return"], ["back", "back"]])
 def test_the_lecture_goes_on_without_the_steps_of_a_detour(way_back):
-    lecture, _ = present(2, CRASH, "right", *way_back, "right")
+    lecture = present(2, CRASH, "next", *way_back, "next")
     assert (lecture.position, lecture.is_on_script) == (3, True)
 
 
@@ -75,20 +70,19 @@ def test_a_detour_can_begin_at_every_kind_of_part():
 
     positions = range(7)  # a card, a scene, steps, a question and its answer
     for _ in positions:
-        inputs += [rng.choice(ideas), "pagedown", look, "return", look, "pagedown"]
+        inputs += [rng.choice(ideas), "next", look, "return", look, "next"]
     present(0, *inputs)
     assert seen == [(position, is_away) for position in positions for is_away in (True, False)]
 
 
 def test_a_vote_keeps_its_counts_through_a_detour():
-    lecture, _ = present(QUESTION, PageCommand("counts", words="4 19 2"), CRASH, "right", "return")
+    lecture = present(QUESTION, PageCommand("counts", words="4 19 2"), CRASH, "next", "return")
     assert (lecture.room.is_open, lecture.room.counts()) == (True, (4, 19, 2))
 
 
-@pytest.mark.parametrize("first", [[], ["escape"]])
-def test_no_stray_key_reveals_an_answer(first):
-    keys = ["space", "enter", "advance", "question_mark", "end", *"nNemrY", "why"]
-    lecture, _ = present(QUESTION, *first, *keys, PageCommand("why", "member 2"))
+def test_only_next_reveals_an_answer():
+    commands = [PageCommand("why", "member 2"), PageCommand("outlook"), PageCommand("show_loss")]
+    lecture = present(QUESTION, "advance", "why", "close", "return", "switch", *commands)
     assert isinstance(lecture.part, QuestionPart)
     assert (lecture.position, lecture.is_on_script, lecture.room.is_open) == (QUESTION, True, True)
     assert "why" not in lecture.room.screen
@@ -97,7 +91,7 @@ def test_no_stray_key_reveals_an_answer(first):
 @pytest.mark.parametrize(
     ("inputs", "expected"),
     [
-        (["question_mark"], "§5"),
+        (["why"], "§5"),
         ([PageCommand("why", "member 2")], "voted for itself"),
         ([FIGURE_8, "why"], "S5"),
         ([PageCommand("logs", words="2 1\n1\n1")], "cannot happen"),
@@ -105,28 +99,24 @@ def test_no_stray_key_reveals_an_answer(first):
 )
 def test_an_explanation_is_on_the_projector_until_the_next_step(inputs, expected):
     shown = []
-    lecture, _ = present(
-        2, *inputs, lambda app: shown.append(app.presentation.room.screen["why"]), "pagedown"
+    lecture = present(
+        2, *inputs, lambda app: shown.append(app.presentation.room.screen["why"]), "next"
     )
     assert expected in str(shown)
     assert "why" not in lecture.room.screen
 
 
-def test_the_way_back_stays_visible_during_an_explanation():
-    assert "Backspace return" in present(2, "2", "K", "question_mark")[1]
-
-
-def test_enter_runs_a_line_at_the_prompt_instead_of_advancing():
-    lecture, _ = present(2, "dollar_sign", *"crash S1", "enter")
-    assert lecture.position == 2
-    assert not lecture.controller.session.view().members[0].alive
+@pytest.mark.parametrize("action", ["next", "back", "why", "switch", "blank"])
+def test_the_first_key_after_a_blank_screen_only_restores_it(action):
+    lecture = present(QUESTION, "blank", action)
+    assert (lecture.position, lecture.room.screen["kind"]) == (QUESTION, "question")
 
 
 def test_the_time_on_the_title_card_does_not_count():
     def wait_an_hour(presenter):
-        presenter.began -= 3600
+        presenter.publisher.began -= 3600
 
-    lecture, _ = present(0, wait_an_hour, "pagedown")
+    lecture = present(0, wait_an_hour, "next")
     assert lecture.record.seconds < 3600
 
 
@@ -135,7 +125,7 @@ def test_a_click_on_something_that_is_gone_changes_nothing():
     commands = [PageCommand("why", target) for target in targets]
     commands += [PageCommand(action, "member 7") for action in ("crash", "time_out", "put")]
     commands += [PageCommand("toggle", "link 1 7"), PageCommand("drop", "message 1-2-99-0")]
-    lecture, _ = present(2, *commands)
+    lecture = present(2, *commands)
     assert lecture.is_on_script
     assert "no longer in flight" in lecture.room.screen["notice"]
 

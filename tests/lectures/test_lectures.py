@@ -4,8 +4,8 @@ import pytest
 
 from learnetcd.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lectures.catalogue import lecture_names
+from learnetcd_lectures.lecturer.projector import preview_next_stage
 from learnetcd_lectures.parts import ActionPart, AnswerPart
-from learnetcd_lectures.projector import preview_next_stage
 from learnetcd_lectures.rehearsal import press
 from tests.lectures.helpers import rehearsed_lecture, start_presentation
 

@@ -10,13 +10,12 @@ from learnetcd.simulator.language import scene_file
 from learnetcd_lectures.chapter_lecture import scene_lines
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecture import InvalidLectureError, parse
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.projector import preview_next_stage
 from learnetcd_lectures.presentation import Presentation
-from learnetcd_lectures.presenter import Presenter
-from learnetcd_lectures.projector import preview_next_stage
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.room import Room
 from tests.lectures.helpers import published_script
-from tests.tui.screen_helpers import play
 
 SCENE = "claim: Writes are stored.\nstart: elect S1\n"
 
@@ -82,7 +81,7 @@ def test_captions_and_names_follow_a_rewind_and_a_step_back(tmp_path: Path):
 def test_one_key_switches_every_screen_to_raft_and_back(tmp_path: Path):
     lecture = present(tmp_path)
     lecture.go_to(2)
-    play(Presenter(lecture, stage=True, animates=False), "tab")
+    Presenter(lecture).act("switch")
     assert shown(lecture)[1] is None
     assert lecture.room.is_open
     lecture.go_back()

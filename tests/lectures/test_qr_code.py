@@ -4,7 +4,7 @@ import pytest
 import segno
 
 from learnetcd_lectures.qr_code import BORDER, qr_code, qr_image
-from learnetcd_lectures.terminal.slides import invitation_slide
+from learnetcd_lectures.terminal.slides import invitation_lines
 
 ADDRESS = "http://192.168.1.23:8000/"
 HALVES = {" ": (0, 0), "▀": (1, 0), "▄": (0, 1), "█": (1, 1)}
@@ -30,5 +30,5 @@ def test_a_path_keeps_its_case():
 
 def test_an_address_is_shown_even_if_its_code_does_not_fit():
     address = f"https://example.edu/{'raft/' * 20}"
-    lines = invitation_slide(address, lambda: False).draw(80, 24)
+    lines = invitation_lines(address, 80, 23, can_draw=True, light=False)
     assert address in "".join(line.text.strip() for line in lines)

@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd_lectures.class_record import ClassRecord
-from learnetcd_lectures.resuming import class_to_resume, resume_notice
+from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
 from tests.lectures.helpers import SHORT, start_presentation
 
 

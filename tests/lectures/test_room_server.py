@@ -106,13 +106,13 @@ def test_only_a_page_with_the_secret_can_control_the_lecture(served: tuple[Room,
     assert send_request(port, "PUT", "/keys/wrong", "next")[0] == 404
     assert send_request(port, "PUT", f"/keys/{room.secret}", "q")[0] == 400
     assert send_request(port, "PUT", f"/keys/{room.secret}", "next")[0] == 204
-    assert pressed == ["pagedown"]
+    assert pressed == ["next"]
     room.on_command = lambda command: pressed.append(command.action)
     for path in ("/commands/", "/commands/wrong"):
         assert send_request(port, "PUT", path, '{"do": "heal"}', **ANN)[0] == 404
     assert send_request(port, "PUT", f"/commands/{room.secret}", '{"do": "save"}')[0] == 400
     assert send_request(port, "PUT", f"/commands/{room.secret}", '{"do": "heal"}')[0] == 204
-    assert pressed == ["pagedown", "heal"]
+    assert pressed == ["next", "heal"]
 
 
 @pytest.mark.parametrize(

@@ -10,11 +10,9 @@ from learnetcd_lectures.catalogue import lecture_names, lecture_text
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.parts import Card, QuestionPart
 from learnetcd_lectures.presentation import Presentation
-from learnetcd_lectures.presenter import Presenter
 from learnetcd_lectures.terminal.notes import WAIT, note_lines
 from learnetcd_lessons.content.chapter import chapters
-from tests.lectures.helpers import published_script, start_presentation
-from tests.tui.screen_helpers import play
+from tests.lectures.helpers import published_script, start_presentation, terminal_after
 
 
 def comments(script: dict[str, Any]) -> set[str]:
@@ -78,7 +76,7 @@ def test_a_spoiler_is_withheld_until_the_vote_closes(
     assert comment in comments(published_script(lecture))
     for index in (question_at - 1, question_at, question_at + 1):
         lecture.go_to(index)
-        screen = play(Presenter(lecture, stage=True, animates=False), size=(160, 40))
+        screen = terminal_after(lecture, size=(160, 40))
         assert (in_terminal in screen) == (index > question_at), screen
 
 
@@ -94,7 +92,7 @@ def test_a_chapter_states_a_claim_only_after_the_quizzes_about_it():
 def test_a_quiz_hides_the_run_that_has_just_demonstrated_its_answer():
     lecture = start_presentation("9")
     lecture.go_to(question_index(lecture, "A client sends its serializable reads"))
-    screen = play(Presenter(lecture, stage=True))
+    screen = terminal_after(lecture, size=(120, 40))
     assert "first read after the pause" in " ".join(screen.split())
     assert "LEADER" not in screen
     assert lecture.room.screen["kind"] == "quiz"
@@ -111,7 +109,7 @@ def test_a_red_card_is_withheld_before_a_question_and_shown_with_its_answer():
         assert "web=oak" in board
         assert "stale" not in board
         assert '"bad"' not in board
-    assert "stale" not in play(Presenter(lecture, stage=True, animates=False), size=(160, 40))
+    assert "stale" not in terminal_after(lecture, size=(160, 40))
     lecture.go_forward()
     assert "red" in comments(published_script(lecture))
 

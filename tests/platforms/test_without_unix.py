@@ -45,7 +45,7 @@ def test_jupyterlab_starts(tmp_path):
 
 def test_a_class_takes_a_vote(start):
     port = free_port_range(1)
-    lecture = start(f"class election --host 127.0.0.1 --port {port}")
+    lecture = start(f"class election --terminal --host 127.0.0.1 --port {port}")
     lecture.wait_for(b"127.0.0.1")
     with event_stream(port, "/news", **ANN) as page:
         os.write(lecture.master_fd, test_main_uses.PAGE_DOWN * 5)

@@ -70,7 +70,7 @@ def test_an_invalid_byte_is_replaced_and_the_tui_goes_on(start: Callable):
     assert_quits_normally(tui)
 
 
-@pytest.mark.parametrize("arguments", ["class election", "class --notes"])
+@pytest.mark.parametrize("arguments", ["class election --terminal", "class --notes"])
 def test_a_lecture_survives_any_bytes(start: Callable, arguments: str):
     lecture = start(arguments)
     lecture.wait_for(b"\x1b[?2004h")  # the terminal is ready for input

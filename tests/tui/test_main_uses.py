@@ -29,7 +29,7 @@ def test_the_tui_starts_an_election(start):
 
 
 def test_the_election_lecture_shows_its_cluster(start):
-    lecture = start("class election")
+    lecture = start("class election --terminal")
     lecture.wait_for(b"projector page")
     os.write(lecture.master_fd, PAGE_DOWN * 2)  # past the title card
     lecture.wait_for(b"follower")

@@ -214,6 +214,11 @@ def add_class_options(parser: ArgumentParser) -> None:
         "lecture", nargs="?", metavar="LECTURE", help="a lecture name, a chapter number, or a file"
     )
     parser.add_argument(
+        "--terminal",
+        action="store_true",
+        help="show the lecture in this terminal, without opening the projector page in a browser",
+    )
+    parser.add_argument(
         "--notes",
         action="store_true",
         help=(
@@ -243,7 +248,7 @@ def add_class_options(parser: ArgumentParser) -> None:
         "--restart",
         dest="anew",
         action="store_true",
-        help="start from the beginning instead of resuming an interrupted lecture",
+        help="start from the beginning, even if an earlier class was interrupted",
     )
     parser.add_argument(
         "--new",
@@ -323,11 +328,13 @@ command explains how to install them. It does not use or change ~/.kube.
         description="""\
 Opens a lecture for the projector: title cards, a cluster that you step through, and
 questions for the class. Page Down advances, and the simulation determines the correct
-answers. Without LECTURE, the command lists the lectures.
+answers. On a desktop, the lecture opens in your browser, and the terminal shows your
+notes. Without LECTURE, the command lists the lectures.
 """,
         examples="""\
   learnetcd class election                   the first lecture: leader election
   learnetcd class election --host 192.168.1.23    students answer on their phones
+  learnetcd class election --terminal        project the terminal instead of a browser
   learnetcd class --notes                    your speaker notes, in a second terminal
   learnetcd class 3                          a ten-minute lecture from chapter 3
   learnetcd class --new                      write a template for your own lecture

@@ -164,6 +164,8 @@ class MainScreen(Screen[None]):
             below = _place(parts.page, min(spare, PAGE_WIDTHS[-1]) if fits else 0, below)
 
         has_text_below = below is not None and below is not parts.console
+        if below is not None and below.has_class("-brief"):  # it takes only the rows that it needs
+            has_text_below = False
         self.is_picture_covered = has_text_below and height < TALL_HEIGHT
         self.picture.styles.height = brief_height(state) if self.is_picture_covered else "1fr"
         self.middle.display = parts.cover is None

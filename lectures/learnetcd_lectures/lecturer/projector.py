@@ -1,6 +1,6 @@
 """The content of the projector page and the presenter page, other than the cluster.
 
-    build_screen(presentation, "")   {"kind": "card", "title": "Leader election", "points": [...]}
+    build_screen(presentation, "", Overlays())     {"kind": "card", "title": "Elections", ...}
 
 The page (`projector.js`) follows the room just as a student's page does. With the lecturer's
 secret, it also receives the current slide and the number of answers, and lets a clicker control the
@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal, NamedTuple
 
 from learnetcd.controller.controller import Controller
 from learnetcd.session.demonstrations import uses_pre_vote
@@ -21,6 +21,14 @@ from learnetcd.simulator.log_tables.impossibility import offending_entries
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.stage import Beat
 from learnetcd.widgets.stage_script import build_recorded_script
+from learnetcd_lectures.lecturer.cues import (
+    NO_PHONES_ADVICE,
+    NO_PHONES_TITLE,
+    correct_option,
+    format_time_left,
+    hands_example,
+    notes_at,
+)
 from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
@@ -35,48 +43,62 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.qr_code import qr_image
 from learnetcd_lectures.rehearsal import open_scene, perform
 from learnetcd_lectures.spoilers import LectureStage
-from learnetcd_lectures.terminal.notes import correct_option, format_time_left, notes_at
-from learnetcd_lectures.terminal.slides import NO_PHONES_ADVICE, NO_PHONES_TITLE
 
-COVER_KINDS = {"b": "blank", "Q": "address"}
-"""The slides that are not part of the lecture, by their keys."""
+Cover = Literal["", "blank", "address"]
+"""A slide that is not part of the lecture, and hides it."""
 
 DETOUR_ADVICE = ("Next and Back step through it.", "Backspace returns to the lecture.")
 SIGNS = {"+": "✓ ", "-": "✕ "}
 """The marks of an explanation's met and unmet conditions."""
 
 
-def build_screen(presentation: Presentation, address: str, cover_key: str = "") -> dict[str, Any]:
-    """Describe what the projector shows: a slide, the stage with a question, or the stage alone.
+class Overlays(NamedTuple):
+    """What the lecturer has put in front of the lecture."""
 
-    `address` is the students' URL, if any. `cover_key` selects one of the `COVER_KINDS`.
-    """
-    part = presentation.part
+    cover: Cover = ""
+    explanation: Explanation | None = None
+    notice: str = ""
+
+
+def build_screen(presentation: Presentation, address: str, overlays: Overlays) -> dict[str, Any]:
+    """Describe what the projector shows. `address` is the students' URL, if any."""
+    controller = presentation.controller
+    switch = controller.stage.view().switch
     screen: dict[str, Any] = {
-        "kind": "stage",
         "address": address,
+        "notice": overlays.notice,
+        "is_start": presentation.position == 0,
         "is_detour": not presentation.is_on_script,
-        "members": [member.id for member in presentation.controller.session.view().members],
-        "pre_vote": uses_pre_vote(presentation.controller.session.full().history.timeline.world),
+        "members": [member.id for member in controller.session.view().members],
+        "pre_vote": uses_pre_vote(controller.session.full().history.timeline.world),
+        "switch": switch.label if switch else "",
     }
-    if presentation.open_question is not None:
-        screen["option_count"] = len(presentation.open_question.options)
+    if question := presentation.open_question:
+        screen["option_count"] = len(question.options)
+        screen["hands_example"] = hands_example(len(question.options))
     if address:
         screen["qr_code"] = qr_image(address)
-    if cover_key == "Q" and not address:
+    if overlays.cover == "address" and not address:
         return screen | {"kind": "card", "title": NO_PHONES_TITLE, "points": NO_PHONES_ADVICE}
-    if cover_key:
-        return screen | {"kind": COVER_KINDS[cover_key]}
-    if screen["is_detour"]:
-        return screen
+    if overlays.cover:
+        return screen | {"kind": overlays.cover}
+    if overlays.explanation:
+        return screen | {"kind": "stage", "why": build_why(overlays.explanation)}
+    return screen | _build_slide(presentation)
+
+
+def _build_slide(presentation: Presentation) -> dict[str, Any]:
+    """The lecture's own slide: a card, a quiz, the stage with a question, or the stage alone."""
+    part = presentation.part
+    if not presentation.is_on_script:
+        return {"kind": "stage"}
     if isinstance(part, Card):
-        return screen | {"kind": "card", "title": part.title, "points": part.points}
+        return {"kind": "card", "title": part.title, "points": part.points}
     if presentation.is_at_quiz and isinstance(part, QuestionPart | AnswerPart):
-        question = part.question
-        return screen | {"kind": "quiz", "title": question.text, "points": question.options}
+        return {"kind": "quiz", "title": part.question.text, "points": part.question.options}
     if presentation.open_question is not None or isinstance(part, AnswerPart):
-        return screen | {"kind": "question"}
-    return screen
+        return {"kind": "question"}
+    return {"kind": "stage"}
 
 
 def build_why(explanation: Explanation) -> dict[str, Any]:

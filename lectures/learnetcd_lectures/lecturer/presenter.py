@@ -1,0 +1,171 @@
+"""The presenter: performs the lecturer's actions, from the terminal and from the pages alike.
+
+    presenter.act("next")
+    presenter.enter_counts("4 19 2")
+    presenter.execute(PageCommand("crash", "member 2"))      this begins a *detour*
+
+While the class votes, only "next" reveals the answer, so that a stray key cannot.
+"""
+
+from __future__ import annotations
+
+from learnetcd.controller.controller import NEW_BRANCH
+from learnetcd.errors import UserError
+from learnetcd.session.explain.subjects import Explanation
+from learnetcd.widgets.stage_bridge import StageBridge
+from learnetcd_lectures.lecturer.projector import (
+    Cover,
+    Overlays,
+    explain_beat,
+    explain_rejected_logs,
+)
+from learnetcd_lectures.lecturer.publisher import Publisher
+from learnetcd_lectures.page_commands import Action, PageCommand
+from learnetcd_lectures.presentation import Presentation
+
+VOTING_NOTICE = "The vote is open. Press → to close it."
+
+REVEALING = ("advance", "why", "outlook", "show_loss")
+"""The actions and commands that wait until the vote has closed."""
+
+MAX_COUNT_DIGITS = 9
+
+
+class Presenter:
+    """A presentation, and what the lecturer has put in front of it."""
+
+    def __init__(self, presentation: Presentation, address: str = "") -> None:
+        """Begin with `address`, the URL of the students' pages, unless they cannot connect."""
+        self.presentation = presentation
+        self.controller = presentation.controller
+        self.address = address
+        self.cover: Cover = "address" if address else ""
+        self.shows_why = False
+        self.publisher = Publisher(presentation, address)
+        self._bridge = StageBridge(presentation.controller)
+        self._page_notice = ""
+        """The response to the last input that the pages show too."""
+
+    # --- input ----------------------------------------------------------------------------------
+
+    def act(self, action: Action) -> None:
+        """Perform an action. If the lecture is covered, any other action only uncovers it."""
+        self._page_notice = ""
+        if action in ("blank", "address"):
+            self.cover = "" if self.cover == action else action
+        elif self.cover:
+            self.cover = ""
+        elif action in REVEALING and self.presentation.is_voting:
+            self._remind_of_vote()
+        else:
+            self._act_on_lecture(action)
+        self.publish()
+
+    def _act_on_lecture(self, action: Action) -> None:
+        presentation = self.presentation
+        if action == "switch":
+            presentation.switch_picture()
+            return
+        was_explaining = self.shows_why
+        self._close_explanation()
+        match action:
+            case "next" | "advance":
+                presentation.go_forward()
+            case "back":
+                presentation.go_back()
+            case "return" if not presentation.is_on_script:
+                presentation.return_to_lecture()
+            case "why":
+                self.shows_why = not was_explaining
+
+    def execute(self, command: PageCommand) -> None:
+        """Execute a click or some text from one of the lecturer's pages."""
+        controller = self.controller
+        if command.action == "counts":
+            self._record_counts_from_page(command.words)
+        elif command.action in REVEALING and self.presentation.is_voting:
+            self._remind_of_vote()
+        else:
+            self.cover = ""
+            self._close_explanation()
+            self._act_on_cluster(command)
+            self.shows_why = controller.explanation is not None
+        self._page_notice = "" if controller.notice == NEW_BRANCH else controller.notice
+        self.presentation.follow_manual_steps()
+        self.publish()
+
+    def _act_on_cluster(self, command: PageCommand) -> None:
+        controller = self.controller
+        if command.target:
+            self._bridge.execute(
+                {"do": command.action, "target": command.target, "words": command.words}
+            )
+        else:
+            controller.do(command.action, command.words)
+        if command.action == "logs":
+            if controller.was_rejected:  # why these logs cannot happen is the lesson
+                controller.explanation = explain_rejected_logs(command.words, controller.notice)
+            controller.notice = ""
+        elif command.action == "show_loss" and not controller.was_rejected:
+            controller.do("next_beat")  # recording the run alone does not begin a detour
+
+    def enter_counts(self, text: str) -> None:
+        """Record a show of hands, such as `4 19 2`, or raise `UserError`."""
+        self.presentation.enter_counts(_parse_counts(text))
+        self.controller.notice = ""
+        self._page_notice = ""
+        self.publish()
+
+    def _record_counts_from_page(self, text: str) -> None:
+        try:
+            self.enter_counts(text)
+        except UserError as error:
+            self.controller.notice = str(error)
+
+    def _remind_of_vote(self) -> None:
+        self.controller.notice = VOTING_NOTICE
+        self._page_notice = VOTING_NOTICE
+
+    def _close_explanation(self) -> None:
+        self.shows_why = False
+        self.controller.explanation = None
+        self.controller.explained_target = None
+
+    def follow_terminal(self, *, shows_why: bool) -> None:
+        """Catch up after the TUI has handled some input, which may have begun a detour."""
+        self._page_notice = ""
+        self.shows_why = shows_why
+        self.presentation.follow_manual_steps()
+        self.publish()
+
+    # --- output ---------------------------------------------------------------------------------
+
+    @property
+    def explanation(self) -> Explanation | None:
+        """The answer to "Why?" that is open."""
+        if not self.shows_why:
+            return None
+        return self.controller.explanation or explain_beat(self.controller.stage.view().beat)
+
+    def publish(self) -> None:
+        """Save the class, and update all pages."""
+        self.publisher.publish(Overlays(self.cover, self.explanation, self._page_notice))
+
+    def poll(self) -> bool:
+        """Take in new votes and update the clock; return whether anything else has changed."""
+        presentation = self.presentation
+        is_away = not presentation.is_on_script
+        if presentation.record_counts() or is_away != presentation.record.is_away:
+            self.publish()
+            return True
+        self.publisher.publish_notes()
+        return False
+
+
+def _parse_counts(text: str) -> list[int]:
+    """Parse numbers that are separated by spaces or commas, or raise `UserError`."""
+    words = text.replace(",", " ").split()
+    if not all(word.isdecimal() and len(word) <= MAX_COUNT_DIGITS for word in words):
+        typed = " ".join(words)
+        raise UserError(f"Type a number for each option, such as 4 19 2; found {typed!r}.")
+    return [int(word) for word in words]

@@ -1,0 +1,80 @@
+"""The publisher: copies the state of a lecture to its record and to its pages, and keeps its time.
+
+The record lets a restarted lecture resume, and lets the notes in a second terminal follow.
+"""
+
+from __future__ import annotations
+
+from time import monotonic
+from typing import NamedTuple
+
+from learnetcd_lectures.lecturer.projector import (
+    Overlays,
+    build_screen,
+    preview_next_screen,
+    speaker_notes,
+)
+from learnetcd_lectures.presentation import Presentation
+
+
+class _Preview(NamedTuple):
+    """What the next key press will show, and the place in the lecture for which it was built."""
+
+    position: int
+    is_away: bool
+    screen: object
+
+
+class Publisher:
+    """Keeps the record and the pages of one presentation up to date."""
+
+    def __init__(self, presentation: Presentation, address: str) -> None:
+        self._presentation = presentation
+        self._address = address
+        self.began = monotonic() - presentation.record.seconds
+        """The time on the monotonic clock from which the class's duration is counted."""
+        self._was_on_title_card = presentation.position == 0
+        self._preview: _Preview | None = None
+        self._has_warned = False
+        """Whether the lecturer knows that the record cannot be written."""
+
+    def publish(self, overlays: Overlays) -> None:
+        """Write the record, and update all pages."""
+        presentation = self._presentation
+        record = presentation.record
+        if self._was_on_title_card or record.place == 0:  # the clock starts after the title card
+            self.began = monotonic()
+        self._was_on_title_card = record.place == 0
+        record.seconds = monotonic() - self.began
+        record.is_away = not presentation.is_on_script
+        presentation.publish()
+        self._write_record()
+        self.publish_notes()
+        screen = build_screen(presentation, self._address, overlays)
+        presentation.room.set_screen(screen | {"next": self._next_screen()})
+
+    def publish_notes(self) -> None:
+        """Update the notes and the clock on the presenter page."""
+        presentation = self._presentation
+        elapsed_s = monotonic() - self.began if presentation.position else 0
+        presentation.room.set_notes(speaker_notes(presentation, elapsed_s))
+
+    def _write_record(self) -> None:
+        """Write the record's file. If that fails, warn once and let the class continue."""
+        try:
+            self._presentation.record.write()
+        except OSError as error:
+            if not self._has_warned:
+                notice = f"This class is not being saved: {error.strerror}."
+                self._presentation.controller.notice = notice
+            self._has_warned = True
+
+    def _next_screen(self) -> object:
+        """Preview the next key press, only once for each move, since it may replay a scene."""
+        position = self._presentation.position
+        is_away = self._presentation.record.is_away
+        preview = self._preview
+        if preview is None or preview.position != position or preview.is_away != is_away:
+            preview = _Preview(position, is_away, preview_next_screen(self._presentation))
+            self._preview = preview
+        return preview.screen

@@ -1,0 +1,295 @@
+"""The lecture's terminal: the TUI, which passes a lecture's keys to the presenter.
+
+All other input goes to the TUI, so the lecturer can leave the script at any moment. The presenter
+then follows, and with it the projector and the phones.
+"""
+
+from __future__ import annotations
+
+from string import ascii_uppercase
+from typing import NamedTuple
+
+from textual.binding import Binding
+from textual.widget import Widget
+
+from learnetcd.controller.keys import Key
+from learnetcd.errors import UserError
+from learnetcd_lectures.lecturer import keys
+from learnetcd_lectures.lecturer.cues import hands_example
+from learnetcd_lectures.lecturer.presenter import VOTING_NOTICE, Presenter
+from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
+from learnetcd_lectures.page_commands import Action, PageCommand
+from learnetcd_lectures.terminal.view import LectureView
+from learnetcd_tui.app import Application
+from learnetcd_tui.app.commands import TABS
+from learnetcd_tui.app.screen import Parts
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage.state import StageState
+
+POLL_S = 1.0
+
+QUIT_NOTICE = "Press q again to end the lecture."
+STRAY_NOTICE = "That key does nothing here. F1 lists the keys."
+OPENING_NOTICE = "Opening the projector page. Once it is open, v shows your notes here."
+NO_BROWSER_NOTICE = "No browser has opened the projector page, so the lecture runs here."
+NO_NOTES_NOTICE = "The class would see your notes. Press J first, to open the projector page."
+
+
+class _Seen(NamedTuple):
+    """What the pages must follow if the TUI changes it."""
+
+    cluster: object
+    picture: str
+    shows_why: bool
+    explanation: object
+
+
+class LectureApp(Application):
+    """Shows a lecture, or its notes while the projector page shows the lecture."""
+
+    BINDINGS = [Binding("pagedown,pageup", "click_through", show=False, priority=True)]
+
+    def __init__(
+        self,
+        presenter: Presenter,
+        window: ProjectorWindow,
+        *,
+        shows_notes: bool = False,
+        light: bool = False,
+        ascii_only: bool = False,
+        animates: bool = True,
+    ) -> None:
+        """Keep the presenter's notice, which may say that the class was resumed."""
+        notice = presenter.controller.notice
+        super().__init__(
+            presenter.controller, light=light, ascii_only=ascii_only, animates=animates
+        )
+        self.controller.notice = notice
+        self.presenter = presenter
+        self.presentation = presenter.presentation
+        self.presentation.show = self._show_effect_of_key
+        self.window = window
+        self.view = LectureView(presenter, window, shows_notes=shows_notes)
+        self._ascii_only = ascii_only
+        self._seen: _Seen | None = None
+        self._window_state = "unused"
+        self._wants_notes = shows_notes
+        """Whether to return to the notes if a slow browser connects after all."""
+        self._counts_field: Widget | None = None
+
+    def on_mount(self) -> None:
+        """Take input from the pages, and start polling for votes."""
+        room = self.presentation.room
+        room.on_key = lambda action: self.call_later(self.act, action)
+        room.on_command = lambda command: self.call_later(self.execute, command)
+        self.set_interval(POLL_S, self.poll)
+
+    # --- drawing --------------------------------------------------------------------------------
+
+    @property
+    def is_guided(self) -> bool:
+        """The lecture gives the instructions."""
+        return True
+
+    def redraw(self) -> None:
+        """Let the presenter follow what the TUI has done, and then draw."""
+        if self.tab in ("why", "code") and self.presentation.is_voting:
+            self.close_pane()
+            self.controller.notice = VOTING_NOTICE
+        shows_why = self.tab == "why"
+        if self._observe(shows_why) != self._seen:
+            self.presenter.follow_terminal(shows_why=shows_why)
+            self._seen = self._observe(shows_why)
+        self.main_screen.title_bar.display = not self.view.hides_picture
+        self.main_screen.footer.display = not (self.view.is_covered or self.question)
+        super().redraw()
+
+    def _observe(self, shows_why: bool) -> _Seen:
+        controller = self.controller
+        picture = controller.stage.chosen_picture
+        return _Seen(controller.session.view(), picture, shows_why, controller.explanation)
+
+    def screen_state(self) -> StageState:
+        """The picture as the class may see it."""
+        return self.view.adapt(super().screen_state(), is_typing=self.is_console_open)
+
+    def screen_parts(self) -> Parts:
+        """The TUI's parts, unless a slide or the notes hide them."""
+        page = self.view.full_page(
+            self.size.height, light=self.is_light, ascii_only=self._ascii_only
+        )
+        return Parts(cover=page) if page else super().screen_parts()
+
+    def page_widget(self) -> Widget | None:
+        """A question or its answer."""
+        return self.view.side_page() or super().page_widget()
+
+    def _show_effect_of_key(self, key: Key) -> None:
+        """Open what a key in the lecture's file would open."""
+        name, *_ = key.keys.split(",")
+        if key.action in ("why", "compare_reads"):
+            self.show_explanation()
+        elif name in TABS:
+            self.open_tab(TABS[name])
+
+    # --- keys -----------------------------------------------------------------------------------
+
+    def press(self, name: str) -> None:
+        """Handle the terminal's own keys, and look up all others."""
+        was_warned = self.controller.notice == QUIT_NOTICE
+        if self.view.shown != "picture" or was_warned:
+            self.controller.notice = ""
+        if name == "q":
+            self._quit_if_meant(was_warned=was_warned)
+        elif name == "f1":
+            self._show_help()
+        elif name == "t":
+            self.toggle_theme()
+        elif name == "J":
+            self._open_projector_page()
+        elif name == "v":
+            self._switch_view()
+        elif name == "escape" and self._escape_moves_slide:
+            self.view.is_slide_aside = not self.view.is_slide_aside
+        elif name == "enter" and self.player.has_selected_message:
+            super().press(name)
+        else:
+            self._press_lecture_key(name)
+
+    def _press_lecture_key(self, name: str) -> None:
+        meaning = keys.meaning(name, self.presentation, self.view.shown)
+        if meaning == "tui":
+            super().press(name)
+        elif meaning != "counts" and meaning != "stray":
+            self.act(meaning)
+        elif self.view.is_covered:
+            self.act("close")
+        elif meaning == "counts":
+            self._ask_for_counts(name)
+        else:
+            self.controller.notice = VOTING_NOTICE if self.presentation.is_voting else STRAY_NOTICE
+
+    @property
+    def _escape_moves_slide(self) -> bool:
+        view = self.view
+        is_taken = view.shows_notes or view.is_covered or self.tab or self.player.selected
+        return view.has_slide and not is_taken
+
+    def click(self, target: Target) -> None:
+        """A click in the picture sets a question aside, so that the TUI's keys work."""
+        if target.kind != "press":
+            self.view.is_slide_aside = True
+        super().click(target)
+
+    def _ask_for_counts(self, typed: str, error: str = "") -> None:
+        def record(text: str) -> None:
+            try:
+                self.presenter.enter_counts(text)
+            except UserError as error:
+                self._ask_for_counts(text, str(error))
+
+        assert self.presentation.open_question is not None
+        option_count = len(self.presentation.open_question.options)
+        letters = ", ".join(ascii_uppercase[:option_count])
+        prompt = f"Hands for {letters}, as in {hands_example(option_count)}. Enter records them."
+        self.ask(error or prompt, record, typed)
+        self._counts_field = self.question
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """A clicker has only its page keys with which to leave a dialog or a field."""
+        if action == "click_through":
+            return self.is_typing or self.screen is not self.main_screen
+        return super().check_action(action, parameters)
+
+    def action_click_through(self) -> None:
+        """Record the counts that have been typed, or close whatever else is open."""
+        if self.question and self.question is self._counts_field:
+            self.submit_question()
+        else:
+            self._close_dialogs()
+            self.view.is_slide_aside = False
+            self.redraw()
+
+    def _close_dialogs(self) -> None:
+        while self.screen is not self.main_screen:
+            self.pop_screen()
+        self.action_close_question()
+        self.close_console()
+
+    def _show_help(self) -> None:
+        from learnetcd_tui.dialogs import show_help  # lazy: the first frame has no dialog
+
+        if self.view.shows_notes:
+            show_help(self, keys=keys.NOTES_HELP, extra=keys.HELP)
+        else:
+            show_help(self, extra=keys.HELP + keys.LECTURE_HELP)
+
+    def _quit_if_meant(self, *, was_warned: bool) -> None:
+        record = self.presentation.record
+        if was_warned or record.is_over or record.place == 0:
+            self.quit()
+        else:
+            self.controller.notice = QUIT_NOTICE
+
+    def quit(self) -> None:
+        """Quit without an offer to save, because the class is saved anyway."""
+        self.exit(0)
+
+    # --- the presenter --------------------------------------------------------------------------
+
+    def act(self, action: Action) -> None:
+        """Perform an action from the keyboard or from a page."""
+        self._close_dialogs()
+        if action not in ("switch", "blank", "address"):
+            self._stop_exploring()
+        self.presenter.act(action)
+        self._follow_presenter()
+
+    def execute(self, command: PageCommand) -> None:
+        """Execute a command from a page."""
+        self._close_dialogs()
+        self._stop_exploring()
+        self.presenter.execute(command)
+        self._follow_presenter()
+
+    def _stop_exploring(self) -> None:
+        self.close_pane()
+        self.player.skip_replay()
+        self.player.is_playing = False
+        self.player.selected = None
+        self.view.is_slide_aside = False
+
+    def _follow_presenter(self) -> None:
+        if self.presenter.shows_why:
+            self.show_explanation()
+        self._seen = self._observe(self.presenter.shows_why)
+        self.redraw()
+
+    def poll(self) -> None:
+        """Show new votes, the time, and what has become of the projector page."""
+        state = self.window.state
+        is_new = state != self._window_state
+        self._window_state = state
+        if is_new and state == "failed":
+            self.view.shows_notes = False
+            self.controller.notice = NO_BROWSER_NOTICE
+        elif is_new and state == "connected" and self._wants_notes:
+            self.view.shows_notes = True
+            if self.controller.notice == NO_BROWSER_NOTICE:
+                self.controller.notice = ""
+        has_news = self.presenter.poll() or self.presentation.room.server_failure
+        if has_news or is_new or self.view.shows_notes:
+            self.redraw()
+
+    def _open_projector_page(self) -> None:
+        self.window.open()
+        self._window_state = "opening"
+        if not self.view.shows_notes:
+            self.controller.notice = OPENING_NOTICE
+
+    def _switch_view(self) -> None:
+        if self.view.shows_notes or self.window.state == "connected":
+            self.view.shows_notes = not self.view.shows_notes
+            self._wants_notes = self.view.shows_notes
+        else:
+            self.controller.notice = NO_NOTES_NOTICE

@@ -1,0 +1,198 @@
+"""What the lecture's terminal shows: the notes, a slide, or the picture without its spoilers."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from functools import partial
+
+from learnetcd.text import count
+from learnetcd_lectures.lecturer.cues import NO_PHONES_ADVICE, NO_PHONES_TITLE, hands_example
+from learnetcd_lectures.lecturer.keys import Shown
+from learnetcd_lectures.lecturer.presenter import Presenter
+from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
+from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
+from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
+from learnetcd_lectures.terminal import notes, slides
+from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.stage.diagram.history import History
+from learnetcd_tui.stage.keys import BACK, NEXT, QUIT
+from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.tabs.page import prose
+
+BLANK = KeyHint("b", "b", "blank")
+QR_CODE = KeyHint("Q", "Q", "QR code")
+HELP = KeyHint("f1", "F1", "keys")
+PROJECTOR = KeyHint("J", "J", "projector page")
+RETURN = KeyHint("backspace", "Backspace", "return")
+WHY = KeyHint("question_mark", "?", "why")
+LECTURE = KeyHint("v", "v", "lecture here")
+NOTES = KeyHint("v", "v", "notes")
+
+WINDOW_NOTES = {
+    "opening": "Opening the projector page in your browser…",
+    "closed": "The projector page is closed. J opens it again, and v shows the lecture here.",
+}
+COVER_NOTES = {
+    "blank": "The projector is blank. Press b to restore it.",
+    "address": "The projector shows how phones connect. Press → to go on.",
+}
+FIRST_NOTE = "Move the browser's window to the projector, and press f there for full screen."
+
+
+class LectureView:
+    """Chooses the widgets and the words for the state of a lecture."""
+
+    def __init__(self, presenter: Presenter, window: ProjectorWindow, *, shows_notes: bool) -> None:
+        self._presenter = presenter
+        self._presentation = presenter.presentation
+        self._window = window
+        self.shows_notes = shows_notes
+        self.is_slide_aside = False
+        """Whether the lecturer has set the slide aside, to see or change the cluster."""
+        self._full_page = Page()
+        self._side_page = Page(classes="-brief")
+
+    @property
+    def has_slide(self) -> bool:
+        """Whether this part of the lecture is a card, a question or an answer."""
+        is_slide = isinstance(self._presentation.part, Card | QuestionPart | AnswerPart)
+        return is_slide and not self._presentation.record.is_away
+
+    @property
+    def shown(self) -> Shown:
+        """What is in front."""
+        if self.shows_notes:
+            return "notes"
+        is_aside = self.is_slide_aside or self._presenter.shows_why
+        return "slide" if self._presenter.cover or (self.has_slide and not is_aside) else "picture"
+
+    @property
+    def is_covered(self) -> bool:
+        """Whether this terminal is blank, or shows the address for phones."""
+        return bool(self._presenter.cover) and not self.shows_notes
+
+    @property
+    def hides_picture(self) -> bool:
+        """Whether words fill the terminal. Unlike a quiz, a question leaves the picture."""
+        is_full = isinstance(self._presentation.part, Card) or self._presentation.is_at_quiz
+        return self.shows_notes or self.is_covered or (self.shown == "slide" and is_full)
+
+    # --- the TUI's parts ------------------------------------------------------------------------
+
+    def adapt(self, state: StageState, *, is_typing: bool) -> StageState:
+        """Remove the spoilers from the TUI's state, and give it the lecture's hint and keys."""
+        presentation = self._presentation
+        view = presentation.spoilers.remove_from_view(state.view)
+        view = replace(view, stops=view.stops[: view.number + 1])
+        history = History(presentation.controller.stage, view)
+        state = replace(state, view=view, history=history, hides_future=False)
+        if not is_typing:
+            state = replace(state, keys=self._keys(state))
+        if self.hides_picture:
+            return replace(state, notice="", hint="")
+        marks = (*state.marks, self._mark())
+        return replace(state, marks=marks, notice=self._notice(), hint=self._hint())
+
+    def _mark(self) -> str:
+        if self._presentation.record.is_away:
+            return "detour"
+        return "vote open" if self._presentation.is_voting else ""
+
+    def _notice(self) -> str:
+        return self._presenter.controller.notice or self._presentation.room.server_failure
+
+    def _hint(self) -> str:
+        presentation = self._presentation
+        if presentation.record.is_away:
+            return LEFT_LECTURE_NOTICE
+        if not isinstance(presentation.part, QuestionPart):
+            return ""
+        if answers := sum(presentation.room.counts()):
+            return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
+        example = hands_example(len(presentation.part.options))
+        return f"The vote is open. For a show of hands, type the counts, as in {example}."
+
+    def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
+        presentation = self._presentation
+        keys = [NEXT, BACK]
+        if presentation.is_voting:
+            keys[0] = NEXT._replace(text="close the vote")
+        if presentation.record.is_away:
+            keys.append(RETURN)
+        if self.shows_notes:
+            return (*keys, BLANK, LECTURE, HELP, PROJECTOR, QR_CODE, QUIT)
+        if self.shown == "picture" and (state.selected or state.shows_why):
+            return (*keys[2:], *state.keys)
+        if self.has_slide:
+            keys.append(KeyHint("escape", "Esc", "slide" if self.is_slide_aside else "set aside"))
+        if presentation.record.is_away:
+            return (*keys, *(key for key in state.keys if key not in keys))
+        if not (presentation.is_voting or self.hides_picture):
+            keys.append(WHY)
+        keys.append(NOTES if self._window.state == "connected" else PROJECTOR)
+        return (*keys, HELP, BLANK, QR_CODE, QUIT)
+
+    def side_page(self) -> Page | None:
+        """The question or the answer that is beside or below the picture."""
+        if self.shown != "slide" or self.hides_picture:
+            return None
+        self._side_page.show(self._slide())
+        return self._side_page
+
+    def full_page(self, height: int, *, light: bool, ascii_only: bool) -> Page | None:
+        """The words that take the place of the picture."""
+        presenter = self._presenter
+        page = self._full_page
+        if self.shows_notes:
+            rehearsed = self._presentation.rehearsed
+            record = self._presentation.record
+            page.show(
+                lambda width: notes.note_lines(rehearsed, record, width, time.time),
+                self._notes_footer,
+            )
+        elif presenter.cover == "blank":
+            page.show(no_lines)
+        elif presenter.cover and presenter.address:
+            invitation = partial(slides.invitation_lines, presenter.address, height=height - 1)
+            body = partial(invitation, can_draw=not ascii_only, light=light)
+            page.show(body, self._invitation_footer, is_centered=True)
+        elif presenter.cover:
+            card = Card(0, title=NO_PHONES_TITLE, points=NO_PHONES_ADVICE)
+            page.show(partial(slides.card_lines, card), is_centered=True)
+        elif self.hides_picture:
+            page.show(self._slide(), self._slide_footer, is_centered=True)
+        else:
+            return None
+        return page
+
+    def _slide(self) -> Wrap:
+        match part := self._presentation.part:
+            case QuestionPart():
+                return partial(slides.question_lines, part)
+            case AnswerPart():
+                return partial(slides.answer_lines, part, self._presentation.vote_counts(part))
+        assert isinstance(part, Card)
+        return partial(slides.card_lines, part)
+
+    def _slide_footer(self, width: int) -> list[Line]:
+        return prose(self._notice() or self._hint(), width, "warn")
+
+    def _invitation_footer(self, width: int) -> list[Line]:
+        return prose(self._notice() or "Press → to go on.", width, "dim")
+
+    def _notes_footer(self, width: int) -> list[Line]:
+        """What needs the lecturer's attention, and then the addresses."""
+        presentation = self._presentation
+        messages = [WINDOW_NOTES.get(self._window.state), COVER_NOTES.get(self._presenter.cover)]
+        if self._window.state == "connected" and presentation.position == 0:
+            messages.insert(0, FIRST_NOTE)
+        if self._presenter.shows_why:
+            messages.append("The projector shows an explanation. Esc closes it.")
+        if self._notice() != LEFT_LECTURE_NOTICE:  # the notes already say that
+            messages.append(self._notice())
+        lines = []
+        for message in (*messages, presentation.room.save_warning):
+            lines += prose(message or "", width, "warn")
+        return lines + notes.address_lines(presentation.record, width)
