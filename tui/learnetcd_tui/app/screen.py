@@ -11,6 +11,7 @@ On a short screen, a text below the picture leaves it only its cards.
 
 from __future__ import annotations
 
+import asyncio
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -81,6 +82,7 @@ class MainScreen(Screen[None]):
         self.parts = Parts()
         self._mounts: dict[Widget, AwaitMount] = {}
         self._keys: tuple[KeyHint, ...] = ()
+        self._is_composed = asyncio.Event()
 
     def compose(self) -> ComposeResult:
         """The parts that are always there."""
@@ -100,6 +102,14 @@ class MainScreen(Screen[None]):
         """Whether a page would take the place of the diagram."""
         width, height = self.app.size
         return height < TALL_HEIGHT and width < MIN_PICTURE_WIDTH + PAGE_WIDTHS.start
+
+    def on_mount(self) -> None:
+        """The parts that are always there now have their places."""
+        self._is_composed.set()
+
+    async def wait_until_composed(self) -> None:
+        """Wait until `show` may be called."""
+        await self._is_composed.wait()
 
     async def wait_until_mounted(self, part: Widget) -> None:
         """Wait until a part that `show` has been given is ready for the focus."""

@@ -76,8 +76,9 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """The one screen."""
         return self.main_screen
 
-    def on_mount(self) -> None:
-        """Draw the first frame."""
+    async def on_mount(self) -> None:
+        """Draw the first frame, once the screen can take a page or a cover."""
+        await self.main_screen.wait_until_composed()
         self._restore_garbage_collection = garbage_collection.tune_for_tui()
         self.call_next(self._draw_first_frame)
 
