@@ -6,9 +6,14 @@ import pytest
 
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
+from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import SHORT, lecture_app, start_presentation
 from tests.tiers import IS_LONG
 from tests.tui.terminal_user import use
+
+LECTURES = ["election", "10"]
+if IS_LONG:
+    LECTURES = [*lecture_names(), *(str(chapter.number) for chapter in chapters())]
 
 QUESTION = 4
 """The position of the election's first question."""
@@ -24,7 +29,7 @@ def words(screen):
     return " ".join(screen.split())
 
 
-@pytest.mark.parametrize("name", lecture_names() if IS_LONG else ["election"])
+@pytest.mark.parametrize("name", LECTURES)
 def test_a_clicker_gives_a_lecture_and_every_slide_is_whole(name):
     async def scenario(user, lecture):
         for position, part in enumerate(lecture.parts):
