@@ -30,7 +30,7 @@ ESSENTIAL_KEYS = (
     ("C H", "partition the network, or heal it"),
     ("z", "undo"),
     ("Tab", "show another picture of the same step"),
-    ("I", "open or close the pane: why, code, store (k), disk (d)"),
+    ("I", "open the pane of details; k shows the store, d the disk"),
     ("s", "open a scene or a lesson"),
     ("q", "quit"),
 )
@@ -59,12 +59,7 @@ SCREEN_KEYS: dict[str, list[KeyHelp]] = {
     "1": [("1 to 7", "select that member")],
     **{str(number): [] for number in range(2, 8)},
     "arrows": [("↑ ↓", "select a member or a message")],
-    "enter": [("Enter", "deliver the selected message")],
-    "tab": [("Tab", "show the next picture")],
-    "shift+tab": [("I", "open or close the pane")],
-    "j": [("j", "move the focus into or out of the pane")],
     "?": [("?", "show why, then the code, then close the pane")],
-    "Esc": [("Esc", "close or deselect")],
 }
 """What the TUI's help says instead of the key table, which other user interfaces share."""
 
@@ -80,9 +75,7 @@ def show_help(
 
     def draw(width: int) -> list[Line]:
         lines = key_lines([*extra, *(ESSENTIAL_KEYS if keys is None else keys)], width)
-        if keys is None:
-            lines += [Line(), *map(_symbol_line, SYMBOLS)]
-        return lines
+        return [*lines, Line(), *map(_symbol_line, SYMBOLS)]
 
     def show_all_keys(is_wanted: bool | None) -> None:
         if is_wanted and keys is None:

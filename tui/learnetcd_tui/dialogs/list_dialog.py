@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import zip_longest
 
 from textual.content import Content
 
@@ -44,12 +45,16 @@ class ListDialog(Picker[Row, str]):
         return item.group
 
     def label(self, item: Row) -> Content:
-        """Draw the status, the name, and the description in a column of its own."""
+        """Draw the status, the name and the description, each in its column."""
         name_width = min(self.name_width(), self.text_width * 2 // 5)
-        head = f" {item.status:<{self.status_width}}{fit(printable(item.name), name_width)}  "
-        indent = width_of(head)
-        lines = wrap(printable(item.text), max(10, self.text_width - indent))
-        return Content.assemble((head, "bold"), ("\n" + " " * indent).join(lines))
+        text_width = self.text_width - self.status_width - name_width - len("   ")
+        names = wrap(printable(item.name), name_width)
+        texts = wrap(printable(item.text), max(10, text_width))
+        lines = []
+        for status, name, text in zip_longest([item.status], names, texts, fillvalue=""):
+            head = f" {status:<{self.status_width}}{fit(name, name_width)}  "
+            lines.append(Content.assemble((head, "bold"), text))
+        return Content("\n").join(lines)
 
     def name_width(self) -> int:
         """Return the width that the names need."""

@@ -22,7 +22,7 @@ from textual.widgets import OptionList, Static
 from learnetcd.controller.acts.commands import is_command
 from learnetcd.controller.arguments import is_scene_command
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import Key
+from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd.controller.menu import FILTERS, menu_items
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.controller.menu.search import (
@@ -41,11 +41,9 @@ from learnetcd_tui.dialogs.places import Place, library_places, view_places
 PLACEHOLDER = "type what you want: kill the leader, snapshot, lease, WAL"
 MAX_LIBRARY_RESULTS = 8
 
-PANE_KEY = Key("I", "I", "pane", "open", "open or close the pane of details")
-PICTURE_KEY = Key("tab", "tab", "picture", "open", "show the next picture")
 SCREEN_ITEMS = [
-    MenuItem(Group.VIEWS, "I", PANE_KEY.help, "inspect detail tab view", key=PANE_KEY),
-    MenuItem(Group.VIEWS, "tab", PICTURE_KEY.help, "view switch", key=PICTURE_KEY),
+    MenuItem(Group.VIEWS, key.label, key.help, keywords, key=key)
+    for key, keywords in ((KEYS_BY_NAME["I"], "inspect"), (KEYS_BY_NAME["tab"], "next switch"))
 ]
 """The keys that only the TUI has."""
 
