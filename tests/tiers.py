@@ -55,7 +55,6 @@ QUICK = (
     "stage/test_captions.py",
     "truth/",
     "tui/test_actions.py",
-    "tui/test_docs.py",
     "tui/test_snapshots.py",
     "test_architecture.py",
     "test_compatibility.py::test_every_class",

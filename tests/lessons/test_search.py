@@ -26,7 +26,7 @@ from tests.lessons.search_queries import (
     SLOW_REQUEST_LOG_LINE,
     UNRELATED,
 )
-from tests.tui.screen_helpers import play
+from tests.tui.terminal_user import screen_after
 
 
 @pytest.fixture(autouse=True)
@@ -163,27 +163,27 @@ def test_every_section_of_a_chapter_opens_on_its_own_page():
             assert plain(guide.page.title) == entry.name
 
 
-def new_app(*, stage: bool = True) -> Application:
-    return Application(Controller(Session.open()), stage=stage, animates=False, search=menu.search)
+def new_app() -> Application:
+    return Application(Controller(Session.open()), animates=False, search=menu.search)
 
 
-@pytest.mark.parametrize(("stage", "key"), [(True, "s"), (False, "S")])
-def test_the_tui_opens_a_lesson_at_the_section_that_it_found(stage: bool, key: str):
-    app = new_app(stage=stage)
-    play(app, key, *"took too long", "enter", size=(80, 24))
-    assert app.ui.guide is not None
-    assert app.ui.guide.page.title == course_index().search("took too long")[0].title
+@pytest.mark.parametrize("key", ["s", "S"])
+def test_the_tui_opens_a_lesson_at_the_section_that_it_found(key: str):
+    app = new_app()
+    screen_after(app, key, "took too long", "enter", size=(80, 24))
+    assert app.guide is not None
+    assert app.guide.page.title == course_index().search("took too long")[0].title
 
 
 def test_the_tui_shows_the_definition_of_a_term():
-    screen = play(new_app(), "s", *"what is bbolt", "enter", size=(80, 24))
+    screen = screen_after(new_app(), "s", "what is bbolt", "enter", size=(80, 24))
     assert "B+ tree" in screen
     assert "Scenes and lessons" not in screen
 
 
 def test_the_tui_builds_no_index_until_something_is_typed():
     course_index.cache_clear()
-    play(new_app(), "s")
+    screen_after(new_app(), "s")
     assert course_index.cache_info().currsize == 0
 
 

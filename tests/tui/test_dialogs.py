@@ -16,9 +16,10 @@ from learnetcd.simulator.language.library import scene_text
 from learnetcd_tui.dialogs import Dialogs, ListDialog, show_help
 from learnetcd_tui.dialogs.help import all_keys
 from learnetcd_tui.dialogs.menu import Menu
-from learnetcd_tui.dialogs.places import view_places
+from learnetcd_tui.dialogs.places import AMBIGUOUS_NAMES, view_places
 from learnetcd_tui.guide import Lesson, SearchResult
 from learnetcd_tui.options import resolve_source
+from learnetcd_tui.tabs.catalog import SECTIONS
 from learnetcd_tui.terminal_app import TerminalApp
 
 SMALL = (80, 24)
@@ -112,7 +113,7 @@ def menu():
         ("wal", "tab", "disk"),
         ("fsync", "tab", "disk"),
         ("data", "tab", "store"),
-        ("network", "tab", "next"),
+        ("network", "tab", "messages"),
         ("logs", "picture", "logs"),
         ("overwrite", "scene", "fig8"),
         ("figure 8", "scene", "fig8"),
@@ -127,8 +128,11 @@ def test_a_noun_finds_the_place_that_shows_it(menu, typed, kind, name):
 
 def test_each_tab_and_picture_is_found_by_its_name(menu):
     views = view_places(menu.controller)
-    assert len(views) > 10
-    assert [menu.find(view.name)[0] for view in views] == views
+    tabs = {view.name for view in views if view.kind == "tab"}
+    assert tabs == SECTIONS.keys() - {"more", "record", "tasks", "proxy"}
+    for view in views:
+        assert view in menu.find(f"show {view.name}")
+        assert menu.find(view.name)[0] == view or view.name in AMBIGUOUS_NAMES
 
 
 @pytest.mark.parametrize(

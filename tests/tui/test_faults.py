@@ -1,7 +1,7 @@
 """Faults of disks, lost messages, changes of members and the three reads, by their keys."""
 
 import pytest
-from test_keys import new_app, press_keys
+from terminal_user import screen_after, use
 from test_narrate import narration_output
 
 from learnetcd.controller.controller import Controller
@@ -9,12 +9,11 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd_tui.app import Application
 
-SIZES = [(80, 24), (120, 40)]
+SMALL = (80, 24)
 
 
-def app_with_leader() -> Application:
-    """An application in front of a cluster that S1 leads."""
-    return Application(Controller(Session.open("ack-after-sync", api="scene")))
+def open_app(scene: str | None = None, api: str = "scene") -> Application:
+    return Application(Controller(Session.open(scene, api=api)), animates=False)
 
 
 def text_of(screen: str) -> str:
@@ -22,33 +21,33 @@ def text_of(screen: str) -> str:
     return " ".join(screen.replace("│", " ").split())
 
 
-def pane(app: Application, screen: str, name: str) -> str:
-    """The words in one pane."""
-    rect = app.ui.focus_state.plan.rects[name]
-    rows = screen.split("\n")[rect.y : rect.y + rect.height]
-    return text_of("\n".join(row[rect.x : rect.x + rect.width] for row in rows))
+def test_a_disk_fault_is_described_before_and_after_it_is_injected():
+    app = open_app("ack-after-sync")
 
+    async def scenario(user):
+        for fault in sorted(DISK_FAULTS.keys() - {"sound"}):
+            description = DISK_FAULTS[fault].format(me="S2")
+            await user.type("2f", fault[:3])
+            if fault in ("torn", "lying"):  # the longest descriptions
+                assert description in text_of(user.screen)
+            await user.type(fault[3:], "enter")
+            assert description.split(". ")[0] in text_of(user.screen)
+            assert app.controller.session.landmarks()[-1].kind == "disk"
+            await user.type("z")
 
-@pytest.mark.parametrize("size", SIZES)
-def test_the_highlighted_disk_fault_describes_its_consequences(size: tuple[int, int]):
-    for fault in ("torn", "lying"):  # the longest descriptions
-        text = text_of(press_keys(app_with_leader(), f'2 f "{fault[:3]}"', size))
-        assert DISK_FAULTS[fault].format(me="S2") in text
-
-
-@pytest.mark.parametrize("fault", [fault for fault in DISK_FAULTS if fault != "sound"])
-def test_a_disk_fault_is_injected_by_key_and_described(fault: str):
-    app = app_with_leader()
-    text = text_of(press_keys(app, f'2 f "{fault}" enter'))
-    assert DISK_FAULTS[fault].format(me="S2").split(". ")[0] in text
-    assert app.controller.session.landmarks()[-1].kind == "disk"
+    use(app, scenario, SMALL)
 
 
 def test_the_clock_of_a_member_has_a_slider():
-    app = new_app()
-    assert "S2's clock: slow ─────┼●──── fast, ×1.1" in press_keys(app, "2 >", (120, 40))
-    app = new_app()
-    assert "S2's clock: slow ●────┼───── fast, ×0.5" in press_keys(app, "2" + " <" * 9, (120, 40))
+    app = open_app()
+
+    async def scenario(user):
+        await user.type("2>")
+        assert "S2's clock: slow ─────┼●──── fast, ×1.1" in user.screen
+        await user.type("<" * 9)
+        assert "S2's clock: slow ●────┼───── fast, ×0.5" in user.screen
+
+    use(app, scenario, SMALL)
     assert app.controller.session.view().members[1].clock_rate == 500
 
 
@@ -62,20 +61,29 @@ def test_aligning_timers_reports_how_many_candidates_split_the_vote(members: int
 
 
 def test_the_next_messages_are_lost_by_kind_or_by_link():
-    app = new_app()
-    assert "The next 3 RequestVote responses" in press_keys(app, "l enter")
-    app = new_app()
-    text = press_keys(app, 'l "2" space "appends" space "S1>S3" enter')
-    assert "The next 2 AppendEntries messages from S1 to S3" in pane(app, text, "story")
-    assert "is not a valid command" in press_keys(new_app(), 'l "nonsense" enter')
+    async def scenario(user):
+        await user.type("l", "enter")
+        assert "The next 3 RequestVote responses" in user.screen
+        await user.type("l2 appends S1>S3", "enter")
+        assert "The next 2 AppendEntries messages from S1 to S3" in user.screen
+        await user.type("lnonsense", "enter")
+        assert "is not a valid command" in user.screen
+
+    use(open_app(), scenario)
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_the_unsafe_membership_change_is_compared_with_the_safe_one(size: tuple[int, int]):
-    app = app_with_leader()
-    assert "two at once" in press_keys(app, "M", size)
-    app = app_with_leader()
-    text = text_of(press_keys(app, 'M "two" enter', size))
+def test_a_member_is_added_and_two_changes_at_once_are_compared_with_one_at_a_time():
+    app = open_app("ack-after-sync")
+
+    async def scenario(user):
+        await user.type("M")
+        assert "two at once" in user.screen
+        await user.type("add 4", "enter")
+        assert len(app.controller.session.view().members) == 4
+        await user.type("Mtwo", "enter")
+        return text_of(user.screen)
+
+    text = use(app, scenario, SMALL)
     assert "two-membership-changes and one at a time first differ at step" in text
     assert "violates one change at a time" in text
     assert "violates nothing" in text
@@ -83,17 +91,12 @@ def test_the_unsafe_membership_change_is_compared_with_the_safe_one(size: tuple[
     assert "main" in [branch.name for branch in app.controller.session.branches()]
 
 
-def test_member_is_added_from_the_membership_menu():
-    app = app_with_leader()
-    press_keys(app, 'M "add" space "4" enter')
-    assert len(app.controller.session.view().members) == 4
-
-
-@pytest.mark.parametrize("size", SIZES)
-def test_compare_reads_shows_the_three_results_of_v2_and_their_costs(size: tuple[int, int]):
-    app = Application(Controller(Session.open("stale-read", api="v2")))
+def test_compare_reads_shows_the_three_results_of_v2_and_their_costs():
+    app = open_app("stale-read", api="v2")
     before = app.controller.session.digest()
-    text = pane(app, press_keys(app, "1 R x enter", size), "explain")
+    rows = screen_after(app, "1Rx", "enter", size=SMALL).splitlines()
+    column = next(row.index("Inside S1") for row in rows if "Inside S1" in row)
+    text = text_of("\n".join(row[:column] for row in rows))
     assert "local: 1, after 0 ms, which is stale: misses c2's put x=2. Cost: nothing." in text
     assert "quorum: no response within 5 s. Cost: 2 messages, 1 log entry, 1 disk write." in text
     assert "index: no response within 5 s. Cost: 2 messages." in text

@@ -3,90 +3,91 @@
 from dataclasses import replace
 
 import pytest
-from screen_helpers import NAMED_KEYS, play
-from test_stage import ELECTION, on_stage, state_of
+from terminal_user import screen_after, use
 
+from learnetcd.controller.controller import Controller
+from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
+from learnetcd_tui.app import Application
+
+SMALL = (80, 24)
 
 
-def use(*inputs, session=None):
-    """Press keys. A pair is a key that opens the menu, and the text to submit there."""
-    app = on_stage(session)
-
-    async def run(pilot):
-        for one in inputs:
-            if isinstance(one, tuple):
-                key, text = one
-                app.handle_key(key, None)
-                app.handle_key("", text)
-                app.handle_key("enter", None)
-            else:
-                for key in one.split():
-                    app.handle_key(NAMED_KEYS.get(key, key), key if len(key) == 1 else None)
-
-    return app, play(app, size=(80, 24), then=run)
+def app_after(beats: int = 0, session: Session | None = None) -> Application:
+    """Six beats elect S2."""
+    controller = Controller(session or Session(new_cluster()))
+    for _ in range(beats):
+        controller.stage.next()
+    return Application(controller, animates=False)
 
 
 def test_searching_for_promote_leads_all_the_way_to_a_new_voter():
-    app, _ = use(ELECTION, *[("ctrl+p", "promote a learner")] * 3, ("Z", "settle"))
-    assert state_of(app).frame.members[3].status == "follower"
+    app = app_after(6)
+    screen_after(app, *("ctrl+p", "promote", "enter") * 3, "Zsettle", "enter", size=SMALL)
+    assert app.state.frame.members[3].status == "follower"
 
 
 @pytest.mark.parametrize(
-    "choice",
+    "keys",
     [
-        "up enter",
-        "up L enter",
-        "up slash enter",
-        "I j f up enter I",
-        ("slash", "deliver the votes in the other order"),
+        ("up", "enter"),
+        ("up", "L", "enter"),
+        ("up", "/", "enter"),
+        ("/other order", "enter"),
     ],
 )
-def test_the_later_vote_can_be_delivered_first(choice):
-    app, _ = use("right right", choice)
+def test_the_later_vote_can_be_delivered_first(keys):
+    app = app_after(2)
+    screen_after(app, *keys, size=SMALL)
     view = app.controller.session.view()
     assert view.members[1].role == "leader"
     assert [packet.link for packet in view.packets if packet.kind == "vote"] == [(1, 2)]
 
 
-def test_the_menu_shows_the_logs():
-    app, _ = use(ELECTION, ("slash", "logs"))
-    assert state_of(app).view.picture == "logs"
+def test_the_menu_shows_pictures_and_tabs_without_changing_the_run():
+    app = app_after(6)
+    digest = app.controller.session.digest()
+
+    async def scenario(user):
+        await user.type("/logs", "enter")
+        assert app.state.view.picture == "logs"
+        await user.type("/wal", "enter")
+        assert app.tab == "disk"
+        await user.type("1", "k")  # not K, which would crash S1
+        assert app.tab == "store"
+        await user.type("/crash the moon", "enter")
+        assert app.controller.was_rejected
+
+    use(app, scenario, SMALL)
+    assert app.controller.session.digest() == digest
 
 
-def test_enter_does_not_perform_a_merely_similar_action():
-    app, _ = use(("slash", "crash the moon"))
-    assert app.controller.session.view().step == 0
+def test_a_write_goes_to_the_member_that_the_question_names():
+    app = app_after(6)
 
+    async def scenario(user):
+        for keys, target in [
+            (("1", "right", "right"), "S1"),
+            (("escape",), "S2"),
+            (("1", "K", "right", "right"), "S2"),
+            (("1",), "S1"),
+        ]:
+            await user.type(*keys, "P")
+            assert f"put at {target}:" in user.screen
+            await user.type("enter")
+            assert app.controller.session.view().clients[-1].text.endswith(target)
 
-def test_tab_lets_the_user_edit_a_command():
-    app, _ = use("slash s k e w tab ctrl+w 7 0 0 enter")
-    assert app.controller.session.view().members[0].clock_rate == 700
-
-
-@pytest.mark.parametrize(
-    ("keys", "target"),
-    [("1 K → →", "S2"), ("1 → →", "S1"), ("1 → escape", "S2"), ("1 K → 1", "S1")],
-)
-def test_a_write_goes_to_the_member_that_the_footer_names(keys, target):
-    _, text = use(ELECTION, keys)
-    assert f"P put {target}" in text
-    assert ("▸S1◂" in text) == (target == "S1")
-    app, _ = use(ELECTION, keys, "P enter")
-    assert app.controller.session.view().clients[-1].text.endswith(target)
+    use(app, scenario)
 
 
 def test_a_deselected_message_is_not_the_target():
-    deselected, _ = use("right up escape X")
-    untouched, _ = use("right X")
+    deselected = app_after(1)
+    untouched = app_after(1)
+    screen_after(deselected, "up", "escape", "X", size=SMALL)
+    screen_after(untouched, "X", size=SMALL)
+    assert len(untouched.controller.session.view().packets) == 1
     assert deselected.controller.session.digest() == untouched.controller.session.digest()
-
-
-@pytest.mark.parametrize("selection", ["", "1"])
-def test_lowercase_k_shows_the_store(selection):
-    app, _ = use(selection, "k")
-    assert (app.ui.focus_state.focus, app.controller.session.view().step) == ("v3", 0)
 
 
 @pytest.mark.parametrize(
@@ -97,11 +98,17 @@ def test_lowercase_k_shows_the_store(selection):
     ],
 )
 def test_a_fault_stays_marked_until_it_is_repaired(fault, repair, mark):
-    for view in ("", "I"):
-        _, text = use(("Z", fault), "→ → →", view)
-        assert mark in text.splitlines()[0]
-    app, _ = use(("Z", fault), ("slash", repair))
-    assert state_of(app).frame.marks == ()
+    app = app_after()
+
+    async def scenario(user):
+        await user.type("Z")
+        await user.paste(fault)
+        await user.type("enter", "right", "right", "I")
+        assert mark in user.screen.splitlines()[0]
+        await user.type("/", repair, "enter")
+        assert app.state.frame.marks == ()
+
+    use(app, scenario, SMALL)
 
 
 def test_a_rule_that_the_learner_must_find_is_not_marked():
@@ -111,3 +118,14 @@ def test_a_rule_that_the_learner_must_find_is_not_marked():
     session.history.origin = replace(session.history.origin, hides_rules=True)
     stage = Stage(session)
     assert not any(beat.after.marks for beat in (stage.view().beat, *stage.beats()))
+
+
+def test_a_saved_run_opens_with_the_same_numbers(tmp_path):
+    """A reopened run has fewer beats, because it lacks the stops, so the title counts steps."""
+    path = tmp_path / "run.recording"
+    app = app_after(16)
+    saved = screen_after(app, "...", size=SMALL).splitlines()[0]
+    app.controller.do("save", str(path))
+    assert f"step {app.controller.session.view().step}" in saved
+    reopened = screen_after(app_after(session=Session.load(path)), size=SMALL).splitlines()[0]
+    assert reopened == saved

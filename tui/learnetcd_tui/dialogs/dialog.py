@@ -28,12 +28,11 @@ class Dialog(ModalScreen[Result | None]):
     DEFAULT_CSS = """
     Dialog {
         align: center middle;
-        background: $background 70%;
+        background: $background;  /* to dim the screen behind would double the cost */
         & > #frame {
             height: auto;
             max-height: 100%;
             padding: 0 1;
-            background: $background;
             border: round $primary;
             border-title-color: $foreground;
             border-title-style: bold;

@@ -195,8 +195,7 @@ class Dialogs:
             if example := examples.get(term):
                 if example.target is not None:
                     self.host.select(example.target)
-                if example.tab:
-                    self.host.open_tab(example.tab)
+                self.host.open_tab(example.tab)
 
         self._ask(ListDialog("Glossary", glossary_rows(examples)), show_example)
 

@@ -54,7 +54,7 @@ def _terms(state: ViewState) -> Iterator[tuple[str, Example]]:
     for packet in view.packets:
         sender, receiver = map(state.name_of, packet.link)
         description = f"the message {sender}→{receiver} in flight"
-        example = Example("", Target.of_packet(packet), description)
+        example = Example("messages", Target.of_packet(packet), description)
         yield packet.kind, example
         if packet.kind == "vote request":
             yield "leader election", example
@@ -71,7 +71,7 @@ def _terms(state: ViewState) -> Iterator[tuple[str, Example]]:
     if state.invariants:
         description = f"{len(state.invariants)} are checked after each step"
         yield "invariant", Example("safety", None, description)
-    yield "cluster", Example("", None, ", ".join(member.name for member in view.members))
+    yield "cluster", Example("members", None, ", ".join(member.name for member in view.members))
 
 
 def _member_terms(state: ViewState, member: MemberView) -> Iterator[tuple[str, Example]]:
@@ -84,7 +84,7 @@ def _locate(
     member: MemberView,
     description: str,
     kind: str = "member",
-    tab: str = "why",
+    tab: str = "members",
     index: int = 0,
 ) -> Example:
     target = Target(kind, member=member.id, index=index)
@@ -122,7 +122,7 @@ def _log_terms(state: ViewState, member: MemberView) -> Iterator[tuple[str, Exam
     example = partial(_locate, member)
 
     def at_entry(description: str, index: int) -> Example:
-        return example(description, "entry", index=index)
+        return example(description, "entry", "log", index)
 
     if last := member.last_index:
         yield "log", at_entry(f"entries {member.first_index} to {last}", last)

@@ -21,7 +21,7 @@ class Place(MenuItem):
 
 
 TABS = (
-    ("why", "?", "explain what just happened, or the selection", "reason term role"),
+    ("why", "?", "explain what just happened, or the selection", "reason"),
     ("code", "", "show the code that just ran", "source python line"),
     (
         "store",
@@ -31,7 +31,9 @@ TABS = (
     ),
     ("disk", "d", "show the disk: WAL records, bytes and files", "wal record fsync sync durable"),
     ("events", "", "show the events so far", "history story narration trace timeline"),
-    ("next", "", "show what can happen next", "message network flight timer clock choice"),
+    ("next", "", "show what can happen next", "choice"),
+    ("members", "", "show the members' votes, timers and indexes", "timer clock term role"),
+    ("messages", "", "show the messages in flight", "network flight"),
     ("clients", "", "show the clients", "request response"),
     ("http", "h", "show a client's HTTP request and response", "curl grpc"),
     ("wire", "b", "show the selected message's bytes", "byte protobuf hex"),
@@ -40,6 +42,8 @@ TABS = (
     ("watched", "", "show the watched value", "expression"),
     ("branches", "", "show the branches", "fork"),
     ("proxy", "", "show the proxy", ""),
+    ("run", "", "show this run's seed and profile", "seed setting"),
+    ("log", "", "show a member's Raft log, entry by entry", ""),
 )
 """The name, key, description and keywords of each tab, and of each subject under More."""
 
@@ -49,16 +53,22 @@ PICTURES = (
 )
 
 
+AMBIGUOUS_NAMES = ("run", "log")
+"""A user who types one of these more likely wants to play, or to see all logs."""
+
+
 def view_places(controller: Controller) -> list[Place]:
     """The tabs that have something to show in this kind of run, and the pictures."""
     is_real = controller.session.is_live or controller.live_session is not None
     tabs = [_view("tab", *tab) for tab in TABS]
     pictures = [_view("picture", *picture) for picture in PICTURES]
-    return [view for view in tabs + pictures if is_real or view.name not in ("tasks", "proxy")]
+    return [view for view in pictures + tabs if is_real or view.name not in ("tasks", "proxy")]
 
 
 def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
-    keywords = f"{name} {keywords} see view {kind}"
+    if name not in AMBIGUOUS_NAMES:
+        keywords += f" {name}"
+    keywords += f" show see view {kind}"
     return Place(Group.VIEWS, key, text, keywords, kind=kind, name=name, only_shows=True)
 
 
