@@ -45,7 +45,7 @@ def test_the_later_vote_can_be_delivered_first(keys):
     assert [packet.link for packet in view.packets if packet.kind == "vote"] == [(1, 2)]
 
 
-def test_the_menu_shows_pictures_and_tabs_without_changing_the_run():
+def test_the_menu_and_the_glossary_show_pictures_and_tabs_without_changing_the_run():
     app = app_after(6)
     digest = app.controller.session.digest()
 
@@ -54,6 +54,10 @@ def test_the_menu_shows_pictures_and_tabs_without_changing_the_run():
         assert app.state.view.picture == "logs"
         await user.type("/wal", "enter")
         assert app.tab == "disk"
+        await user.type("gcommit index")
+        assert "S3, committed 1" in " ".join(user.screen.replace("│", " ").split())
+        await user.type("enter")
+        assert "S3's Raft log" in user.screen
         await user.type("1", "k")  # not K, which would crash S1
         assert app.tab == "store"
         await user.type("/crash the moon", "enter")

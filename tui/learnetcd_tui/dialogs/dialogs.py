@@ -192,10 +192,14 @@ class Dialogs:
         examples = find_examples(self.controller.view_state())
 
         def show_example(term: str) -> None:
-            if example := examples.get(term):
-                if example.target is not None:
-                    self.host.select(example.target)
-                self.host.open_tab(example.tab)
+            if term not in examples:
+                return
+            tab, target, _ = examples[term]
+            if target and target.member and target.kind != "member":
+                self.host.select(Target("member", member=target.member))  # the tab follows it
+            if target:
+                self.host.select(target)
+            self.host.open_tab(tab)
 
         self._ask(ListDialog("Glossary", glossary_rows(examples)), show_example)
 
