@@ -7,7 +7,7 @@ import re
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 from textual.app import ComposeResult
-from textual.containers import Vertical, VerticalScroll
+from textual.containers import HorizontalGroup, Vertical, VerticalScroll
 from textual.content import Content
 from textual.widgets import Markdown, Static
 from textual.widgets.markdown import MarkdownFence
@@ -31,15 +31,16 @@ class LessonPage(Vertical):
 
     DEFAULT_CSS = """
     LessonPage {
-        border-top: solid $panel;
-        border-title-color: $foreground;
-        border-title-style: bold;
+        & > HorizontalGroup { background: $panel; padding: 0 1; }
+        & #page-title { width: 1fr; text-style: bold; }
+        & #page-number { width: auto; padding-left: 2; }
         & VerticalScroll { scrollbar-size-vertical: 1; scrollbar-gutter: stable; padding-left: 1; }
-        & #verdict { height: auto; max-height: 75%; border-top: solid $panel; color: $success; }
+        & #verdict { height: auto; max-height: 75%; border-top: solid $accent; }
+        & #verdict { scrollbar-gutter: auto; color: $accent; }
         & Markdown { padding: 0; }
         & Markdown > MarkdownBlock { margin: 0 0 1 0; }
         & Markdown > MarkdownBlock:last-child { margin: 0; }
-        & Markdown MarkdownBlock > .code_inline { color: $primary; background: transparent; }
+        & .code_inline { color: $primary !important; background: transparent !important; }
         & CodeBlock { background: $surface; color: $foreground; }
         & CodeBlock > Label { width: 100%; padding: 0; text-wrap: nowrap; text-overflow: fold; }
     }
@@ -49,14 +50,17 @@ class LessonPage(Vertical):
         super().__init__()
         self._guide = guide
         self._page: Page | None = None
-        self._markdown = PageMarkdown(parser_factory=build_parser)
+        self._title = Static(id="page-title", markup=False)
+        self._number = Static(id="page-number")
+        self._markdown = PageMarkdown(parser_factory=build_parser, open_links=False)
         self._verdict = Static(markup=False)
         self._text_scroll = VerticalScroll(self._markdown, can_focus=False)
         self._verdict_scroll = VerticalScroll(self._verdict, id="verdict", can_focus=False)
         self._verdict_scroll.display = False
 
     def compose(self) -> ComposeResult:
-        """The text, and the verdict."""
+        """The title, the text, and the verdict."""
+        yield HorizontalGroup(self._title, self._number)
         yield self._text_scroll
         yield self._verdict_scroll
 
@@ -82,7 +86,8 @@ class LessonPage(Vertical):
     async def _load(self, page: Page, number: int, count: int) -> None:
         if not self.is_attached:
             return
-        self.border_title = Content(f"{number} of {count}: {printable(page.title)}")
+        self._title.update(printable(page.title))
+        self._number.update(f"{number} of {count}")
         await self._markdown.update(to_markdown(page))
         self._text_scroll.scroll_home(animate=False, immediate=True)
         await self.screen.wait_for_refresh()

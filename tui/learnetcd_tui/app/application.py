@@ -274,6 +274,11 @@ class Application(StageApp[SessionPlayer]):
         self.close_console()
         self.redraw()
 
+    def on_console_paged_past_end(self) -> None:
+        """The text of an incident may go on."""
+        if self.incident:
+            self.incident.read_on()
+
     def _run_line(self, line: str) -> None:
         self.player.skip_replay()
         self.player.run_line(line)

@@ -51,6 +51,7 @@ class Incident:
     def state(self) -> StageState:
         """The film's beat, or else only a title, a notice and keys."""
         on_call = self.on_call.view()
+        self._panel.show(on_call)
         film = Film(on_call.heading, self.on_call.film())
         view = film.seek(self._position)
         self._position = view.number
@@ -59,7 +60,7 @@ class Incident:
             hint = _film_text(on_call, view.beat.caption, view.beat.why)
         else:
             frame = replace(view.beat.after, violation="", marks=(), groups=(), links=())
-            view = replace(view, beat=replace(view.beat, caption="", after=frame))
+            view = replace(view, beat=replace(view.beat, caption="", board=None, after=frame))
         return StageState(
             view,
             History(film, view),
@@ -75,12 +76,8 @@ class Incident:
         if view.is_revealed:
             return parts._replace(console=None)
         if parts.page is not None and not self.app.is_console_open:
-            return Parts(page=parts.page, cover=self._show_panel(view))
-        return Parts(console=console, cover=self._show_panel(view))
-
-    def _show_panel(self, view: OnCallView) -> IncidentPanel:
-        self._panel.show(view)
-        return self._panel
+            return Parts(page=parts.page, cover=self._panel)
+        return Parts(console=console, cover=self._panel)
 
     def _footer_keys(self, view: OnCallView) -> tuple[KeyHint, ...]:
         hints = []
@@ -89,6 +86,9 @@ class Incident:
             hints.append(KeyHint("I", "I", "details"))
         elif not self.app.is_console_open:
             hints.append(KeyHint("enter", "Enter", "type commands"))
+        has_page_key = self.app.is_console_open or self.app.guide is None
+        if self._panel.has_more and has_page_key and not view.is_revealed:
+            hints.append(KeyHint("pagedown", "PgDn", "more"))
         if view.is_solved and view.following:
             hints.append(KeyHint("f2", "F2", "next incident"))
         elif view.hint_label:
@@ -112,6 +112,8 @@ class Incident:
             app.commands.open_scene(view.following)
         elif name in ACTIONS:
             self._do(ACTIONS[name])
+        elif name == "pagedown" and app.guide is None:
+            self.read_on()
         elif name in LESSON_KEYS:
             return app.guide is None
         elif name in USUAL_KEYS or (view.is_revealed and name in PANE_KEYS):
@@ -127,6 +129,10 @@ class Incident:
             app.open_console()
         return True
 
+    def read_on(self) -> None:
+        """Show the hints or the part of the debrief that did not fit."""
+        self._panel.read_on()
+
     def _do(self, action: str) -> None:
         """Give a hint, undo, or open or close the film, which takes the keys from the prompt."""
         app = self.app
@@ -135,6 +141,8 @@ class Incident:
         view = self.on_call.view()
         self._position = 0 if view.is_solved else len(self.on_call.film())
         if view.is_revealed:
+            if app.screen is not app.main_screen:
+                app.pop_screen()  # the editor, which returns with the prompt
             app.close_console()
         elif was_revealed:
             app.close_pane()

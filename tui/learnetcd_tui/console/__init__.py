@@ -1,6 +1,6 @@
 """The etcdctl prompt, and the incident that a user repairs at it.
 
-Modules, in reading order: `console`, `command_line`, `editor`, `incident`.
+Modules, in reading order: `console`, `transcript`, `command_line`, `editor`, `incident`.
 """
 
 from learnetcd_tui.console.console import Console

@@ -1,6 +1,5 @@
 """The etcdctl prompt: a transcript, and the line being typed.
 
-── Tab completes · ↑ history · Ctrl+C stops a job · Esc closes ──
 $ get color --rev=4
 color
 blue
@@ -10,11 +9,9 @@ $ comp▏action
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from rich.cells import chop_cells
-from rich.text import Text
 from textual import events
 from textual.app import ComposeResult
 from textual.binding import Binding
@@ -25,23 +22,18 @@ from textual.widgets import Input, Label, Static
 from learnetcd.controller.controller import Controller
 from learnetcd.prompt import PromptLine
 from learnetcd.prompt.shell.shell import PS1
-from learnetcd.prompt.tables import fit_tables
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
-from learnetcd.text import printable, shorten
-from learnetcd_tui.canvas import wrap
+from learnetcd.text import printable
 from learnetcd_tui.console.command_line import CommandLine
-from learnetcd_tui.theme import span_style
+from learnetcd_tui.console.transcript import Transcript
 
 if TYPE_CHECKING:
     from learnetcd.prompt.kubeadm.editing import OpenFile
     from learnetcd_tui.console.editor import Editor
 
-KEYS = "Tab completes, ↑ history, PgUp scrolls, Ctrl+C stops a job, Esc closes"
 WELCOME = "Type an etcdctl command, such as `put x 1`, or `help`."
-STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}
 MAX_CANDIDATES = 40
-MAX_ROWS_PER_LINE = 50
-SCROLLBACK_LINES = 500
+SCROLLBACK_LINES = 200
 """The transcript grows by this many lines whenever the user has scrolled to its top."""
 FIXED_ROWS = 2
 """The rule and the input."""
@@ -56,11 +48,9 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     Console {
         padding-left: 1;
         border-top: solid $panel;
-        border-title-color: $text-muted;
         scrollbar-size-vertical: 1;
         scrollbar-gutter: stable;
-        & > Static { text-wrap: nowrap; text-overflow: fold; }
-        & #candidates { text-wrap: wrap; color: $text-muted; display: none; }
+        & #candidates { color: $text-muted; display: none; }
         & Label { text-style: bold; color: $accent; }
     }
     """
@@ -74,21 +64,22 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     class Closed(Message):
         """The user has left the prompt."""
 
+    class PagedPastEnd(Message):
+        """The user pressed PgDn at the end of the transcript."""
+
     def __init__(self, controller: Controller, run_line: Callable[[str], None]) -> None:
         super().__init__()
-        self.border_title = KEYS
-        self.wanted_rows = FIXED_ROWS
-        """The height that the latest command and its output need."""
         self._controller = controller
         self._run_line = run_line
-        self._transcript = Static()
+        self._transcript = Transcript()
         self._candidates = Static(id="candidates", markup=False)
         self._ps1_label = Label(markup=False)
         self._input = CommandLine(controller)
         self._lines: tuple[PromptLine, ...] = ()
         self._ps1 = ""
+        self._completed = ""
+        """The text for which the candidates are listed."""
         self._scrollback = SCROLLBACK_LINES
-        self._drawn: tuple[object, ...] = ()
         self._open_file: OpenFile | None = None
         self._editor: Editor | None = None
 
@@ -98,9 +89,17 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         yield self._candidates
         yield HorizontalGroup(self._ps1_label, self._input)
 
+    @property
+    def wanted_rows(self) -> int:
+        """The height that the latest command and its output need."""
+        return FIXED_ROWS + self._transcript.latest_rows
+
     def focus_input(self) -> None:
-        """Take the keys, from the next one on."""
+        """Take the keys, from the next one on. An editor that was put aside comes back."""
         self.screen.set_focus(self._input, scroll_visible=False)
+        if self._editor and self._editor not in self.app.screen_stack:
+            assert self._open_file is not None
+            self._open_editor(self._open_file._replace(program="nano"), self._editor.text)
 
     def show(self, step: int | None = None, welcome: str = "") -> None:
         """Show the current step, or an earlier one that is being replayed."""
@@ -116,6 +115,8 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
             self._scroll_to_input()
         self._draw_transcript()
         self._follow_open_file()
+        if self._editor:
+            self._editor.show_hint(self._latest_hint())
 
     # --- drawing --------------------------------------------------------------------------------
 
@@ -126,15 +127,7 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
 
     def _draw_transcript(self) -> None:
         width = (self.outer_size.width or self.app.size.width) - FIXED_COLUMNS
-        light = not self.app.current_theme.dark
-        lines = self._lines[-self._scrollback :]
-        if (lines, width, light) == self._drawn:
-            return
-        self._drawn = (lines, width, light)
-        fitted = fit_tables(lines, width)
-        texts = [format_line(line, width, light=light) for line in fitted]
-        self._transcript.update(Text("\n").join(texts))
-        self.wanted_rows = FIXED_ROWS + count_rows(texts[latest_command(fitted) :], width)
+        self._transcript.show(self._lines[-self._scrollback :], width)
 
     def _draw_ps1(self) -> None:
         terminal, _ = split_terminal(self._input.value)
@@ -198,6 +191,7 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         """Typing returns to the end of the transcript."""
         event.stop()
         self._draw_ps1()
+        self._candidates.display &= self._completed == event.value
         if not self.is_vertical_scroll_end:
             self._scroll_to_input()
 
@@ -208,16 +202,26 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     def action_complete(self) -> None:
         """Complete a word, or list the candidates."""
         if candidates := self._input.complete():
+            self._completed = self._input.value
             self._candidates.update("  ".join(candidates[:MAX_CANDIDATES]))
             self._scroll_to_input()
         self._candidates.display = bool(candidates)
+
+    def action_page_up(self) -> None:
+        """Scroll at once, so that a repeated key continues from the new place."""
+        self.scroll_relative(y=-max(1, self.size.height - 1), animate=False, immediate=True)
+
+    def action_page_down(self) -> None:
+        """Scroll, or else offer the key to the application."""
+        if self.is_vertical_scroll_end:
+            self.post_message(self.PagedPastEnd())
+        self.scroll_relative(y=max(1, self.size.height - 1), animate=False, immediate=True)
 
     def action_close(self) -> None:
         """Return the keys to the application."""
         self.post_message(self.Closed())
 
     def _enter(self) -> None:
-        self._candidates.display = False
         text = self._input.take()
         if text or self._controller.prompt.ps1 != PS1:
             self._run_line(text)
@@ -231,35 +235,25 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
             return
         self._open_file = file
         if self._editor and self._editor.is_active:
-            self._editor.close()
+            self._editor.dismiss()
+        self._editor = None
         if file:
-            from learnetcd_tui.console.editor import Editor  # `TextArea` takes a while to import
+            self._open_editor(file, file.text)
 
-            self._editor = Editor(file, self._on_editor_closed)
-            self.app.push_screen(self._editor)
+    def _open_editor(self, file: OpenFile, text: str) -> None:
+        from learnetcd_tui.console.editor import Editor  # `TextArea` takes a while to import
+
+        self._editor = Editor(file, text, self._on_editor_closed)
+        self.app.push_screen(self._editor)
+
+    def _latest_hint(self) -> str:
+        """The editor covers an incident's hints, which often say what to change."""
+        on_call = self._controller.on_call
+        notes = on_call.view().notes if on_call else ()
+        hints = [f"{label} {text}" for _, label, text in notes if label.startswith("Hint")]
+        return hints[-1] if hints else ""
 
     def _on_editor_closed(self, command: str) -> None:
         self._editor = None
         if command:
             self._run_line(command)
-
-
-def format_line(line: PromptLine, width: int, *, light: bool) -> Text:
-    """Hints break between words. Output stays one line, so that it can be copied whole."""
-    style = span_style(STYLES[line.kind], light)
-    if line.kind == "hint":
-        return Text("\n".join(wrap(printable(line.text), width)), style)
-    text = Text(printable(shorten(line.ps1 + line.text, MAX_ROWS_PER_LINE * width)), style)
-    text.stylize(span_style("key", light), 0, len(line.label))
-    return text
-
-
-def latest_command(lines: Sequence[PromptLine]) -> int:
-    """Return the index of the latest command, or 0 if there is none."""
-    return max((index for index, line in enumerate(lines) if line.ps1.endswith(PS1)), default=0)
-
-
-def count_rows(texts: Sequence[Text], width: int) -> int:
-    """Count the rows of texts that break at the edge."""
-    lines = [line for text in texts for line in text.plain.split("\n")]
-    return sum(len(chop_cells(line, width)) or 1 for line in lines)

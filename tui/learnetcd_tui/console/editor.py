@@ -15,9 +15,10 @@ from textual.binding import Binding
 from textual.containers import HorizontalGroup
 from textual.screen import Screen
 from textual.widgets import Input, Label, TextArea
+from textual.widgets.text_area import Document
 
 from learnetcd.prompt.kubeadm.editing import OpenFile
-from learnetcd.text import printable
+from learnetcd.text import printable, printable_lines
 from learnetcd_tui.shell_input import ShellInput
 
 KEYS = "^O Save and exit   ^X Exit   ^W Search   ^K Cut line   ^U Paste   (^ is Ctrl)"
@@ -30,7 +31,7 @@ NOT_VI = (
     "Press Enter to continue."
 )
 MOVES = ("up", "down", "pageup", "pagedown")
-APPLICATION_KEYS = ("ctrl+q", "f1", "f2", "f3", "f4")
+FUNCTION_KEYS = ("f1", "f2", "f3", "f4")
 
 
 class FileArea(TextArea):
@@ -92,21 +93,25 @@ class Status(Label, can_focus=True):
 class Editor(Screen[None]):
     """Edits a file, and then calls `on_closed` with the command that saves it, or with ""."""
 
-    AUTO_FOCUS = None
+    AUTO_FOCUS = ""
+    BINDINGS = [Binding(key, f"app.press({key!r})", show=False) for key in FUNCTION_KEYS]
     DEFAULT_CSS = """
     Editor {
-        & > Label { width: 100%; padding: 0 1; text-style: bold reverse; }
+        & > Label { width: 100%; padding: 0 1; text-style: bold; background: $panel; }
+        & > #hint { text-style: none; background: $surface; }
         & FileArea { height: 1fr; background: $background; scrollbar-size: 1 1; }
+        & FileArea { scrollbar-color: $panel; }
         & Status { padding-left: 1; text-style: bold; color: $accent; }
     }
     """
 
-    def __init__(self, file: OpenFile, on_closed: Callable[[str], None]) -> None:
+    def __init__(self, file: OpenFile, text: str, on_closed: Callable[[str], None]) -> None:
         super().__init__()
         self._file = file
         self._on_closed = on_closed
-        self._area = FileArea(file.text)
-        self._original = self._area.text
+        self._area = FileArea(text)
+        self._hint = Label(id="hint", markup=False)
+        self._hint.display = False
         self._status = Status(markup=False, classes="-terminal")
         self._input = ShellInput(classes="-terminal")
         self._asked = KEYS
@@ -116,11 +121,22 @@ class Editor(Screen[None]):
         """The file's name, its text, and the keys."""
         yield Label(f"nano  {printable(self._file.path)}", markup=False)
         yield self._area
+        yield self._hint
         yield HorizontalGroup(self._status, self._input)
 
     def on_mount(self) -> None:
         """Until the user has read that this is not vi, vi's keys must not change the text."""
         self._ask(KEYS if self._file.program == "nano" else NOT_VI)
+
+    @property
+    def text(self) -> str:
+        """The file's text, with the changes so far."""
+        return self._area.text
+
+    def show_hint(self, text: str) -> None:
+        """Show a text below the file."""
+        self._hint.update(printable_lines(text))
+        self._hint.display = bool(text)
 
     def close(self, command: str = "") -> None:
         """Return to the prompt."""
@@ -146,7 +162,7 @@ class Editor(Screen[None]):
 
     def on_key(self, event: events.Key) -> None:
         """Handle nano's keys, before the widgets apply their own meanings."""
-        if self._asked in (QUESTION, NOT_VI) and event.key not in APPLICATION_KEYS:
+        if self._asked in (QUESTION, NOT_VI) and event.key not in FUNCTION_KEYS:
             self._answer(event.key)
         elif event.key in ("ctrl+o", "ctrl+s"):
             self._execute("wq")
@@ -197,8 +213,8 @@ class Editor(Screen[None]):
 
     def _execute(self, command: str) -> None:
         """Run a vi command."""
-        text = self._area.text
-        change = self._file.command(text) if text != self._original else ""
+        is_changed = self.text != Document(self._file.text).text  # which unifies line breaks
+        change = self._file.command(self.text) if is_changed else ""
         self._ask(KEYS)
         if command in ("wq", "wq!", "x", "w"):
             self.close(change)

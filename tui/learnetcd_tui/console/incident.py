@@ -9,6 +9,7 @@ Once the incident is solved, a *debrief* lists what helped and what did harm.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import zip_longest
 from math import log10
 
@@ -44,13 +45,15 @@ class IncidentPanel(VerticalScroll, can_focus=False):
     """As tall as its text. If that would crowd out the console, it scrolls."""
 
     DEFAULT_CSS = """
-    IncidentPanel { height: auto; scrollbar-size-vertical: 1; scrollbar-gutter: stable; }
+    IncidentPanel { height: auto; scrollbar-size-vertical: 1; }
     """
 
     def __init__(self) -> None:
         super().__init__()
         self._text = Static()
         self._view: OnCallView | None = None
+        self.has_more = False
+        """Whether the text is taller than the panel."""
         self._drawn: tuple[object, ...] = ()
 
     def compose(self) -> ComposeResult:
@@ -58,16 +61,18 @@ class IncidentPanel(VerticalScroll, can_focus=False):
         yield self._text
 
     def show(self, view: OnCallView) -> None:
-        """Show a new hint, which is at the end, or else a new debrief from its start."""
-        previous = self._view
+        """Show an incident. A new hint or debrief is shown from the top."""
+        if self._view and self._view.notes != view.notes:
+            self.scroll_home(animate=False, immediate=True)
         self._view = view
         self._draw()
-        if previous is None or previous.notes == view.notes:
-            return
-        if view.notes and not view.is_solved:
-            self.scroll_end(animate=False)
+
+    def read_on(self) -> None:
+        """Scroll down by a screenful, or from the end back to the top."""
+        if self.is_vertical_scroll_end:
+            self.scroll_home(animate=False, immediate=True)
         else:
-            self.scroll_home(animate=False)
+            self.scroll_relative(y=max(1, self.size.height - 1), animate=False, immediate=True)
 
     def on_resize(self) -> None:
         """Draw for the new size."""
@@ -79,14 +84,19 @@ class IncidentPanel(VerticalScroll, can_focus=False):
         width, height = self.app.size
         light = not self.app.current_theme.dark
         lines = draw_incident(self._view, width - FIXED_COLUMNS, height)
-        self.styles.max_height = max(1, height - RESERVED_ROWS)
+        rows = max(1, height - RESERVED_ROWS)
+        if height < TALL_SCREEN_ROWS and not self._view.is_solved:  # earlier hints make room
+            latest = replace(self._view, notes=self._view.notes[-1:])
+            rows = min(rows, len(draw_incident(latest, width - FIXED_COLUMNS, height)))
+        self.styles.max_height = rows
+        self.has_more = len(lines) > rows
         if (lines, light) != self._drawn:
             self._drawn = (lines, light)
             self._text.update(to_text(lines, light=light))
 
 
 def draw_incident(view: OnCallView, width: int, screen_height: int) -> list[Line]:
-    """All rows. On a short screen, the graph and the goals give way to the debrief."""
+    """All rows, with the latest hint first. On a short screen, the debrief replaces the goals."""
     alert_style = "commit-fill" if view.is_solved else "bad"
     lines = _paragraph(f" {view.title} ", view.text, alert_style, width)
     if screen_height >= 20:
@@ -97,7 +107,9 @@ def draw_incident(view: OnCallView, width: int, screen_height: int) -> list[Line
     for goal in view.goals:
         if goal.why:
             lines += _paragraph("Not yet:", goal.why, "warn", width)
-    for note in view.notes:
+    if view.notes and screen_height >= TALL_SCREEN_ROWS:
+        lines.append(Line())
+    for note in view.notes if view.is_solved else reversed(view.notes):
         lines += _paragraph(note.label, note.text, NOTE_STYLES.get(note.kind, "key"), width)
     return lines
 
