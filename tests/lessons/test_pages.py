@@ -1,7 +1,6 @@
 """A chapter beside the stepper: what is read, answered and made to happen on the screen."""
 
 import re
-import sys
 from pathlib import Path
 
 import pytest
@@ -16,13 +15,11 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
 from learnetcd_tui.app import Application
 from learnetcd_tui.guide import Guide, Page
-from learnetcd_tui.panes.guide import code_lines, text_lines
-
-sys.path.append(str(Path(__file__).parent.parent / "tui"))
-from screen_helpers import play
+from learnetcd_tui.lesson_page import build_parser, code_lines, to_markdown
+from tests.tui.terminal_user import screen_after, use
 
 VOTES = chapter_by_number(3)
-NEXT = "right_parenthesis"
+SIZES = [(80, 24), (120, 40)]
 
 
 def app_at_page(title: str, here: Path | None = None, text: str = "") -> Application:
@@ -35,7 +32,7 @@ def app_at_page(title: str, here: Path | None = None, text: str = "") -> Applica
     )
     opens = pages[index].open_session
     session = Session.open() if opens is None else opens()
-    return Application(Controller(session), guide=Guide(pages, index))
+    return Application(Controller(session), guide=Guide(pages, index), animates=False)
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
@@ -46,42 +43,70 @@ def test_every_page_of_every_chapter_opens(chapter):
             page.open_session()
 
 
-@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
-def test_the_guide_is_shown_beside_the_cluster_and_pages_turn(size: tuple[int, int]):
-    pages = [Page("First", "Before."), Page("Second", "After.")]
-    app = Application(Controller(Session.open()), guide=Guide(pages))
-    text = play(app, NEXT, size=size)
-    assert "After." in text
-    assert "voted for" in text
-    assert "2 of" in text
-    app = Application(Controller(Session.open()), guide=Guide(pages, 1))
-    assert "Before." in play(app, "left_parenthesis", size=size)
+def app_with(*pages: Page) -> Application:
+    return Application(Controller(Session.open()), guide=Guide(pages), animates=False)
 
 
-def test_the_next_key_scrolls_through_every_line_and_returns_to_the_guide():
-    page = Page("Long", "\n\n".join(f"line {number}." for number in range(20)))
-    pages = [page, Page("After", "The end.")]
-    screens = [
-        play(
-            Application(Controller(Session.open()), guide=Guide(pages)),
-            *[NEXT] * presses,
-            size=(80, 24),
-        )
-        for presses in range(7)
-    ]
-    last = next(index for index, text in enumerate(screens) if "The end." in text)
-    assert all(f"line {number}." in "".join(screens[:last]) for number in range(20))
-    app = Application(Controller(Session.open()), guide=Guide(pages))
-    assert "line 0." not in play(app, "k", size=(80, 24))
-    app = Application(Controller(Session.open()), guide=Guide(pages))
-    assert "line 0." in play(app, "k", NEXT, size=(80, 24))
+def numbered(word: str, separator: str) -> str:
+    return separator.join(f"{word} {number}." for number in range(30))
+
+
+async def read_page(user) -> str:
+    """Press PgDn until the page turns, and return everything that was on the screen before."""
+    position = user.app.guide.position
+    screens = []
+    while user.app.guide.position == position:
+        assert user.screen not in screens
+        screens.append(user.screen)
+        await user.type("pagedown")
+    return "".join(screens)
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_pages_are_beside_the_cluster_and_scroll_through_every_line_before_they_turn(size):
+    app = app_with(Page("Long", numbered("Line", "\n\n")), Page("Second [b]", "The **end**."))
+
+    async def scenario(user):
+        assert "follower" in user.screen
+        text = await read_page(user)
+        assert all(f"Line {number}." in text for number in range(30))
+        assert all(words in user.screen for words in ("Second [b]", "The end.", "2 of 2"))
+        await user.type("(")
+        assert "Line 0." in user.screen
+        await user.type("k", ")")
+        assert "Line 0." in user.screen or "Line 20." in user.screen
+
+    use(app, scenario, size)
+
+
+def test_keys_that_are_typed_ahead_skip_no_text():
+    app = app_with(Page("Short", "Before."), Page("Long", numbered("Line", "\n\n")), Page("", "."))
+    text = screen_after(app, "pagedown", "pagedown", size=(80, 24))
+    assert "2 of 3" in text
+    assert "Line 0." not in text
+
+
+@pytest.mark.parametrize("verdict", ["You said: [S2].", numbered("Reason", "\n")], ids=len)
+def test_a_verdict_stays_in_sight_and_scrolls_if_it_is_long(verdict: str):
+    question = Page("Who leads?", numbered("Line", "\n\n"), check_answer=lambda _: (verdict, None))
+    lines = verdict.split("\n")
+
+    async def scenario(user):
+        await user.type("aB", "enter")
+        assert lines[0] in user.screen
+        assert "Who leads?" in user.screen
+        text = await read_page(user)
+        assert all(line in text for line in lines)
+        assert lines[-1] in text[text.rindex("Who leads?") :]
+
+    use(app_with(question, Page("After", "The end.")), scenario, (80, 24))
 
 
 def test_a_scene_page_opens_at_the_start_of_its_run():
     app = app_at_page("", text=VOTES.scene("yes-to-everybody").claim)
-    session = app.ui.guide.page.open_session()
+    session = app.guide.page.open_session()
     app.controller.set_session(session)
-    play(app, "end")
+    screen_after(app, "end")
     assert app.controller.session.view().violated == (
         "steady vote",
         "one vote a term",
@@ -91,11 +116,15 @@ def test_a_scene_page_opens_at_the_start_of_its_run():
 
 def test_a_prediction_is_asked_before_the_run_and_written_to_the_sheet(lesson_folder: Path):
     app = app_at_page(r"3\.1 .*\(1 of", lesson_folder)
-    before = play(app)
-    assert "S2 leads" not in before
-    assert app.controller.session.view().length == app.controller.session.view().step
-    app = app_at_page(r"3\.1 .*\(1 of", lesson_folder)
-    assert "The answer is B" in play(app, "a", "a", "enter", "end")
+
+    async def scenario(user):
+        assert "S2 leads" not in user.screen
+        assert "• B " in user.screen
+        assert app.controller.session.view().length == app.controller.session.view().step
+        await user.type("a", "a", "enter", "end")
+        assert "The answer is B" in user.screen
+
+    use(app, scenario)
     assert grade(lesson_folder, "3.1").sentence.startswith("Question 1: incorrect.")
 
 
@@ -104,38 +133,46 @@ def test_a_wrong_answer_of_a_quiz_opens_the_run_that_refutes_it():
     app = app_at_page("Quiz", text=quiz.question)
     options = enumerate(shuffled_options(quiz))
     index, wrong = next((index, option) for index, option in options if isinstance(option, Wrong))
-    assert "Incorrect." in play(app, "a", "abcde"[index], "enter")
+    assert "Incorrect." in screen_after(app, "a", "abcde"[index], "enter")
     assert app.controller.session.view().scene == wrong.refuted_by
 
 
 def test_a_goal_reached_in_the_tui_is_saved_and_passes(lesson_folder: Path):
     app = app_at_page(r"3\.2 ", lesson_folder)
-    assert "with 3 commands." in play(app, "1", "T", "2", "T", "3", "T")
+    assert "with 3 commands." in screen_after(app, "1", "T", "2", "T", "3", "T")
     assert Progress.read(lesson_folder).for_exercise("3.2").acts == 3
     assert grade(lesson_folder, "3.2").passed
 
 
 def test_a_run_is_saved_in_a_folder_that_is_older_than_its_chapter(tmp_path: Path):
     (tmp_path / "learnetcd-lessons.json").write_text("{}")
-    play(app_at_page(r"3\.2 ", tmp_path), "1", "T", "2", "T", "3", "T")
+    screen_after(app_at_page(r"3\.2 ", tmp_path), "1", "T", "2", "T", "3", "T")
     assert (tmp_path / VOTES.old_slug / "2_split_vote.recording").is_file()
 
 
-def test_no_page_is_truncated_at_either_pane_width():
-    """A terminal of 120 columns has 48 for the page, one of 80 has all."""
+def test_markdown_hides_no_word_of_a_page_and_leaves_no_markup():
+    parser = build_parser()
     for chapter in chapters():
         for page in guide(chapter, None).pages:
-            for width in (48, 80):
-                lines = text_lines(page, width)
-                assert max(line.width for line in lines) <= width
-                assert without_whitespace(
-                    "".join(line.text for line in lines)
-                ) == without_whitespace(page.title + page.text)
+            shown = []
+            for token in parser.parse(to_markdown(page)):
+                shown += [token.info, token.content if token.children is None else ""]
+                for child in token.children or ():
+                    assert child.type != "text" or not re.search(r"\*\*|`", child.content)
+                    shown.append(child.content)
+            assert letters("".join(shown)) == letters(page.text), page.title
 
 
-def without_whitespace(text: str) -> str:
-    """All but blanks, and the backslashes of commands that go on."""
-    return "".join(text.replace("\\", "").split())
+def letters(text: str) -> str:
+    return "".join(filter(str.isalpha, text))
+
+
+def test_a_command_is_whole_on_a_narrow_page():
+    path = "/v3" + "/maintenance" * 6
+    command = f"$ curl -s http://127.0.0.1:2379{path} -d '{{}}' | grep -o 'one and two'"
+    app = app_with(Page("Try it", f"```\n{command}\n```"))
+    page = "".join(row.partition("│")[0] for row in screen_after(app).splitlines())
+    assert "".join(command.split()) in "".join(page.replace("\\", "").split())
 
 
 def test_a_long_command_wraps_with_backslashes_outside_quotes():
@@ -163,4 +200,4 @@ def test_a_cell_is_followed_by_its_output():
 def test_an_unrelated_run_is_not_graded():
     app = app_at_page(r"3\.2 ")
     app.controller.set_session(Session.open("split"))
-    assert "reached the goal" not in play(app, "n", "n", "n")
+    assert "reached the goal" not in screen_after(app, "n", "n", "n")

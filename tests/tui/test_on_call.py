@@ -1,75 +1,138 @@
-"""An incident in the TUI."""
+"""An incident in the TUI, and the editor on its node."""
 
 import pytest
-from screen_helpers import NAMED_KEYS, play
 
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
+from tests.tui.terminal_user import screen_after, use
+
+SMALL = (80, 24)
+MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"
 
 
-def open_app(*, stage=True):
-    return Application(Controller(Session.open("on-call-slow-writes")), stage=stage, animates=False)
+def open_app(name="on-call-slow-writes", **options):
+    return Application(Controller(Session.open(name)), animates=False, **options)
 
 
 @pytest.mark.parametrize("size", [(60, 16), (120, 40)])
-def test_an_incident_opens_on_its_symptoms_even_if_the_user_prefers_inspect(size):
-    text = play(open_app(stage=False), "e", size=size)
+def test_an_incident_opens_on_its_symptoms_even_if_the_user_asks_for_details(size):
+    text = screen_after(open_app(shows_details=True), "xyz", size=size)
     assert "Writes take half a second" in text
     assert "○ Writes are fast again" in text
-    assert "$ e▏" in text
+    assert "$ xyz" in text
     assert "leader" not in text.lower()
 
 
-def test_a_repair_can_be_watched_and_undone():
-    app = open_app()
-    keys = [NAMED_KEYS.get(character, character) for character in "move-leader 2↵"]
-    assert "2 of 4: ✓ move-leader" in play(app, *keys, "f4", "right")
-    app = Application(app.controller, stage=True, animates=False)
-    text = play(app, "escape", "f3", "f2")
-    assert "○ Writes are fast again" in text
-    assert "Hint 1." in text
+def test_a_repair_can_be_watched_and_undone_and_earlier_hints_stay_within_reach():
+    async def scenario(user):
+        await user.type("move-leader 2", "enter", "f4", "right")
+        assert "A member with a healthy disk took over" in user.screen
+        assert "The cause." not in user.screen
+        await user.type("escape", "f3", "f2")
+        assert "Hint 1." in user.screen
+        await user.type("f2")
+        assert "○ Writes are fast again" in user.screen
+        assert ("Hint 1." in user.screen, "Hint 2." in user.screen) == (False, True)
+        await user.type("pagedown")
+        assert "Hint 1." in user.screen
+
+    use(open_app(), scenario, SMALL)
 
 
-def test_a_small_terminal_says_why_a_goal_is_open_and_keeps_what_hurt_in_the_debrief():
-    app = open_app()
-    app.controller.prompt.run("stop S3")
-    assert "Not yet:" in play(app, size=(80, 24))
-    app.controller.prompt.run("start S3\ndefrag\nmove-leader 2")
-    text = play(Application(app.controller, stage=True, animates=False), size=(80, 18))
-    assert all(label in text for label in ("✗ Harmed:", "~ Needless:", "Left to do.", "F4 shows"))
+def test_a_small_terminal_says_why_a_goal_is_open_and_scrolls_through_the_debrief():
+    async def scenario(user):
+        await user.type("stop S3", "enter")
+        assert "Not yet:" in user.screen
+        await user.paste("start S3\ndefrag\nmove-leader 2\n")
+        first = user.screen
+        assert "PgDn more" in first
+        await user.type("pagedown")
+        labels = ("Resolved", "Left to do.", "✗ Harmed:", "~ Needless:", "Next time.")
+        assert all(label in first + user.screen for label in labels)
+        assert "$ move-leader 2" in user.screen
+        await user.type("f2")
+        assert "Incident 5 of" in user.screen
+
+    use(open_app(), scenario, (80, 18))
 
 
 def test_the_list_of_scenes_leads_to_the_first_incident():
-    app = Application(Controller(Session.open(api="v3")), stage=True)
-    assert "Incident 1 of" in play(app, "s", *["down"] * 10, "enter")
+    app = Application(Controller(Session.open(api="v3")))
+    assert "Incident 1 of" in screen_after(app, "s", "on call", "enter")
 
 
-def open_manifest():
-    app = Application(
-        Controller(Session.open("on-call-kubeadm-restore")), stage=True, animates=False
-    )
-    app.controller.prompt.run("vi /etc/kubernetes/manifests/etcd.yaml")
-    return app
+# --- the editor -----------------------------------------------------------------------------------
+
+
+def open_node():
+    return open_app("on-call-kubeadm-restore")
+
+
+def commands(app):
+    return [line.text for line in app.controller.prompt.lines() if line.kind == "command"]
+
+
+def printed(app, line):
+    return [line.text for line in app.controller.prompt.run(line) if line.kind == "output"]
 
 
 @pytest.mark.parametrize(
-    "save", [["ctrl+o", "enter", "ctrl+x"], ["ctrl+x", "y"], ["escape", "colon", "w", "q", "enter"]]
+    "save", [["ctrl+o", "enter", "ctrl+x"], ["ctrl+x", "y"], ["escape", ":wq", "enter"]]
 )
 def test_a_manifest_can_be_edited_in_a_small_terminal(save):
-    app = open_manifest()
-    play(app, *["pagedown"] * 6, "end", "2", *save, size=(80, 24))
+    app = open_node()
+    search = ["ctrl+w", "path: /var/lib/etcd", "enter"]
+    keys = [f"nano {MANIFEST}", "enter", *search, "end", "2", *save, "pwd", "enter"]
+    screen_after(app, *keys, size=SMALL)
     assert app.controller.session.history.timeline.world.node["volume"].state == "/var/lib/etcd2"
+    assert commands(app)[-1] == "pwd"
 
 
-def test_an_edit_can_be_discarded():
-    app = open_manifest()
-    assert "$ ▏" in play(app, "enter", "x", "ctrl+x", "n", size=(80, 24))
-    assert [line.kind for line in app.controller.prompt.lines()].count("command") == 1
+def test_an_edit_can_be_discarded_or_undone():
+    app = open_node()
+
+    async def scenario(user):
+        for discard in (["ctrl+x", "ctrl+c", "ctrl+x", "n"], ["escape", ":q!", "enter"], ["f3"]):
+            await user.type("nano /tmp/a", "enter", "text")
+            assert "nano  /tmp/a" in user.screen
+            await user.type(*discard)
+            assert "All Deployments are gone" in user.screen
+
+    use(app, scenario, SMALL)
+    assert commands(app) == ["nano /tmp/a"] * 2
 
 
-def test_the_keys_of_vi_change_nothing_and_those_of_nano_move_a_line():
-    app = open_manifest()
-    play(app, *"ddi", "enter", "ctrl+k", "down", "ctrl+u", "ctrl+s", size=(80, 24))
-    printed = app.controller.prompt.run("head -2 /etc/kubernetes/manifests/etcd.yaml")
-    assert [line.text for line in printed[1:]] == ["kind: Pod", "apiVersion: v1"]
+def test_the_keys_of_vi_change_nothing_and_those_of_nano_move_lines():
+    app = open_node()
+    move = ["ctrl+k", "ctrl+k", "down", "ctrl+u"]
+    screen_after(app, f"vi {MANIFEST}", "enter", "ddi", "enter", *move, "ctrl+s", size=SMALL)
+    assert printed(app, f"head -3 {MANIFEST}") == ["metadata:", "apiVersion: v1", "kind: Pod"]
+
+
+def test_an_edit_survives_a_paste_a_hint_the_film_and_the_offer_to_quit():
+    app = open_node()
+
+    async def scenario(user):
+        await user.paste("nano /tmp/a\n[b]one\n")
+        await user.type("f2")
+        assert "Hint 1." in user.screen
+        await user.paste("two\n")
+        await user.type("f4")
+        assert "The cause." in user.screen
+        await user.type("f4", "ctrl+q", "escape", "enter", "ctrl+s")
+
+    use(app, scenario, SMALL)
+    assert printed(app, "cat /tmp/a") == ["[b]one", "two"]
+
+
+def test_a_file_cannot_control_the_terminal_and_is_not_changed_by_looking_at_it():
+    app = open_node()
+
+    async def scenario(user):
+        await user.paste("printf 'a\\033[2Jb\\rc\\n' > /tmp/a\nnano /tmp/a\n")
+        assert "a?[2Jb" in user.screen
+        await user.type("ctrl+s")
+
+    use(app, scenario, SMALL)
+    assert commands(app)[-1] == "nano /tmp/a"

@@ -12,10 +12,8 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd.simulator.language.scene_index import TERMS
 from learnetcd_tui.app import Application
-from learnetcd_tui.line_editor import LineEditor
 from learnetcd_tui.narrate import narrate
-from learnetcd_tui.overlays.list_overlay import ListOverlay
-from tests.tui.screen_helpers import play
+from tests.tui.terminal_user import use
 
 
 def narrated(*lines: str) -> str:
@@ -24,24 +22,32 @@ def narrated(*lines: str) -> str:
     return "\n".join(output)
 
 
-@pytest.mark.parametrize(
-    ("keys", "line"),
-    [
-        ("left 2", "x=1 ttl:2▏5"),
-        ("ctrl+w", "x=1 ▏"),
-        ("ctrl+w ctrl+w ctrl+w", "▏"),
-        ("home left delete y", "y▏=1 ttl:5"),
-        ("ctrl+a ctrl+right ctrl+k", "x=1▏"),
-        ("ctrl+left backspace", "x=1▏ttl:5"),
-        ("ctrl+left ctrl+u ctrl+e right", "ttl:5▏"),
-    ],
-)
-def test_a_line_has_the_editing_keys_of_a_shell(keys: str, line: str):
-    editor = LineEditor()
-    editor.handle_key("", "x=1 ttl:5")
-    for key in keys.split():
-        editor.handle_key(key, key if len(key) == 1 else None)
-    assert editor.with_cursor == line
+EDITS = {
+    "left 2": "x=1 ttl:2|5",
+    "ctrl+w": "x=1 |",
+    "ctrl+w ctrl+w ctrl+w": "|",
+    "home left delete y": "y|=1 ttl:5",
+    "ctrl+a ctrl+right ctrl+k": "x=1|",
+    "ctrl+left backspace": "x=1|ttl:5",
+    "ctrl+left ctrl+u ctrl+e right": "ttl:5|",
+    "alt+b ctrl+b alt+d": "x=1|",
+    "ctrl+a ctrl+f ctrl+d": "x|1 ttl:5",
+}
+"""What keys make of the line `x=1 ttl:5`. The bar is the cursor."""
+
+
+@pytest.mark.parametrize("opener", ["P", "$"])
+def test_a_line_has_the_editing_keys_of_a_shell(opener: str):
+    async def scenario(user):
+        await user.type(opener)
+        field = user.app.focused
+        for keys, line in EDITS.items():
+            field.set_text("x=1 ttl:5")
+            await user.type(*keys.split())
+            cursor = field.cursor_position
+            assert f"{field.value[:cursor]}|{field.value[cursor:]}" == line, keys
+
+    use(Application(Controller(Session.open(api="v3")), animates=False), scenario, (80, 24))
 
 
 @pytest.mark.parametrize(
@@ -61,11 +67,6 @@ def test_a_line_has_the_editing_keys_of_a_shell(keys: str, line: str):
 )
 def test_prompt_rejects_mistyped_input_instead_of_misreading_it(line: str, message: str):
     assert message in narrated(line)
-
-
-def test_the_prompt_shows_its_cursor():
-    application = Application(Controller(Session.open()))
-    assert "x=2▏1" in play(application, "P", "x", "equals_sign", "1", "left", "2", size=(80, 24))
 
 
 @pytest.mark.parametrize(("api", "result"), [("v2", "refused"), ("v3", "done else:")])
