@@ -56,7 +56,7 @@ def test_control_keys_work_as_in_a_terminal_and_escape_returns_to_the_picture():
         await user.type("ctrl+c")
         assert app.controller.prompt.lines()[-1].text == "Stopped job 1: watch x"
         await user.type("watch y", "enter", "ctrl+z")
-        assert "watch y" in app.controller.prompt.lines()[-1].text
+        assert "frozen" in app.controller.prompt.lines()[-1].text
         await user.type("ctrl+l")
         assert "watch x" not in user.screen
         await user.type("put z", "enter", "typed", "enter", "ctrl+d", "get z", "enter")
@@ -81,7 +81,7 @@ def test_pasted_lines_run_in_order_between_the_keys_around_them():
         for event in (*key_events("$"), paste, *key_events("x")):
             app.post_message(event)
         await user.type("enter", "escape", "K")
-        assert "crashed" in user.screen
+        assert "crashes" in user.screen
 
     use(app, scenario, SMALL)
     output = transcript(app, "output")
@@ -89,7 +89,7 @@ def test_pasted_lines_run_in_order_between_the_keys_around_them():
 
 
 def test_output_is_shown_as_text_and_copied_whole():
-    value = "[b]" + "long " * 30 + "[/]"
+    value = "[b]" + "long " * 20 + "[/]"
 
     async def scenario(user):
         await user.type("$")

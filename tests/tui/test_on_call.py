@@ -1,5 +1,7 @@
 """An incident in the TUI, and the editor on its node."""
 
+from base64 import b64encode
+
 import pytest
 
 from learnetcd.controller.controller import Controller
@@ -128,9 +130,10 @@ def test_an_edit_survives_a_paste_a_hint_the_film_and_the_offer_to_quit():
 
 def test_a_file_cannot_control_the_terminal_and_is_not_changed_by_looking_at_it():
     app = open_node()
+    content = b64encode(b"a\x1b[2Jb\rc\n").decode()
 
     async def scenario(user):
-        await user.paste("printf 'a\\033[2Jb\\rc\\n' > /tmp/a\nnano /tmp/a\n")
+        await user.paste(f"echo {content} | base64 -d > /tmp/a\nnano /tmp/a\n")
         assert "a?[2Jb" in user.screen
         await user.type("ctrl+s")
 

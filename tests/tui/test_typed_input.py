@@ -12,6 +12,7 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd.simulator.language.scene_index import TERMS
 from learnetcd_tui.app import Application
+from learnetcd_tui.dialogs import ListDialog
 from learnetcd_tui.narrate import narrate
 from tests.tui.terminal_user import use
 
@@ -108,9 +109,8 @@ def test_a_tilde_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     ],
 )
 def test_common_raft_terms_find_their_entry(kind: str, typed: str, first: str):
-    picker = ListOverlay(kind, LISTS[kind].rows(Controller(Session.open())), lambda name: None)
-    picker.handle_key("", typed)
-    assert first in [row.name for row in picker.matching_rows()[:5]]
+    picker = ListDialog(kind, LISTS[kind].rows(Controller(Session.open())))
+    assert first in [row.name for row in picker.find(typed)[:5]]
 
 
 def test_the_terms_are_found_without_a_screen_too():

@@ -42,7 +42,7 @@ class LessonPage(Vertical):
         & Markdown > MarkdownBlock:last-child { margin: 0; }
         & .code_inline { color: $primary !important; background: transparent !important; }
         & CodeBlock { background: $surface; color: $foreground; }
-        & CodeBlock > Label { width: 100%; padding: 0; text-wrap: nowrap; text-overflow: fold; }
+        & CodeBlock > Label { width: 100%; padding: 0; }
     }
     """
 

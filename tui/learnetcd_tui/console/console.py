@@ -80,7 +80,6 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         self._completed = ""
         """The text for which the candidates are listed."""
         self._scrollback = SCROLLBACK_LINES
-        self._open_file: OpenFile | None = None
         self._editor: Editor | None = None
 
     def compose(self) -> ComposeResult:
@@ -98,8 +97,7 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         """Take the keys, from the next one on. An editor that was put aside comes back."""
         self.screen.set_focus(self._input, scroll_visible=False)
         if self._editor and self._editor not in self.app.screen_stack:
-            assert self._open_file is not None
-            self._open_editor(self._open_file._replace(program="nano"), self._editor.text)
+            self._open_editor(self._editor.file._replace(program="nano"), self._editor.text)
 
     def show(self, step: int | None = None, welcome: str = "") -> None:
         """Show the current step, or an earlier one that is being replayed."""
@@ -114,9 +112,8 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
             self._scrollback = SCROLLBACK_LINES
             self._scroll_to_input()
         self._draw_transcript()
-        self._follow_open_file()
         if self._editor:
-            self._editor.show_hint(self._latest_hint())
+            self._update_editor(self._editor)
 
     # --- drawing --------------------------------------------------------------------------------
 
@@ -224,27 +221,34 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     def _enter(self) -> None:
         text = self._input.take()
         if text or self._controller.prompt.ps1 != PS1:
-            self._run_line(text)
+            self._run(text)
 
     # --- the editor -----------------------------------------------------------------------------
 
-    def _follow_open_file(self) -> None:
-        """Open the editor once for each file that the shell opens, and close it after an undo."""
+    def _run(self, line: str) -> None:
+        """Run a line, and edit the file that it opens. An undo back to that line opens nothing."""
+        before = self._controller.prompt.open_file
+        self._run_line(line)
         file = self._controller.prompt.open_file
-        if file == self._open_file:
-            return
-        self._open_file = file
-        if self._editor and self._editor.is_active:
-            self._editor.dismiss()
-        self._editor = None
-        if file:
+        if file and file != before:
             self._open_editor(file, file.text)
 
     def _open_editor(self, file: OpenFile, text: str) -> None:
         from learnetcd_tui.console.editor import Editor  # `TextArea` takes a while to import
 
         self._editor = Editor(file, text, self._on_editor_closed)
+        self._editor.show_hint(self._latest_hint())
         self.app.push_screen(self._editor)
+
+    def _update_editor(self, editor: Editor) -> None:
+        """Close the editor if the line that opened it has been undone."""
+        file = self._controller.prompt.open_file
+        if file and (file.step, file.path) == (editor.file.step, editor.file.path):
+            editor.show_hint(self._latest_hint())
+            return
+        self._editor = None
+        if editor.is_active:
+            editor.dismiss()
 
     def _latest_hint(self) -> str:
         """The editor covers an incident's hints, which often say what to change."""

@@ -107,7 +107,7 @@ class Editor(Screen[None]):
 
     def __init__(self, file: OpenFile, text: str, on_closed: Callable[[str], None]) -> None:
         super().__init__()
-        self._file = file
+        self.file = file
         self._on_closed = on_closed
         self._area = FileArea(text)
         self._hint = Label(id="hint", markup=False)
@@ -119,14 +119,14 @@ class Editor(Screen[None]):
 
     def compose(self) -> ComposeResult:
         """The file's name, its text, and the keys."""
-        yield Label(f"nano  {printable(self._file.path)}", markup=False)
+        yield Label(f"nano  {printable(self.file.path)}", markup=False)
         yield self._area
         yield self._hint
         yield HorizontalGroup(self._status, self._input)
 
     def on_mount(self) -> None:
         """Until the user has read that this is not vi, vi's keys must not change the text."""
-        self._ask(KEYS if self._file.program == "nano" else NOT_VI)
+        self._ask(KEYS if self.file.program == "nano" else NOT_VI)
 
     @property
     def text(self) -> str:
@@ -213,8 +213,8 @@ class Editor(Screen[None]):
 
     def _execute(self, command: str) -> None:
         """Run a vi command."""
-        is_changed = self.text != Document(self._file.text).text  # which unifies line breaks
-        change = self._file.command(self.text) if is_changed else ""
+        is_changed = self.text != Document(self.file.text).text  # which unifies line breaks
+        change = self.file.command(self.text) if is_changed else ""
         self._ask(KEYS)
         if command in ("wq", "wq!", "x", "w"):
             self.close(change)

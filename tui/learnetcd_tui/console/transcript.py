@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from rich.cells import chop_cells
 from rich.text import Text
+from textual.content import Content
 from textual.widgets import Static
 
 from learnetcd.prompt import PromptLine
 from learnetcd.prompt.shell.shell import PS1
 from learnetcd.prompt.tables import fit_tables
 from learnetcd.text import printable, shorten
-from learnetcd_tui.canvas import wrap
 from learnetcd_tui.theme import span_style
 
 STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}
@@ -20,9 +19,7 @@ MAX_ROWS_PER_LINE = 50
 
 
 class Transcript(Static):
-    """Its lines break at the edge, as in a terminal."""
-
-    DEFAULT_CSS = "Transcript { text-wrap: nowrap; text-overflow: fold; }"
+    """Textual wraps its lines, so a long one is copied whole."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -39,14 +36,13 @@ class Transcript(Static):
         fitted = fit_tables(lines, width)
         texts = [format_line(line, width, light=light) for line in fitted]
         self.update(Text("\n").join(texts))
-        self.latest_rows = count_rows(texts[latest_command(fitted) :], width)
+        latest = Content("\n".join(text.plain for text in texts[latest_command(fitted) :]))
+        self.latest_rows = latest.get_height({}, width)
 
 
 def format_line(line: PromptLine, width: int, *, light: bool) -> Text:
-    """Hints break between words. Output stays one line, so that it can be copied whole."""
+    """Color a line by its kind, and the name of its terminal like a key."""
     style = span_style(STYLES[line.kind], light)
-    if line.kind == "hint":
-        return Text("\n".join(wrap(printable(line.text), width)), style)
     text = Text(printable(shorten(line.ps1 + line.text, MAX_ROWS_PER_LINE * width)), style)
     text.stylize(span_style("key", light), 0, len(line.label))
     return text
@@ -55,9 +51,3 @@ def format_line(line: PromptLine, width: int, *, light: bool) -> Text:
 def latest_command(lines: Sequence[PromptLine]) -> int:
     """Return the index of the latest command, or 0 if there is none."""
     return max((index for index, line in enumerate(lines) if line.ps1.endswith(PS1)), default=0)
-
-
-def count_rows(texts: Sequence[Text], width: int) -> int:
-    """Count the rows of texts that break at the edge."""
-    lines = [line for text in texts for line in text.plain.split("\n")]
-    return sum(len(chop_cells(line, width)) or 1 for line in lines)
