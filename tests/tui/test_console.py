@@ -59,8 +59,10 @@ def test_control_keys_work_as_in_a_terminal_and_escape_returns_to_the_picture():
         assert "frozen" in app.controller.prompt.lines()[-1].text
         await user.type("ctrl+l")
         assert "watch x" not in user.screen
-        await user.type("put z", "enter", "typed", "enter", "ctrl+d", "get z", "enter")
-        assert "typed" in transcript(app, "output")
+        await user.type("txn -i", "enter", "enter")
+        assert "success>" in user.screen
+        await user.type("ctrl+d")
+        assert transcript(app, "error")[-1] == "Error: EOF"
         await user.type("f1")
         assert "step forward or back" in user.screen
         await user.type("escape", "escape")

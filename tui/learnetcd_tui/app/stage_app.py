@@ -16,7 +16,7 @@ from textual import events
 from textual.binding import Binding
 from textual.message import Message
 from textual.timer import Timer
-from textual.widget import AwaitMount, Widget
+from textual.widget import Widget
 
 from learnetcd import garbage_collection
 from learnetcd.controller.keys import KEYS_BY_NAME
@@ -76,15 +76,14 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """The one screen."""
         return self.main_screen
 
-    async def on_mount(self) -> None:
+    def on_mount(self) -> None:
         """Draw the first frame, once the screen can take a page or a cover."""
-        await self.main_screen.wait_until_composed()
         self._restore_garbage_collection = garbage_collection.tune_for_tui()
         self.call_next(self._draw_first_frame)
 
     async def _draw_first_frame(self) -> None:
         """An optional part needs the widgets between which it opens."""
-        await AwaitMount(self.main_screen, [self.main_screen])
+        await self.main_screen.wait_until_composed()
         self._clock = self.set_interval(1 / FRAMES_PER_SECOND, self._tick, pause=True)
         self.redraw()
 
