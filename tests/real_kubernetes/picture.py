@@ -42,7 +42,7 @@ def picture(session: KubernetesSession) -> str:
         with kubectl.started(*CREATE) as create:
             wait_until(lambda: session.countdown)
             if is_at_the_leader(session):
-                application = Application(Controller(session), stage=True, animates=False)
+                application = Application(Controller(session), animates=False)
                 svg = asyncio.run(animate(application, SCENES, still_frame=2))
                 assert create.communicate(timeout=TIMEOUT_S)[0].strip() == CREATED
                 return svg

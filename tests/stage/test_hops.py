@@ -9,8 +9,9 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.stage import CLIENT, Stage
 from learnetcd_lessons.terminal.pages import played
-from learnetcd_tui.stage.network import draw_network
-from learnetcd_tui.stage.state import StageState, duration_s
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.timing import duration_s
 from tests.stage.claims.frames import check_animations, merged_beats
 from tests.stage.claims.reader import Reader
 
@@ -30,13 +31,14 @@ def check(stage, beats=None):
 
 
 def test_the_terminal_shows_a_candidate_while_its_requests_fly():
-    view = one_beat("time out S1\nrun until leader").view()
+    still = Player(one_beat("time out S1\nrun until leader")).state()
     seen = []
     for part in range(41):
-        state = StageState(view, elapsed_s=duration_s(view.beat) * part / 40)
+        state = replace(still, elapsed_s=duration_s(still.view.beat) * part / 40)
         winner, voter, _ = state.frame.members
-        is_asking = any("vote?" in line.text for line in draw_network(state, 60, 20))
-        assert winner.role == "candidate" or not is_asking
+        text = "".join(line.text for line in draw_picture(state, 80, 30))
+        assert winner.role != "follower" or "vote?" not in text
+        assert (winner.role == "leader") == ("elected " in text.partition(" log ")[0])
         seen.append((winner.role, winner.term, voter.term))
     assert [state for state, _ in groupby(seen)] == [
         ("follower", 0, 0),

@@ -13,12 +13,14 @@ from html import escape
 
 from rich.color import Color
 from rich.segment import Segment
-from screen_helpers import CHARACTERS, NAMED_KEYS
 from textual.strip import Strip
 
 from learnetcd_tui.app import Application
+from tests.tui.terminal_user import User
 
-SIZE = (88, 26)
+KEY_NAMES = {"→": "right", "↵": "enter"}
+
+SIZE = (88, 28)
 """Columns and rows: a page shows the SVG about 800 pixels wide, and the words can still be read."""
 
 CELL_WIDTH, CELL_HEIGHT = 9.6, 19
@@ -55,9 +57,8 @@ async def animate(application: Application, scenes: list[AnimationFrame], still_
     async with application.run_test(size=SIZE) as pilot:
         for number, scene in enumerate(scenes):
             if scene.key:
-                name = NAMED_KEYS.get(scene.key, scene.key)
-                application.handle_key(name, CHARACTERS.get(name, scene.key))
-            await pilot.pause()
+                await User(pilot).type(KEY_NAMES.get(scene.key, scene.key))
+            await User(pilot).wait()
             rows = application.screen._compositor.render_strips()
             elements.append(f'<g transform="translate({number * WIDTH:g})">')
             elements += [line for y, row in enumerate(rows) for line in draw_row(row, y)]

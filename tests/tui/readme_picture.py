@@ -29,6 +29,7 @@ ELECTION = [
     AnimationFrame("→", "The followers acknowledge it.", seconds=3),
     AnimationFrame("→", "Two of three commit it. The third ack is still on its way."),
     AnimationFrame("?", "Ask why, at any time.", seconds=6),
+    AnimationFrame("?", "Ask again for the lines of code that ran.", seconds=6),
 ]
 
 STILL_FRAME = 10
@@ -37,7 +38,7 @@ STILL_FRAME = 10
 
 def first_election() -> str:
     """The whole SVG."""
-    application = Application(Controller(Session(new_cluster())), stage=True, animates=False)
+    application = Application(Controller(Session(new_cluster())), animates=False)
     return asyncio.run(animate(application, ELECTION, STILL_FRAME))
 
 

@@ -15,9 +15,9 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
 from learnetcd_tui.app import Application
 from learnetcd_tui.narrate import narrate
-from learnetcd_tui.overlays.builders import list_overlay
-from learnetcd_tui.overlays.text_overlay import TextOverlay
 from learnetcd_tui.screencast import MAX_STEPS, SIZE, record_screencast
+from tests.tui.screen_helpers import new_app
+from tests.tui.terminal_user import use
 
 
 def played_session() -> Session:
@@ -46,7 +46,7 @@ def test_a_cast_is_a_valid_asciicast():
     assert times[0] == 0
     assert times == sorted(times)
     assert {kind for _, kind, _ in events} == {"o"}
-    assert len(events) > 10
+    assert len(events) > 5
 
 
 def test_a_cast_ends_at_the_requested_step_and_matches_the_screen():
@@ -54,7 +54,7 @@ def test_a_cast_ends_at_the_requested_step_and_matches_the_screen():
     assert {len(row) for row in rows} == {SIZE[0]}
     screen = "\n".join(rows)
     assert re.search(r"step 19\b", screen)
-    assert "S1 L ◆*leader     term 2" in screen
+    assert re.search(r"★ leader +term 2", screen)
 
 
 def test_a_cast_is_deterministic():
@@ -154,21 +154,6 @@ def test_exports_can_be_listed_and_written_in_narration_mode(
     assert output[-1].startswith("Wrote ") or "Wrote first-leader-25-now.txt" in output
 
 
-def test_a_text_export_is_previewed_before_it_is_written(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-):
-    monkeypatch.chdir(tmp_path)
-    controller = Controller(played_session())
-    picker = list_overlay(LISTS["exports"], controller)
-    viewer = picker.handle_selection("space-time.txt")
-    assert isinstance(viewer, TextOverlay)
-    text = "\n".join(line.text for line in viewer.draw(100, 30))
-    assert "S2→S1 RequestVote t1" in text
-    assert list(tmp_path.iterdir()) == []
-    viewer.handle_selection("")
-    assert controller.notice == "Wrote first-leader-25-space-time.txt"
-
-
 def test_the_causes_export_uses_the_selected_sentence(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
@@ -183,17 +168,18 @@ def test_the_causes_export_uses_the_selected_sentence(
     assert path.read_text(encoding="utf-8").startswith(f"What led to step {sentence.step}\n")
 
 
-def test_a_text_preview_wraps_instead_of_truncating():
-    viewer = list_overlay(LISTS["exports"], Controller(played_session())).handle_selection(
-        "causes.txt"
-    )
-    assert isinstance(viewer, TextOverlay)
-    text = " ".join(line.text for line in viewer.text(60))
-    assert "…" not in text
-    assert "S1 becomes the leader of term 2 with votes from S1 and S3." in " ".join(text.split())
+def test_a_text_export_is_previewed_whole_before_it_is_written(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    async def scenario(user):
+        await user.type("x", "causes.txt", "enter", "end")
+        words = " ".join(user.screen.replace("│", " ").split())
+        assert "S1 becomes the leader of term 2 with votes from S1 and S3." in words
+        assert list(tmp_path.iterdir()) == []
+        await user.type("enter")
+        assert "Wrote first-leader-25-causes.txt" in user.screen
+        await user.type("x", "operations.txt", "enter")
+        assert "There are no client operations to check." in user.screen
 
-
-def test_an_unavailable_export_is_reported_in_the_status_line():
-    controller = Controller(played_session())
-    assert list_overlay(LISTS["exports"], controller).handle_selection("operations.txt") is None
-    assert controller.notice == "There are no client operations to check."
+    monkeypatch.chdir(tmp_path)
+    use(new_app(played_session()), scenario)

@@ -9,7 +9,8 @@ from learnetcd.stage.board import Board
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.theme import ASCII
 from tests.sample_boards import LOST_UPDATE, SAMPLES, open_lost_update, texts_on, with_every_text
-from tests.tui.test_stage import click_on, on_stage, press, state_of
+from tests.tui.screen_helpers import SMALL, new_app
+from tests.tui.terminal_user import use
 
 ROOMS = [(78, 16), (118, 31)]
 """The room for the picture at 80x24 and at 120x40."""
@@ -56,20 +57,20 @@ def test_request_is_animated_before_its_value_appears():
     assert [" a,c " in screen for screen in screens] == [False, False, True]
 
 
-def test_tab_shows_raft_at_the_same_step_and_returns(tmp_path: Path):
-    def after(keys: str) -> tuple[str, int]:
-        app = on_stage(open_lost_update(tmp_path).session.full())
-        return press(app, f"right right {keys}"), state_of(app).view.beat.last
+def test_tab_and_the_badge_show_raft_at_the_same_step(tmp_path: Path):
+    async def scenario(user):
+        await user.type("right", "right")
+        store = user.screen
+        step = user.app.state.view.beat.last
+        assert "tab show Raft" in store
+        assert "★ leader" not in store
+        await user.type("tab")
+        assert "tab show the logs" in user.screen
+        assert "★ leader" in user.screen
+        assert user.app.state.view.beat.last == step
+        await user.type("tab", "tab")
+        assert user.screen == store
+        await user.click("★○○")
+        assert "★ leader" in user.screen
 
-    (store, step), (raft, raft_step) = after(""), after("tab")
-    assert "tab show Raft" in store
-    assert "LEADER" not in store
-    assert "tab show the logs" in raft
-    assert "LEADER" in raft
-    assert raft_step == step
-    assert after("tab tab tab") == (store, step)
-
-
-def test_a_click_on_the_badge_shows_raft(tmp_path: Path):
-    app = on_stage(open_lost_update(tmp_path).session.full())
-    assert "LEADER" in press(app, "", then=click_on(app, "★○○"))
+    use(new_app(open_lost_update(tmp_path).session.full()), scenario, SMALL)

@@ -25,7 +25,7 @@ class Browser:
 
     def __init__(self, state: Path, **extra_env: str) -> None:
         self.process = subprocess.Popen(
-            [sys.executable, "-m", "learnetcd", "tui", "--view", "inspect"],
+            [sys.executable, "-m", "learnetcd", "tui"],
             env={**os.environ, **DRIVER, "XDG_STATE_HOME": str(state), **extra_env},
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -58,26 +58,25 @@ def browser(tmp_path: Path) -> Iterator[Browser]:
 
 
 def test_tui_runs_in_a_browser_and_closing_the_page_loses_nothing(browser: Browser, tmp_path: Path):
-    browser.wait_for("Press n")
+    browser.wait_for("Tour")
     browser.send(b"D", b"n")
     browser.wait_for("candidate")
     browser.send(b"M", json.dumps({"type": "quit"}).encode())
     _, stderr = browser.process.communicate(timeout=TIMEOUT_S)
     assert browser.process.returncode == 0
-    (saved,) = (tmp_path / "learnetcd").iterdir()
+    (saved,) = (tmp_path / "learnetcd").glob("recovery-*")
     assert f"The run was saved to {saved}" in stderr.decode()
 
 
-def test_without_color_roles_are_shown_by_letter_symbol_and_word(tmp_path: Path):
+def test_without_color_roles_are_shown_by_their_names(tmp_path: Path):
     browser = Browser(tmp_path, NO_COLOR="1")
     try:
-        browser.wait_for("Press n")
+        browser.wait_for("Tour")
         browser.send(b"D", b"n")
         drawing = browser.wait_for("candidate")
         colours = re.findall(r"[34]8;2;(\d+);(\d+);(\d+)", drawing)
         assert colours
         assert all(len(set(colour)) == 1 for colour in colours), "greys alone"
-        assert "C ◈" in re.sub(r"\x1b\[[\d;]*m", "", drawing)
     finally:
         browser.process.kill()
         browser.process.communicate()

@@ -1,11 +1,11 @@
-"""The way in: what a newcomer is offered, and the words of the field."""
+"""The way in: what a newcomer is offered."""
 
+import random
 from dataclasses import fields
 from pathlib import Path
 from pkgutil import resolve_name
 
 import pytest
-from test_keys import new_app, press_keys
 
 from learnetcd.cli import build_parser
 from learnetcd.controller.controller import Controller
@@ -23,22 +23,103 @@ from learnetcd_tui.options import (
     has_no_session_options,
     open_session,
 )
-from learnetcd_tui.panes import start
+from learnetcd_tui.preferences import Preferences
+from learnetcd_tui.stage import tour
+from tests.tui.screen_helpers import SMALL, new_app
+from tests.tui.terminal_user import screen_after, use
 
 
-def first_run_app() -> Application:
-    """The screen of `learnetcd tui`."""
-    return Application(Controller(Session.open()), lessons=lessons, is_new=True)
+README_KEYS = (
+    *("right right right", "left", "space space", "? ? right", "P enter", "right " * 4, "K"),
+    *("$ get space x enter escape", "I I", "$ put space y space 2 enter escape", "? escape"),
+    *("C enter", "1 right"),  # some that a curious user adds
+)
 
 
-@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
-def test_the_first_screen_offers_five_scenes_the_lessons_and_the_cluster(size: tuple[int, int]):
-    screen = press_keys(first_run_app(), "", size)
-    for name, sentence in start.ROWS.items():
-        assert f"{name} " in screen
-        assert sentence in screen
-    assert "Press n" in screen
-    assert screen.count("fires in") == 3
+async def follow_tour(user):
+    """Press the first key that each hint names, and return the kinds of the beats."""
+    kinds = []
+    while (hint := user.app.state.hint) != tour.FINISHED:
+        assert hint.startswith("Tour"), kinds
+        assert len(kinds) < 40, hint
+        assert hint in " ".join(user.screen.split()) or user.app.state.notice
+        key = hint.lower().partition("press ")[2].split()[0]
+        names = {"→": "right", "→.": "right", "p,": "p enter", "shift-k": "K", "↑": "up enter"}
+        await user.type(*names.get(key, key.upper()).split())
+        kinds.append(user.app.state.view.beat.kind)
+    return kinds
+
+
+def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tmp_path: Path):
+    def first_run():
+        return new_app(is_new=True, preferences=Preferences(tmp_path / "tui.json"))
+
+    async def scenario(user):
+        kinds = await follow_tour(user)
+        await user.type("right")
+        return [kind for kind in kinds if kind in ("elected", "commit", "crash", "restart")]
+
+    milestones = use(first_run(), scenario, SMALL)
+    assert milestones == ["elected", "commit", "commit", "crash", "elected", "commit", "restart"]
+    assert "Tour" not in screen_after(first_run())
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_the_tour_survives_the_readmes_keys_in_any_order(seed: int):
+    groups = README_KEYS[:9] if seed == 0 else random.Random(seed).sample(README_KEYS, 7)
+
+    async def scenario(user):
+        for group in groups:
+            if user.app.state.hint == tour.FINISHED:
+                return
+            await user.type(*group.split())
+            assert user.app.player.hints.is_touring, groups
+        await follow_tour(user)
+
+    use(new_app(is_new=True), scenario, SMALL)
+
+
+def test_escape_skips_the_tour_and_s_offers_it_again():
+    async def scenario(user):
+        await user.type("escape")
+        assert tour.SKIPPED in user.screen
+        await user.type("right")
+        assert "Tour" not in user.screen
+        await user.type("s", "tour", "enter")
+        assert "Tour 1/4" in user.screen
+
+    use(new_app(is_new=True), scenario, SMALL)
+
+
+@pytest.mark.parametrize("content", ["", "[1]", "3", '{"has_seen_tour": "x"}', "\xff{"])
+def test_corrupt_preferences_are_ignored(content: str, tmp_path: Path):
+    (tmp_path / "tui.json").write_text(content, encoding="latin-1")
+    assert not Preferences(tmp_path / "tui.json").get("has_seen_tour")
+
+
+def test_the_pane_is_not_remembered_between_launches(tmp_path: Path):
+    path = tmp_path / "tui.json"
+    path.write_text('{"inspect": true, "has_seen_tour": true}')  # as 0.5.0 left it
+    screen_after(new_app(preferences=Preferences(path)), "I", "q")
+    screen = screen_after(new_app(preferences=Preferences(path)), "right")
+    assert "times out" in screen
+    assert "Why" not in screen
+
+
+def test_s_lists_a_few_scenes_and_searches_all():
+    async def scenario(user):
+        await user.type("s")
+        for text in (*START_HERE, "v3-lock-lost", "tour"):
+            assert text in user.screen
+        assert "one-way-cut" not in user.screen
+        await user.type("down", "enter")
+        assert "When is a write safe?" in user.screen
+        await user.type("s", "onewaycut", "enter")
+        assert user.app.controller.session.view().scene == "one-way-cut"
+        await user.type("s", "own cluster", "enter")
+        assert user.app.controller.session.view().scene == ""
+
+    use(new_app(), scenario)
 
 
 def test_the_first_scenes_exist():
@@ -54,44 +135,16 @@ def test_each_difference_between_the_profiles_leads_to_its_scene():
     assert set(DIFFERENCES) == settings
     assert {difference.scene for difference in DIFFERENCES.values()} <= set(scene_names())
     app = new_app()
-    press_keys(app, 'F "pre-vote" enter')
+    screen_after(app, "F", "pre-vote", "enter")
     assert app.controller.session.view().scene == "pre-vote"
-    assert "to step through it" in app.controller.notice
-
-
-def test_keys_act_on_the_cluster_from_the_first_screen_on():
-    assert "L ◆" in press_keys(first_run_app(), "n n n")
-    assert "▸NEXT" in press_keys(first_run_app(), "n")
-
-
-def test_enter_opens_a_starter_scene_and_s_offers_the_next_one():
-    app = first_run_app()
-    screen = press_keys(app, "down enter")
-    assert "to step through it" in screen.replace("\n", "")
-    assert app.controller.session.view().scene == "one-write"
-    assert "▸ split" in press_keys(first_run_app(), "down enter n s")
 
 
 def test_a_lesson_opens_beside_its_cluster():
-    app = first_run_app()
-    screen = press_keys(app, "up " + "down " * 5 + 'enter "election" enter')
-    assert "▸LESSON" in screen
-    assert "3 Leader election" in screen
+    app = new_app(lessons=lessons)
+    screen = screen_after(app, "s", "lessons", "enter", "election", "enter")
+    assert "Leader election" in screen
+    assert "follower" in screen
     assert next(branch.name for branch in app.controller.session.branches()) == "main"
-
-
-def test_the_users_own_cluster_is_the_last_option():
-    app = first_run_app()
-    screen = press_keys(app, "down enter n s " + "down " * 9 + "enter")
-    assert app.controller.session.view().scene == ""
-    assert "▸NEXT" in screen
-
-
-def test_f1_names_the_lessons():
-    screen = " ".join(
-        press_keys(first_run_app(), "f1 enter", size=(120, 60)).replace("│", " ").split()
-    )
-    assert all(f"{lesson.number} {lesson.title}" in screen for lesson in lessons())
 
 
 def test_the_command_line_knows_where_the_lessons_are():
@@ -99,45 +152,6 @@ def test_the_command_line_knows_where_the_lessons_are():
     assert has_no_session_options(args)
     assert next(lesson.title for lesson in resolve_name(args.lessons)()) == "A first cluster"
     assert not has_no_session_options(build_parser().parse_args(["tui", "--scene", "split"]))
-
-
-# --- the glossary --------------------------------------------------------------------------------
-
-
-def test_a_glossary_term_points_to_where_it_is_on_screen():
-    screen = press_keys(new_app(), 'n n n g "match" space "i"')
-    assert "The highest index that the leader knows" in screen
-    assert "Here: S2, match→next" in screen
-    app = new_app()
-    press_keys(app, "n n n g")
-    assert "visible now" in press_keys(new_app(), "n n n g")
-    assert "▸IN-FLIGHT" in press_keys(new_app(), 'N N g "append" enter')
-    app = new_app()
-    press_keys(app, 'n n n g "match" space "i" enter')
-    assert app.controller.member == 2
-
-
-def test_the_glossary_lists_all_terms_whatever_is_on_the_screen():
-    assert f"Glossary ({len(GLOSSARY)})" in press_keys(new_app(), "g")
-    assert "A copy of the whole store" in press_keys(new_app(), 'g "snapshot" enter g "snapshot"')
-
-
-# --- the space-time picture ----------------------------------------------------------------------
-
-
-def test_the_space_time_pane_updates_with_the_run():
-    assert "No messages yet." in press_keys(new_app(), "p")
-    screen = press_keys(new_app(), "n p")
-    assert "sends RequestVote to S1, S3" in screen
-    assert "▸SPACE" in press_keys(new_app(), "n p n")
-    assert "L: t1" not in screen
-    assert "S2: L t1" in press_keys(new_app(), "n p n n")
-
-
-def test_the_code_pane_shows_the_paper_citation():
-    screen = press_keys(new_app(), "N N j o")
-    assert ".py:" in screen
-    assert "Raft §5" in screen.split("CODE")[1].split("\n")[1]
 
 
 def test_a_large_recording_is_announced_before_it_is_read(

@@ -2,11 +2,11 @@
 
 from pathlib import Path
 
-from test_keys import new_app, press_keys
-
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
+from tests.tui.screen_helpers import new_app
+from tests.tui.terminal_user import use
 
 
 def branches(app: Application) -> list[str]:
@@ -15,26 +15,28 @@ def branches(app: Application) -> list[str]:
 
 
 def test_switching_scenes_keeps_the_run_as_a_branch_and_can_be_undone():
-    app = new_app()
-    press_keys(app, 'n n S "cut-l" enter')
-    assert app.controller.session.view().scene == "cut-leader"
-    assert branches(app) == ["main", "cut-leader"]
-    app = new_app()
-    press_keys(app, 'n n S "cut-l" enter z')
-    assert app.controller.session.view().scene == ""
-    assert app.controller.session.view().step > 0
-    app = new_app()
-    press_keys(app, 'n n S "cut-l" enter B "main" enter enter')
-    assert app.controller.session.view().scene == ""
+    async def scenario(user):
+        view = user.app.controller.session.view
+        await user.type("nnS", "cut-l", "enter")
+        assert view().scene == "cut-leader"
+        assert branches(user.app) == ["main", "cut-leader"]
+        await user.type("z")
+        assert view().scene == ""
+        assert view().step > 0
+        await user.type("y", "B", "main", "enter", "enter")
+        assert view().scene == ""
+
+    use(new_app(), scenario)
 
 
 def test_a_script_plays_on_its_own_branch():
-    app = Application(Controller(Session.open("one-write", api="scene")))
-    press_keys(app, "n K r")
-    assert branches(app) == ["main", "one-write"]
-    app = Application(Controller(Session.open("one-write", api="scene")))
-    press_keys(app, "n 1 K r z")
-    assert not app.controller.session.view().members[0].alive
+    async def scenario(user):
+        await user.type("n1Kr")
+        assert branches(user.app) == ["main", "one-write"]
+        await user.type("z")
+        assert not user.app.controller.session.view().members[0].alive
+
+    use(new_app(Session.open("one-write", api="scene")), scenario)
 
 
 def test_a_recording_opens_on_its_own_branch(tmp_path: Path):
@@ -49,9 +51,10 @@ def test_a_recording_opens_on_its_own_branch(tmp_path: Path):
 
 
 def test_the_selection_stays_valid_on_a_branch_with_fewer_members():
-    app = Application(Controller(Session.open(members=5)))
-    screen = press_keys(app, '5 S "cut-l" enter')
-    assert "▶S1" in screen
-    app = Application(Controller(Session.open(members=5)))
-    screen = press_keys(app, 'S "cut-l" enter z 5 y K', size=(120, 40))
-    assert "▶S1" in screen
+    async def scenario(user):
+        await user.type("5S", "cut-l", "enter")
+        assert "K crash S1" in user.screen
+        await user.type("z5yK")
+        assert "S1 crashes" in user.screen
+
+    use(new_app(Session.open(members=5)), scenario)

@@ -4,7 +4,6 @@ from pathlib import Path
 from string import ascii_uppercase
 
 import pytest
-from screen_helpers import play
 
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
@@ -13,10 +12,11 @@ from learnetcd_lectures.presenter import Presenter
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app import Application
-from learnetcd_tui.stage.state import duration_s
+from learnetcd_tui.stage.timing import duration_s
 from tests.lectures.helpers import start_presentation
 from tests.shipped import drawn_runs
 from tests.tiers import IS_LONG
+from tests.tui.terminal_user import use
 
 SMALL, LARGE = (80, 24), (120, 40)
 CHAPTERS = [chapter.number for chapter in chapters()] if IS_LONG else [10]
@@ -25,39 +25,37 @@ LECTURES = lecture_names() if IS_LONG else ["election"]
 
 def press(app: Application, key: str) -> None:
     """Press a key, and draw the start, the middle and the end of its animation."""
-    app.handle_key(key, key if len(key) == 1 else None)
-    assert not app.pane_screen.needs_redraw, "nothing was drawn"
+    app.action_press(key)
     assert not app.controller.was_rejected, app.controller.notice
-    assert app.ui.picture is not None
-    if (stage := app.ui.picture.stage) and stage.elapsed_s is not None:
+    if app.state.elapsed_s is not None:
         for part in (0.5, 0.51):
-            app.ui.player.tick(part * duration_s(stage.view.beat))
-            app.pane_screen.animate_stage()
+            app.player.tick(part * duration_s(app.state.view.beat))
+            app.main_screen.show_picture(app.player.animated_state(app.state))
 
 
 def play_to_the_end(app: Application) -> None:
-    """Step through the recorded beats, and look at the result in Inspect too."""
-    view = app.ui.player.stage.view()
+    """Step through the recorded beats, and look at the reason and the code of the last one."""
+    view = app.player.stage.view()
     while not view.at_end:
         press(app, "right")
         assert app.controller.notice == ""
-        last, view = view.beat.last, app.ui.player.stage.view()
+        last, view = view.beat.last, app.player.stage.view()
         assert view.beat.last > last
-    press(app, "I")
-    press(app, "I")
+    for _ in range(3):
+        press(app, "question_mark")
 
 
 def test_runs_with_every_picture_and_element_play_to_their_ends():
-    app = Application(Controller(Session.open()), stage=True)
+    app = Application(Controller(Session.open()))
 
     async def watch(_: object) -> None:
         for name, session in drawn_runs():
             print(name)
             app.controller.switch_run(session)
-            app.draw()
+            app.redraw()
             play_to_the_end(app)
 
-    play(app, size=SMALL, then=watch)
+    use(app, watch, SMALL)
 
 
 @pytest.mark.parametrize("number", CHAPTERS)
@@ -65,40 +63,39 @@ def test_every_page_of_a_chapter_and_every_answer_plays_to_its_end(number: int):
     chapter = chapter_by_number(number)
     guide = pages.guide(chapter, None)
     opening = pages.played(chapter.scene(chapter.referenced_scenes()[0]))
-    app = Application(Controller(opening), guide=guide, stage=True, animates=False)
+    app = Application(Controller(opening), guide=guide, animates=False)
 
-    def answer() -> None:
+    async def answer(user) -> None:
         """Each option of a quiz may open a run. All options of a prediction open the same one."""
         is_prediction = guide.page.open_session is not None
         for letter in "A" if is_prediction else ascii_uppercase:
             if f"\n  {letter}  " in guide.page.text:
-                for key in ("a", letter, "enter"):
-                    press(app, key)
+                await user.type("a", letter, "enter")
                 assert guide.verdict
                 play_to_the_end(app)
 
-    async def read(_: object) -> None:
+    async def read(user) -> None:
         play_to_the_end(app)
         for index, page in enumerate(guide.pages):
             print(page.title)
             for _ in range(len(page.text)):  # a long page scrolls before it turns
                 if guide.position == index:
                     break
-                press(app, "pagedown")
+                await user.type("pagedown")
             assert guide.position == index
             if page.check_answer:
-                answer()
+                await answer(user)
             elif page.open_session:
                 play_to_the_end(app)
 
-    play(app, size=LARGE, then=read)
+    use(app, read, LARGE)
 
 
 @pytest.mark.parametrize("name", [*LECTURES, *map(str, CHAPTERS)])
 def test_a_lecture_plays_to_its_end(name: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     presentation = start_presentation(name)
-    app = Presenter(presentation, stage=True, animates=name in lecture_names())
+    app = Presenter(presentation, animates=name in lecture_names())
 
     async def present(_: object) -> None:
         for index in range(1, len(presentation.parts)):
@@ -106,4 +103,4 @@ def test_a_lecture_plays_to_its_end(name: str, monkeypatch: pytest.MonkeyPatch, 
             assert (presentation.position, presentation.is_on_script) == (index, True)
         assert presentation.record.is_over
 
-    play(app, size=LARGE if name in lecture_names() else SMALL, then=present)
+    use(app, present, LARGE if name in lecture_names() else SMALL)

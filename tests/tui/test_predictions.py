@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import pytest
-from test_keys import new_app, press_keys
 from test_narrate import narration_output
 
 from learnetcd.controller.controller import Controller
@@ -11,41 +10,62 @@ from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.prompts import render_prediction
 from learnetcd_tui.app import Application
-from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.saved_score import SavedScore
+from learnetcd_tui.stage.caption import draw_caption
+from learnetcd_tui.stage.session_player import SessionPlayer
+from tests.tui.screen_helpers import new_app, scene_app
+from tests.tui.terminal_user import screen_after, use
+
+
+def answered(letter, score=None):
+    controller = Controller(Session.open(), score)
+    controller.do("predict")
+    controller.do("predict", letter)
+    return controller
 
 
 def test_a_letter_answers_a_prediction_and_the_run_grades_it():
-    screen = press_keys(new_app(), "A")
-    assert "next leader?" in screen
-    assert "B  S2" in screen
-    screen = press_keys(new_app(), "A b")
-    assert "Correct: S2" in screen
-    assert "1 of 1 correct" in screen
-    screen = press_keys(new_app(), "A C")
-    assert "Incorrect: S2." in screen
-    assert "0 of 1 correct" in screen
+    async def scenario(user):
+        await user.type("A")
+        assert "next leader?" in user.screen
+        assert "B S2" in user.screen
+        await user.type("b")
+        assert "Correct: S2" in user.screen
+        assert "1 of 1 correct" in user.screen
+        await user.type("nP", "x=1", "enter")
+        assert "sent put x=1 to S2. What will it get?" in user.screen
+        await user.type("escape")
+        assert "What will it get?" not in user.screen
+        await user.type("A")
+        assert "Prediction questions are off." in user.screen
+
+    use(new_app(), scenario)
 
 
-def test_a_pending_request_triggers_a_prediction():
-    screen = press_keys(new_app(), 'A b n P "x=1" enter')
-    assert "c1 sent put x=1 to S1. What will it get?" in screen
+def test_an_option_can_be_clicked():
+    async def scenario(user):
+        await user.type("A")
+        await user.click("C S3")
+        assert "Incorrect: S2." in user.screen
+        assert "0 of 1 correct" in user.screen
+
+    use(new_app(), scenario)
 
 
-def test_a_question_is_skipped_by_escape_or_by_stepping_and_is_asked_once():
+def test_a_question_is_skipped_by_stepping():
     app = new_app()
-    assert "next leader?" not in press_keys(app, "A escape")
-    assert app.controller.asked_questions
-    app = new_app()
-    press_keys(app, "A N N")
+    screen_after(app, "ANN")
     assert app.controller.session.view().step > 0
     assert app.controller.card is None
+    assert app.controller.asked_questions
 
 
-def test_prediction_key_toggles_the_questions_off():
-    app = new_app()
-    assert "Prediction questions are off." in press_keys(app, "A b A")
-    assert not app.controller.predictions_enabled
+def test_a_question_shows_the_cluster_and_hides_the_future():
+    screen = screen_after(scene_app("split"), "right", "A")
+    assert "next leader?" in screen
+    assert screen.count("candidate") == 3
+    assert "S3 leads" not in screen
+    assert "split" not in screen
 
 
 def test_predictions_work_in_narration_mode_and_in_a_notebook():
@@ -62,13 +82,11 @@ def test_predictions_work_in_narration_mode_and_in_a_notebook():
 
 def test_the_score_persists_across_runs(tmp_path: Path):
     file = tmp_path / "new" / "score.json"
-    first = Application(Controller(Session.open(), SavedScore(file)))
-    assert "0 of 0 correct" in press_keys(first, "A")
-    press_keys(Application(Controller(Session.open(), SavedScore(file))), "A b")
-    press_keys(Application(Controller(Session.open(), SavedScore(file))), "A c")
-    again = Application(Controller(Session.open(), SavedScore(file)))
-    assert "1 of 2 correct" in press_keys(again, "A")
-    first.controller.score.record(True)  # a screen that was open all the time
+    first = Controller(Session.open(), SavedScore(file))
+    assert f"{first.score}" == "0 of 0 correct"
+    answered("b", SavedScore(file))
+    assert answered("c", SavedScore(file)).card.score == "1 of 2 correct"
+    first.score.record(True)  # a screen that was open all the time
     assert f"{SavedScore(file)}" == "2 of 3 correct"
 
 
@@ -81,57 +99,47 @@ def test_a_corrupt_score_file_is_reset(tmp_path: Path, text: str):
 
 
 def test_an_expression_is_watched_and_waited_for():
-    screen = press_keys(new_app(), 'E "S1.term" space "==" space "1" enter')
-    assert "S1.term == 1 = False" in screen
-    screen = press_keys(new_app(), 'E "S1.term" space "==" space "1" enter u enter')
-    assert "S1.term == 1: true at" in screen
-    screen = press_keys(new_app(), 'E "S1.term" space "==" space "1" enter u enter E enter')
-    assert "S1.term == 1 =" not in screen
-    assert "not a Python expression" in press_keys(
-        new_app(), 'E "S1.term" space "=" enter'
-    ).replace("\n", "")
+    async def scenario(user):
+        await user.type("E", "S1.term == 1", "enter")
+        assert "S1.term == 1 = False" in user.screen
+        await user.type("u", "enter")
+        assert "S1.term == 1: true at" in user.screen
+        await user.type("E", "enter")
+        assert "S1.term == 1 =" not in user.screen
+        await user.type("E", "S1.term =", "enter")
+        assert "not a Python expression" in user.screen
+
+    use(new_app(), scenario)
 
 
 def test_a_scene_can_set_the_watch_expression(tmp_path: Path):
     scene = tmp_path / "kill.txt"
     scene.write_text("claim: One may die.\nwatch: can_commit\n")
     session = Session.open(str(scene))
-    assert "can_commit = False" in press_keys(Application(Controller(session)), "")
+    assert "can_commit = False" in screen_after(new_app(session))
     session.act("elect S1")
-    assert "can_commit = True" in press_keys(Application(Controller(session)), "")
+    assert "can_commit = True" in screen_after(new_app(session))
     cluster = Cluster(session=session)
     assert "can_commit = True" in cluster.shown["panes"][0]["body"]
     cluster.close()
 
 
 def test_timers_are_aligned_for_a_split_vote_and_spread_against_it():
-    assert "so the vote splits" in press_keys(new_app(), "V", size=(120, 40))
-    app = new_app()
-    press_keys(app, "W n")
-    timers = [member.role for member in app.controller.session.view().members]
-    assert timers.count("candidate") == 1
-    app = new_app()
-    press_keys(app, "V n")
-    assert [member.role for member in app.controller.session.view().members] == ["candidate"] * 3
+    for key, candidates in (("V", 3), ("W", 1)):
+        assert screen_after(new_app(), key, "n").count("candidate  ") == candidates
 
 
 def test_n_suggests_an_action_when_nothing_changes():
-    screen = press_keys(new_app(), "n " * 12, size=(120, 40))
+    screen = " ".join(screen_after(new_app(), "n" * 12).split())
     assert "only sends heartbeats" in screen
-    assert "Try a write" in screen.replace("\n", " ")
+    assert "Try a write" in screen
 
 
-@pytest.mark.parametrize("pane", ["quiz", "stage"])
-@pytest.mark.parametrize(("letter", "style"), [("b", "good"), ("c", "wall")])
-def test_only_a_wrong_answer_has_the_color_of_a_fault(pane: str, letter: str, style: str):
-    app = Application(new_app().controller, stage=pane == "stage", animates=False)
-    press_keys(app, f"A {letter}")
-    spans = [span for line in CONTENTS[pane].draw(app.ui.picture, 80, 24) for span in line.spans]
+@pytest.mark.parametrize(
+    ("letter", "style", "css_class"), [("b", "good", "commit"), ("c", "wall", "fault")]
+)
+def test_only_a_wrong_answer_has_the_color_of_a_fault(letter: str, style: str, css_class: str):
+    controller = answered(letter)
+    spans = [span for line in draw_caption(SessionPlayer(controller).state()) for span in line.spans]
     assert [span.style for span in spans if "correct: s2" in span.text.lower()] == [style]
-
-
-@pytest.mark.parametrize(("letter", "css_class"), [("b", "commit"), ("c", "fault")])
-def test_the_widget_colors_an_answer_as_the_tui_does(letter: str, css_class: str):
-    app = new_app()
-    press_keys(app, f"A {letter}")
-    assert f'class="{css_class}"' in str(render_prediction(app.controller.card))
+    assert f'class="{css_class}"' in str(render_prediction(controller.card))

@@ -1,83 +1,62 @@
-"""What is done for a key, counted; how long it takes, `learnetcd bench` says."""
+"""The work that the screen does, counted. `learnetcd bench` says how long it takes."""
 
-import asyncio
 import gc
 
-from sample_views import cut_leader_picture
-from screen_helpers import still_app
-
 from learnetcd.controller.keys import KEYS
-from learnetcd.garbage_collection import TUI_THRESHOLD, collect_and_freeze
+from learnetcd.garbage_collection import TUI_THRESHOLD
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
+from learnetcd_tui.stage.diagram import drawing
+from tests.tui.screen_helpers import ELECTION, new_app
+from tests.tui.terminal_user import use
+from tests.waiting import eventually
 
 
-def test_only_changed_lines_are_redrawn():
-    async def press() -> list[str]:
-        app = still_app(cut_leader_picture())
-        async with app.run_test(size=(120, 40)) as pilot:
-            await pilot.pause()
-            before = {pane.content.name: list(pane.lines) for pane in app.pane_screen.panes}
-            app.handle_key("down", None)
-            return [
-                f"{pane.content.name} {row}"
-                for pane in app.pane_screen.panes
-                for row, line in enumerate(pane.lines)
-                if line != before[pane.content.name][row]
-            ]
+def test_finished_rows_are_not_drawn_again():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter")
+        before = list(user.app.main_screen.picture.lines)
+        misses = drawing._draw_row.cache_info().misses
+        await user.type("up")
+        after = user.app.main_screen.picture.lines
+        assert sum(old != new for old, new in zip(before, after, strict=True)) == 1
+        assert drawing._draw_row.cache_info().misses <= misses + 1
 
-    assert asyncio.run(press()) == ["next 1", "next 2"]
+    use(new_app(), scenario)
+
+
+def test_no_timer_runs_on_an_idle_screen():
+    def running_timers(app):
+        nodes = [app, *app.screen.walk_children(with_self=True)]
+        timers = [timer for node in nodes for timer in node._timers]
+        return [timer for timer in timers if timer._active.is_set() and not timer._task.done()]
+
+    async def scenario(user):
+        await user.type("right")
+        assert running_timers(user.app)
+        await user.type("?", "$")
+        await eventually(lambda: not running_timers(user.app))
+
+    use(new_app(animates=True), scenario)
+
+
+def test_the_garbage_collector_is_tuned_only_while_the_tui_runs():
+    async def scenario(user):
+        assert gc.get_threshold()[0] == TUI_THRESHOLD
+        await eventually(gc.get_freeze_count)
+
+    before = gc.get_threshold()
+    gc.unfreeze()
+    try:
+        use(new_app(), scenario)
+    finally:
+        gc.unfreeze()
+    assert gc.get_threshold() == before
 
 
 def test_every_key_but_quit_is_measured():
     measured = {key_event(label).key for label in SCRIPT.split()}
     missed = {key.action for key in KEYS if not measured & set(key.keys.split(","))}
     assert missed == {"quit", "choose_member"}  # members 3 to 7
-
-
-def test_covered_panes_are_not_redrawn():
-    async def press() -> bool:
-        app = still_app(cut_leader_picture())
-        async with app.run_test(size=(120, 40)) as pilot:
-            await pilot.pause()
-            app.handle_key("f1", None)
-            before = {pane.content.name: pane.lines for pane in app.pane_screen.panes}
-            app.handle_key("down", None)
-            return all(
-                pane.lines is before[pane.content.name]
-                for pane in app.pane_screen.panes
-                if pane.content.name != "over"
-            )
-
-    assert asyncio.run(press())
-
-
-def test_long_lived_objects_are_frozen_for_the_garbage_collector():
-    async def freeze_counts() -> tuple[int, int]:
-        app = still_app(cut_leader_picture())
-        async with app.run_test(size=(120, 40)) as pilot:
-            await pilot.pause()
-            before = gc.get_freeze_count()
-            app.kept_forever = [[number] for number in range(1000)]
-            collect_and_freeze()
-            return before, gc.get_freeze_count()
-
-    try:
-        before, after = asyncio.run(freeze_counts())
-    finally:
-        gc.unfreeze()
-    assert before > 0
-    assert after >= before + 1000
-
-
-def test_the_garbage_collector_is_less_eager_only_while_the_tui_runs():
-    async def threshold_while_running() -> int:
-        async with still_app(cut_leader_picture()).run_test(size=(120, 40)) as pilot:
-            await pilot.pause()
-            return gc.get_threshold()[0]
-
-    before = gc.get_threshold()
-    assert asyncio.run(threshold_while_running()) == TUI_THRESHOLD
-    assert gc.get_threshold() == before
 
 
 def test_the_first_frame_of_the_real_command_is_measured():

@@ -1,6 +1,5 @@
 """A real process in a real terminal: keys through tmux, and what is left after a signal."""
 
-import asyncio
 import os
 import pty
 import select
@@ -19,10 +18,10 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui import app
 from learnetcd_tui.recovery import save_recovery_file
-from tests.tui.screen_helpers import screen_text
-from tests.waiting import TIMEOUT_S, wait_until
+from tests.tui.terminal_user import use
+from tests.waiting import TIMEOUT_S, eventually, wait_until
 
-COMMAND = [sys.executable, "-m", "learnetcd", "tui", "--view", "inspect"]
+COMMAND = [sys.executable, "-m", "learnetcd", "tui"]
 
 
 # --- tmux ----------------------------------------------------------------------------------------
@@ -90,7 +89,7 @@ class Tmux:
 @pytest.fixture
 def terminal(tmp_path: Path) -> Iterator[Tmux]:
     """80x24, as over a slow line; it fails where there is no tmux."""
-    tmux = Tmux(tmp_path / "socket", 80, 24)
+    tmux = Tmux(tmp_path / "socket", 80, 24, XDG_STATE_HOME=str(tmp_path))
     yield tmux
     tmux.kill()
 
@@ -102,11 +101,11 @@ def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
     )
     try:
         terminal.press(wrapper.format(" ".join(COMMAND)), "Enter")
-        terminal.wait_for("F1 all keys")
+        terminal.wait_for("q quit")
         terminal.press("C-z")
-        assert "F1 all keys" not in terminal.wait_for("Stopped")
+        assert "q quit" not in terminal.wait_for("Stopped")
         terminal.press("fg", "Enter")
-        terminal.wait_for("F1 all keys")
+        terminal.wait_for("q quit")
         terminal.press("т")
         terminal.wait_for("'т' does nothing here")
     finally:
@@ -125,26 +124,24 @@ def test_a_dumb_terminal_suggests_narrate(tmp_path: Path):
 def test_the_c_locale_gets_ascii(tmp_path: Path):
     terminal = Tmux(tmp_path / "socket", 80, 24, shell_command=" ".join(["LC_ALL=C", *COMMAND]))
     try:
-        assert terminal.wait_for("F1 all keys").isascii()
+        assert terminal.wait_for("q quit").isascii()
     finally:
         terminal.kill()
 
 
 def test_a_typical_session_works_in_a_real_terminal(terminal: Tmux):
-    terminal.wait_for("Press n")
-    assert terminal.wait_for("fires in", count=3).count("fires in") == 3
-    terminal.press("n", "n", "n")
-    terminal.wait_for("L ◆")
-    terminal.press("C", "1|23", "Enter")
-    terminal.wait_for("cut 1|23")
+    terminal.wait_for("Tour 1/4")
+    terminal.press("Right", "Right", "Right", "P", "y=2", "Enter", "C", "1|23", "Enter")
+    terminal.wait_for("put y=2")
+    terminal.wait_for("partition: S1 | S2 S3")
     terminal.press("F1")
-    terminal.wait_for("deliver one message")
+    terminal.wait_for("partition the network")
     terminal.press("Escape")
-    terminal.wait_for("F1 all keys")
+    terminal.wait_for("q quit")
     terminal.resize(50, 14)
-    terminal.wait_for("learnetcd needs")
+    terminal.wait_for("Enlarge the terminal")
     terminal.resize(120, 40)
-    terminal.wait_for("FLIGHT")
+    terminal.wait_for("★ leader")
     terminal.press("q")
     terminal.wait_for("save this run?")
     terminal.press("Enter")
@@ -213,7 +210,7 @@ class PtyApplication:
 def running_tui(tmp_path: Path) -> Iterator[PtyApplication]:
     """A lecture that has begun and in which one step was made."""
     tui = PtyApplication(tmp_path)
-    tui.wait_for(b"Press n")
+    tui.wait_for(b"no leader yet")
     os.write(tui.master_fd, b"n")
     tui.wait_for(b"candidate")
     yield tui
@@ -252,9 +249,9 @@ def test_a_killed_terminal_leaves_no_process_behind(tmp_path: Path, shell_comman
     tmux = Tmux(
         tmp_path / "socket", 80, 24, shell_command=shell_command, XDG_STATE_HOME=str(tmp_path)
     )
-    tmux.wait_for("Press n")
+    tmux.wait_for("no leader yet")
     tmux.press("n", "n", "Space")
-    tmux.wait_for("RUNNING")
+    tmux.wait_for("space pause")
     process = tmux.pid()
     tmux.kill()
     wait_until(lambda: not is_alive(process))
@@ -344,13 +341,13 @@ def test_recovery_falls_back_to_the_temporary_folder(
 def test_an_internal_error_saves_the_run_and_exits_with_70(tmp_path: Path):
     script = (
         "from learnetcd.session.session import Session\n"
-        "from learnetcd_tui.app.commands import Commands\n"
+        "from learnetcd_tui.app import Application\n"
         "from learnetcd_tui.main import run_on_screen\n"
-        "Commands.do_light = lambda self: 1 / 0\n"
-        "raise SystemExit(run_on_screen(Session.open(), light=False, view='inspect'))\n"
+        "Application.toggle_theme = lambda self: 1 / 0\n"
+        "raise SystemExit(run_on_screen(Session.open(), light=False))\n"
     )
     tui = PtyApplication(tmp_path, [sys.executable, "-c", script])
-    tui.wait_for(b"Press n")
+    tui.wait_for(b"no leader yet")
     os.write(tui.master_fd, b"nt")
     assert tui.wait_for_exit() == 70
     assert b"ZeroDivisionError" in tui.output
@@ -370,23 +367,19 @@ def test_a_blocked_terminal_does_not_block_the_tui(monkeypatch: pytest.MonkeyPat
             os.write(slave_fd, b"x" * 4096)
     os.set_blocking(master_fd, False)
 
-    async def scenario() -> None:
-        application = app.Application(Controller(Session.open()))
-        async with application.run_test(size=(80, 24)) as pilot:
-            monkeypatch.setattr("learnetcd_tui.terminal.TERMINAL", slave_fd)
-            await pilot.press("n")
-            step = application.controller.session.view().step
-            assert step > 0
-            assert "step 0" in screen_text(application)
-            with suppress(BlockingIOError):
-                while os.read(master_fd, 65536):
-                    pass
-            application.on_frame()
-            await pilot.pause()
-            assert f"step {step}" in screen_text(application)
+    async def scenario(user):
+        monkeypatch.setattr("learnetcd_tui.terminal.TERMINAL", slave_fd)
+        await user.type("n")
+        step = user.app.controller.session.view().step
+        assert step > 0
+        assert "step 0" in user.screen
+        with suppress(BlockingIOError):
+            while os.read(master_fd, 65536):
+                pass
+        await eventually(lambda: f"step {step}" in user.screen)
 
     try:
-        asyncio.run(scenario())
+        use(app.Application(Controller(Session.open())), scenario)
     finally:
         os.close(master_fd)
         os.close(slave_fd)

@@ -1,0 +1,247 @@
+"""The sequence diagram, the logs and the meters, drawn without Textual.
+
+`tests/stage/claims/frames.py` compares the rows with a replay of generated runs.
+"""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.session.opening import new_cluster
+from learnetcd.session.session import Session
+from learnetcd.stage import Stage
+from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of, wrap
+from learnetcd_tui.stage.caption import draw_caption
+from learnetcd_tui.stage.diagram.cards import CARD_ROWS
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.timing import duration_s
+from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.theme import ASCII, span_style
+from tests.stage.claims.reader import Reader
+
+ROOM = (80, 19)
+"""The picture's room at 80x24."""
+
+
+def played(*steps, members=0):
+    """A stage after some numbers of beats, and scene commands."""
+    stage = Stage(Session.open(members=members) if members else Session(new_cluster()))
+    for step in steps:
+        if isinstance(step, str):
+            stage.session.act(step)
+        else:
+            for _ in range(step):
+                stage.next()
+    return stage
+
+
+def lines_of(stage, room=ROOM, **changes):
+    return draw_picture(replace(Player(stage).state(), **changes), *room)
+
+
+def rows_of(stage, room=ROOM, **changes):
+    return [line.text for line in lines_of(stage, room, **changes)]
+
+
+def filled(lines):
+    spans = (span for line in lines for span in line.spans)
+    return [span.text.strip() for span in spans if span.style.endswith("-fill")]
+
+
+def positions(rows, *texts):
+    return [max(y for y, row in enumerate(rows) if text in row) for text in texts]
+
+
+def test_a_write_reads_from_top_to_bottom():
+    rows = rows_of(played(7, "put S2 x=1", 2), (100, 30))
+    order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack ─", "✓ commits x=1")
+    order += positions(rows, "sent, not yet delivered", "╌ ack ╌", " log ", "counts copies")
+    assert order == sorted(set(order))
+
+
+def test_the_leader_saves_its_no_op():
+    rows = rows_of(played(3))
+    assert positions(rows, "★ elected") < positions(rows, "saves no-op")
+
+
+def test_only_the_captions_evidence_is_filled():
+    diagram = lines_of(played(7, "put S2 x=1", 2))[CARD_ROWS:]
+    assert filled(diagram)[:2] == ["ack", "✓ commits x=1"]
+    assert not any("no-op" in text for text in filled(diagram))
+
+
+def test_rows_fade_with_their_age():
+    spans = [span for line in lines_of(played(5), (80, 30)) for span in line.spans]
+    styles = {span.text.strip(): span.style for span in spans}
+    assert [styles["times out"], styles["★ elected"]] == ["faint", "past"]
+
+
+def test_a_card_keeps_its_colors_whatever_the_caption_is_about():
+    state = Player(played(7)).state()
+
+    def colors(focus):
+        view = replace(state.view, beat=replace(state.view.beat, focus=focus))
+        cards = draw_picture(replace(state, view=view), *ROOM)[:CARD_ROWS]
+        return [[span_style(span.style, False) for span in line.spans] for line in cards]
+
+    assert colors((1,)) == colors((2,)) == colors(())
+
+
+def test_idle_heartbeats_become_one_row_with_a_count():
+    text = "\n".join(rows_of(played(7, 4), (80, 40)))
+    assert "♥ ×4" in text
+    assert text.count("♥ ack") == 2  # only those of the current beat
+
+
+def test_a_long_wait_counts_the_heartbeats_that_it_leaves_out():
+    stage = played(7, "cut 2|13")
+    beat = stage.next().beat
+    rounds = (beat.after.now_ms - beat.before.now_ms) // 100
+    (count,) = set(re.findall(r"♥ ×(\d+)", "\n".join(rows_of(stage))))
+    assert int(count) in (rounds, rounds + 1)
+
+
+def test_a_wall_stops_messages_and_a_bridge_passes_it():
+    rows = rows_of(played(7, "cut 2|13", 1))
+    walls = [x for x, glyph in enumerate(rows[1]) if glyph == "╏"]
+    assert len(walls) == 2
+    assert "cut off" in rows[CARD_ROWS - 1][walls[0] : walls[1]]
+    passing, doomed = (row for row in rows if "vote?" in row)
+    assert set(passing[walls[0] : walls[1] - 3]) == {"═"}
+    assert doomed.index("✕") == walls[1]
+
+
+@pytest.mark.parametrize("sides", ["12|345", "13|245", "1|23|45"])
+def test_each_wall_is_on_a_link_that_is_cut(sides):
+    stage = played(f"cut {sides}", members=5)
+    spans = [span for line in lines_of(stage) for span in line.spans]
+    walls = {span.target.link for span in spans if "╏" in span.text}
+    assert len(walls) >= sides.count("|")
+    assert walls <= stage.session.history.timeline.world.cuts
+
+
+def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
+    stage = played(7, "cut 1>3")
+    assert any("╌ cut: S1→S3 ╌" in row for row in rows_of(stage))
+    for _ in range(12):
+        stage.next()
+    assert "[cut: S1→S3]" in draw_title(Player(stage).state(), 80)[0].text
+
+
+def test_the_meter_shows_the_responses_that_are_on_their_way():
+    meter = rows_of(played(2))[-1]
+    assert "majority[ ● S2 ◐ S1 ] ◐ S3" in meter
+    assert "needs 1 more; 2 on the way" in meter
+    assert "◐" not in rows_of(played(2, "cut 2|13"))[-1]
+
+
+@pytest.mark.parametrize("members", range(1, 8))
+def test_every_member_and_its_log_is_visible_at_80_by_24(members):
+    rows = rows_of(played("run until leader", "settle", members=members))
+    assert (rows[1].count("leader"), rows[1].count("foll")) == (1, members - 1)
+    assert sum("t1 no-op" in row for row in rows) == members
+
+
+@pytest.mark.parametrize("members", [3, 7])
+def test_every_message_under_way_can_be_selected_and_is_then_visible(members):
+    stage = played(2, members=members)
+    player = Player(stage)
+    messages = stage.view().beat.after.messages
+    seen = set()
+    for _ in messages:
+        player.select_neighbor(-1)
+        lines = draw_picture(player.state(), 80, 10)
+        (span,) = (span for line in lines for span in line.spans if span.style == "focus")
+        seen.add(span.target.name)
+    assert seen == {message.id for message in messages}
+
+
+def test_three_clients_have_lanes_of_their_own():
+    requests = [f"{name}: put S1 {name}=1" for name in ("Ann", "Bob", "Cy")]
+    rows = rows_of(played("elect S1", "settle", *requests, members=7))
+    assert rows[0].split()[:3] == ["Ann", "Bob", "Cy"]
+    assert rows[0].count("S") == 7
+
+
+def test_figure_7_fits():
+    table = "1 1 1 4 4 5 5 6 6 6/1 1 1 4 4 5 5 6 6/1 1 1 4/1 1 1 4 4 5 5 6 6 6 6"
+    table += "/1 1 1 4 4 5 5 6 6 6 7 7/1 1 1 4 4 4 4/1 1 1 2 2 2 3 3 3 3 3"
+    stage = played(f"logs {table}", members=7)
+    stage.show("raft")
+    last_log = next(row for row in rows_of(stage) if row.startswith(" S7 "))
+    assert "".join(re.findall(r"t(\d)", last_log)).endswith("122233333")
+
+
+@pytest.mark.parametrize(
+    ("scene", "label"),
+    [("dead-member-counts", "not started"), ("one-change-at-a-time", "not added")],
+)
+def test_a_member_that_takes_no_part_is_labeled(scene, label):
+    stage = Stage.open(scene, api="scene")
+    stage.seek(3)
+    assert label in rows_of(stage)[1]
+
+
+def test_a_member_that_has_not_started_cannot_be_clicked():
+    stage = Stage.open("grow-from-one", api="scene")
+    stage.seek(2)
+    line = lines_of(stage)[1]
+    assert line.target_at(line.text.index("not started")) is None
+
+
+def test_each_timer_shows_the_time_that_is_left():
+    stage = played()
+    expected = [member.timer_ms / 1000 for member in stage.view().beat.after.members]
+    assert list(map(float, re.findall(r"(\d\.\d)s", rows_of(stage)[2]))) == expected
+
+
+def test_timers_drain_and_then_arrows_grow_while_no_row_moves():
+    stage = played(1)
+    beat = stage.view().beat
+    frames = [rows_of(stage, elapsed_s=duration_s(beat) * part / 10) for part in range(10)]
+    assert len({rows[2] for rows in frames[:5]}) == 5
+    (y,) = positions(rows_of(stage), "vote?")
+    lengths = [rows[y].count("╌") + 5 * rows[y].count("vote?") for rows in frames]
+    assert lengths[4] == 0 < lengths[6] < lengths[9]
+    assert len({tuple(positions(rows, "not yet delivered")) for rows in frames[6:]}) == 1
+
+
+def test_a_selected_message_is_described_below_the_caption():
+    player = Player(played(1))
+    player.select(Target("flight", name="2-1-1-0"))
+    assert draw_caption(player.state())[-1].text.startswith("S2 → S1: RequestVote")
+
+
+def test_wide_and_control_characters_in_a_value_keep_the_rows_aligned():
+    stage = Stage.open("one-write", api="scene")
+    stage.session.full().put(2, "鍵", "値値値値\x1b[31m")
+    for part in range(10):
+        elapsed_s = duration_s(stage.view().beat) * part / 10
+        lines = lines_of(stage, (61, 12), elapsed_s=elapsed_s)
+        assert {line.width for line in lines[:CARD_ROWS]} == {61}
+        assert not any("\x1b" in line.text for line in lines)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_any_generated_run_is_drawn_within_its_room_and_in_ascii(seed):
+    reader = Reader(seed)
+    for _ in reader.play():
+        state = Player(reader.stage).state()
+        if state.view.beat.board:
+            continue
+        for width, height in (60, 5), ROOM:
+            halfway = replace(state, elapsed_s=duration_s(state.view.beat) / 2)
+            lines = draw_picture(state, width, height) + draw_picture(halfway, width, height)
+            assert len(lines) <= 2 * height
+            assert all(line.text.translate(ASCII).isascii() for line in lines)
+
+
+def test_lines_measure_and_cut_text_by_columns():
+    assert Line("S1 leads").add(" term 2").fit(11).text == "S1 leads t…"
+    assert Line("S1").fit(4).text == "S1  "
+    assert width_of("键=1") == 4
+    assert fit("键值存储", 5) == "键值…"
+    assert wrap("S1 leads term 2", 9) == ["S1 leads", "term 2"]
+    assert format_ms(1240) == "1,240 ms"

@@ -1,0 +1,140 @@
+"""The one screen: where its parts are, at each size."""
+
+import pytest
+
+from learnetcd_tui.guide import Guide, Page
+from tests.tui.screen_helpers import ELECTION, LARGE, SMALL, assert_looks_like, new_app, scene_app
+from tests.tui.terminal_user import screen_after, use
+
+WRITE = (*ELECTION, "P", "enter", "right", "right")
+
+
+@pytest.mark.parametrize("size", [(60, 16), SMALL, LARGE])
+def test_a_commit_and_a_partition_match_their_snapshots(size):
+    async def scenario(user):
+        await user.type(*WRITE)
+        assert_looks_like("commit-{}x{}".format(*size), user.screen)
+        await user.type("right", "right", "C", "enter", "P", "enter", *["right"] * 4)
+        assert_looks_like("partition-{}x{}".format(*size), user.screen)
+
+    use(new_app(), scenario, size)
+
+
+def test_an_ascii_terminal_gets_only_ascii():
+    async def scenario(user):
+        await user.type(*["right"] * 9)
+        assert_looks_like("ascii", user.screen)
+        for key in ("?", "?", "k", "d", "I", "$", "escape", "/", "escape", "f1"):
+            await user.type(key)
+            assert user.screen.isascii(), key
+
+    use(scene_app("cut-leader", ascii_only=True), scenario, SMALL)
+
+
+def test_the_light_theme_shows_the_same_words():
+    async def scenario(user):
+        await user.type(*WRITE, "?")
+        dark = user.screen
+        await user.type("t")
+        assert user.app.is_light
+        assert user.screen == dark
+
+    use(new_app(), scenario)
+
+
+def test_why_is_beside_the_picture_and_code_is_below_it():
+    async def scenario(user):
+        await user.type(*WRITE, "?")
+        assert any("follower" in row and "Why" in row for row in user.screen.splitlines())
+        assert "Inside S2" in user.screen
+        await user.type("?")
+        assert user.screen.index("✓ commits x=1") < user.screen.index("advance_commit")
+        await user.type("left")
+        assert "advance_commit" not in user.screen
+        await user.type("?")
+        assert "Why" not in user.screen
+
+    use(new_app(), scenario, LARGE)
+
+
+def test_on_a_short_screen_the_pane_leaves_the_cards_and_the_caption():
+    screen = screen_after(new_app(), *WRITE, "?", size=SMALL)
+    for text in ("★ leader", "Inside S2", "so S2 commits it"):
+        assert text in screen
+    assert " log " not in screen
+
+
+@pytest.mark.parametrize("size", [SMALL, LARGE])
+def test_the_caption_and_the_logs_stay_in_their_rows(size):
+    async def scenario(user):
+        places = set()
+        await user.type(*ELECTION)
+        for keys in (["P", "enter"], *[["right"]] * 5):
+            await user.type(*keys)
+            caption = user.app.state.view.beat.caption[:30]
+            rows = user.screen.splitlines()
+            found = [y for y, row in enumerate(rows) if caption in row or row.startswith(" log ")]
+            places.add(tuple(found))
+        assert [len(rows) for rows in places] == [2]
+
+    use(new_app(), scenario, size)
+
+
+def test_a_lesson_shares_the_screen_and_turns_pages():
+    async def scenario(user):
+        await user.type("pagedown")
+        assert "Second page." in user.screen
+        assert user.screen.count("follower") == 3
+        assert "S2 leads" not in user.screen
+        assert user.app.controller.session.view().step == user.app.player.stage.opening_step()
+        await user.pilot.resize_terminal(*SMALL)
+        await user.type("right", "escape")
+        assert "vote?" in user.screen
+        assert "Second page." not in user.screen
+        await user.type("pagedown")
+        assert "Second page." in user.screen
+
+    guide = Guide([Page("One", "First page."), Page("Two", "Second page.")])
+    use(scene_app("first-leader", guide=guide), scenario, LARGE)
+
+
+def test_a_too_small_terminal_shows_a_warning_until_it_grows():
+    async def scenario(user):
+        assert "Enlarge the terminal" in user.screen
+        await user.type("F")
+        await user.pilot.resize_terminal(60, 16)
+        await user.wait()
+        assert "Raft profiles" in user.screen
+        await user.type("escape")
+        assert user.screen.count("follower") == 3
+
+    use(new_app(), scenario, (40, 10))
+
+
+def test_a_violation_and_a_disabled_rule_are_named_in_the_title():
+    title = screen_after(scene_app("fig8"), "end", size=SMALL).splitlines()[:2]
+    assert "✗" in title[0]
+    assert "[rule off: own-term]" in title[1]
+
+
+def test_the_title_has_the_step_that_the_command_line_takes():
+    async def scenario(user):
+        await user.type(*WRITE)
+        step = user.app.controller.session.view().step
+        for key in ("tab", "tab", "I"):
+            await user.type(key)
+            assert f"step {step} " in user.screen.splitlines()[0]
+
+    use(new_app(), scenario)
+
+
+def test_the_timeline_tells_a_rewound_crash_from_one_that_has_happened():
+    async def scenario(user):
+        await user.type(*WRITE, "K")
+        assert " S2 crashes" in user.screen.splitlines()[-2]
+        await user.type("left")
+        assert "(S2 crashes)" in user.screen.splitlines()[-2]
+        await user.click("S2 leads")
+        assert "becomes the leader" in user.screen
+
+    use(new_app(), scenario)
