@@ -25,7 +25,6 @@ from learnetcd.controller.acts import (
     what_if,
 )
 from learnetcd.controller.arguments import is_delivery_of
-from learnetcd.controller.on_call import OnCall
 from learnetcd.controller.score import Score
 from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import (
@@ -44,6 +43,7 @@ from learnetcd.stage import Stage
 from learnetcd.text import count
 
 if TYPE_CHECKING:
+    from learnetcd.controller.on_call import OnCall
     from learnetcd.prompt import Prompt
 
 ACTIONS = (
@@ -167,6 +167,8 @@ class Controller:
         session = self.session
         if not (isinstance(session, Session) and session.history.is_incident):
             return None
+        from learnetcd.controller.on_call import OnCall  # lazy: few runs are incidents
+
         if self._on_call is None or self._on_call.history is not session.history:
             self._on_call = OnCall(session)
         return self._on_call

@@ -1,6 +1,7 @@
 """A film of the screen: an asciicast that shows the run, and a key that writes it."""
 
 import json
+import os
 import re
 from dataclasses import replace
 from pathlib import Path
@@ -175,7 +176,7 @@ def test_a_text_export_is_previewed_whole_before_it_is_written(
         await user.type("x", "causes.txt", "enter", "end")
         words = " ".join(user.screen.replace("│", " ").split())
         assert "S1 becomes the leader of term 2 with votes from S1 and S3." in words
-        assert list(tmp_path.iterdir()) == []
+        assert os.listdir() == []
         await user.type("enter")
         assert "Wrote first-leader-25-causes.txt" in user.screen
         await user.type("x", "operations.txt", "enter")

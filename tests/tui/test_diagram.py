@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 
+from learnetcd.controller.controller import Controller
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
@@ -139,9 +140,9 @@ def test_the_meter_shows_the_responses_that_are_on_their_way():
 
 @pytest.mark.parametrize("members", range(1, 8))
 def test_every_member_and_its_log_is_visible_at_80_by_24(members):
-    rows = rows_of(played("run until leader", "settle", members=members))
+    rows = rows_of(played("elect S1", "put S1 x=1", "settle", members=members))
     assert (rows[1].count("leader"), rows[1].count("foll")) == (1, members - 1)
-    assert sum("t1 no-op" in row for row in rows) == members
+    assert sum(bool(re.match(r" S\d.* t1 ", row)) for row in rows) == members
 
 
 @pytest.mark.parametrize("members", [3, 7])
@@ -168,7 +169,9 @@ def test_three_clients_have_lanes_of_their_own():
 def test_figure_7_fits():
     table = "1 1 1 4 4 5 5 6 6 6/1 1 1 4 4 5 5 6 6/1 1 1 4/1 1 1 4 4 5 5 6 6 6 6"
     table += "/1 1 1 4 4 5 5 6 6 6 7 7/1 1 1 4 4 4 4/1 1 1 2 2 2 3 3 3 3 3"
-    stage = played(f"logs {table}", members=7)
+    controller = Controller(Session.open())
+    controller.do("logs", table)
+    stage = controller.stage
     stage.show("raft")
     last_log = next(row for row in rows_of(stage) if row.startswith(" S7 "))
     assert "".join(re.findall(r"t(\d)", last_log)).endswith("122233333")

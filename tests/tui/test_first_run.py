@@ -8,16 +8,12 @@ from pkgutil import resolve_name
 import pytest
 
 from learnetcd.cli import build_parser
-from learnetcd.controller.controller import Controller
 from learnetcd.controller.differences import DIFFERENCES
-from learnetcd.controller.glossary import GLOSSARY
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.core.raft.config import PROFILES, Config
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_lessons.terminal.menu import lessons
-from learnetcd_tui.app import Application
 from learnetcd_tui.options import (
     LARGE_RECORDING_BYTES,
     has_no_session_options,
@@ -27,7 +23,6 @@ from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.stage import tour
 from tests.tui.screen_helpers import SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
-
 
 README_KEYS = (
     *("right right right", "left", "space space", "? ? right", "P enter", "right " * 4, "K"),

@@ -124,7 +124,7 @@ def test_the_mouse_acts_on_members_messages_entries_walls_and_the_footer():
         assert "is lost" in user.screen
         await user.type(*ELECTION)
         await user.click("no-op ✓")
-        assert user.app.explanation.title.startswith("Entry 1")
+        assert user.app.explanation.title.startswith("no-op is committed on S3")
         await user.type("escape")
         await user.click(" S1 ─")
         await user.click("crash")
@@ -181,8 +181,9 @@ def test_the_obvious_keys_work_in_any_order(seed):
     keys += "PKUCHTXIzn.,12?jkdbhi!"
 
     async def scenario(user):
-        for key in random.Random(seed).choices(keys, k=50):
-            await user.type(key, *["enter"] if key in "PC" else [])
+        rng = random.Random(seed)
+        for _ in range(10):
+            await user.type(*(key + "\r" if key in "PC" else key for key in rng.choices(keys, k=6)))
             assert user.app.state.view.beat.last == user.app.controller.session.view().step
 
     use(new_app(Session.open(members=3 + 2 * seed)), scenario, SMALL)

@@ -9,7 +9,6 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.prompts import render_prediction
-from learnetcd_tui.app import Application
 from learnetcd_tui.saved_score import SavedScore
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.session_player import SessionPlayer
@@ -33,9 +32,9 @@ def test_a_letter_answers_a_prediction_and_the_run_grades_it():
         assert "Correct: S2" in user.screen
         assert "1 of 1 correct" in user.screen
         await user.type("nP", "x=1", "enter")
-        assert "sent put x=1 to S2. What will it get?" in user.screen
+        assert "Will it be committed?" in user.screen
         await user.type("escape")
-        assert "What will it get?" not in user.screen
+        assert "Will it be committed?" not in user.screen
         await user.type("A")
         assert "Prediction questions are off." in user.screen
 
@@ -140,6 +139,8 @@ def test_n_suggests_an_action_when_nothing_changes():
 )
 def test_only_a_wrong_answer_has_the_color_of_a_fault(letter: str, style: str, css_class: str):
     controller = answered(letter)
-    spans = [span for line in draw_caption(SessionPlayer(controller).state()) for span in line.spans]
+    spans = [
+        span for line in draw_caption(SessionPlayer(controller).state()) for span in line.spans
+    ]
     assert [span.style for span in spans if "correct: s2" in span.text.lower()] == [style]
     assert f'class="{css_class}"' in str(render_prediction(controller.card))

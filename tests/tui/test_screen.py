@@ -130,7 +130,7 @@ def test_the_title_has_the_step_that_the_command_line_takes():
 
 def test_the_timeline_tells_a_rewound_crash_from_one_that_has_happened():
     async def scenario(user):
-        await user.type(*WRITE, "K")
+        await user.type(*WRITE, "right", "right", "K")
         assert " S2 crashes" in user.screen.splitlines()[-2]
         await user.type("left")
         assert "(S2 crashes)" in user.screen.splitlines()[-2]

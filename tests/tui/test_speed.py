@@ -31,7 +31,7 @@ def test_no_timer_runs_on_an_idle_screen():
         return [timer for timer in timers if timer._active.is_set() and not timer._task.done()]
 
     async def scenario(user):
-        await user.type("right")
+        user.app.action_press("right")
         assert running_timers(user.app)
         await user.type("?", "$")
         await eventually(lambda: not running_timers(user.app))

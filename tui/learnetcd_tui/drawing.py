@@ -35,6 +35,7 @@ class Drawing(Widget):
     def __init__(self, *, id: str | None = None) -> None:
         super().__init__(id=id)
         self.lines: list[Line] = []
+        self._base_style = Style()
         self._draw: Draw = lambda width, height: []
 
     def show(self, draw: Draw) -> None:
@@ -53,9 +54,14 @@ class Drawing(Widget):
         """Draw for the new size."""
         self.show(self._draw)
 
+    def render_lines(self, crop: Region) -> list[Strip]:
+        """Look up the widget's colors once for all rows."""
+        self._base_style = self.rich_style
+        return super().render_lines(crop)
+
     def render_line(self, y: int) -> Strip:
         """Render one row for Textual."""
-        base = self.rich_style
+        base = self._base_style
         light = not self.app.current_theme.dark
         line = self.lines[y] if y < len(self.lines) else Line()
         segments = [Segment(span.text, base + span_style(span.style, light)) for span in line.spans]

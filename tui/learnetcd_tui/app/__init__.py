@@ -5,7 +5,7 @@
 
 `Application` shows a session, and `RunApplication` a film or the tiny edition.
 
-Modules, in reading order: `screen`, `question`, `stage_app`; `application`, `commands`, `footer`,
+Modules, in reading order: `screen`, `key_footer`, `question`, `stage_app`; `application`, `commands`, `footer`,
 `incident`; `run_application`.
 """
 

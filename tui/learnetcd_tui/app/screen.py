@@ -20,9 +20,10 @@ from textual.binding import ActiveBinding, Binding
 from textual.containers import Vertical
 from textual.screen import Screen
 from textual.widget import AwaitMount, Widget
-from textual.widgets import Footer, Static
+from textual.widgets import Static
 
 from learnetcd.controller.keys import KEYS_BY_NAME
+from learnetcd_tui.app.key_footer import KeyFooter
 from learnetcd_tui.canvas import Line, paragraph
 from learnetcd_tui.drawing import Drawing, to_text
 from learnetcd_tui.stage.caption import draw_caption
@@ -76,7 +77,7 @@ class MainScreen(Screen[None]):
         self.caption = Static(id="caption", markup=False)
         self.caption.auto_links = False
         self.timeline = Drawing(id="timeline")
-        self.footer = Footer(show_command_palette=False, compact=True)
+        self.footer = KeyFooter()
         self.is_picture_covered = False
         """Whether the picture is down to its cards."""
         self.parts = Parts()

@@ -97,7 +97,7 @@ class SessionPlayer(Player):
             state,
             selected=self.selected,
             selected_member=0 if controller.follows_leader else controller.member,
-            hides_future=self.is_guided,
+            hides_future=self.is_guided or controller.card is not None,
             marks=marks,
             goals=self.stage.goals(),
             hint=hint,

@@ -41,7 +41,7 @@ class StageState:
     """Whether the tab Why is open. A table of logs then shows its verdicts."""
 
     hides_future: bool = False
-    """In a lesson or a lecture, nothing may reveal how the run continues."""
+    """In a lesson or a lecture, and at a question, nothing may reveal how the run continues."""
     marks: tuple[str, ...] = ()
     """For the title, besides the frame's own: `real members`, a watched value."""
     clock: str = ""

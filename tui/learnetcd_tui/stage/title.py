@@ -41,7 +41,7 @@ def _draw_name(state: StageState, width: int) -> Line:
         target = Target("press", name="exclamation_mark")
         return Line(" ").add(clip_text(f" ✗ {violation} ", width - 1), "bad", target)
     name = view.title
-    if state.hides_future or state.card:  # a scene's title may be the answer
+    if state.hides_future:  # a scene's title may be the answer
         name = "learnetcd"
     rules = f"  rules: {view.rules}" if view.rules else ""
     if width_of(rules) + MIN_NAME_WIDTH >= width:
