@@ -158,7 +158,7 @@ class Stage:
         """The function that mattered in one of this stage's beats, with the lines that ran."""
         session = self.session
         if not isinstance(session, Session):
-            summary = "These servers run elsewhere. Inspect lists their code."
+            summary = "These servers run elsewhere, so their code is not traced."
             return replace(NO_CODE, summary=summary)
         with session.lock:
             spans = (part.span for part in self._update(session).parts if part.last >= beat.first)

@@ -17,7 +17,7 @@ SERVER_CODE = "from textual_serve.server import Server; Server({!r}, '127.0.0.1'
 @pytest.fixture
 def address() -> Iterator[str]:
     port = free_port()
-    code = SERVER_CODE.format(f"{sys.executable} -m learnetcd tui --view inspect", port)
+    code = SERVER_CODE.format(f"{sys.executable} -m learnetcd tui", port)
     server = subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.DEVNULL)
     try:
         wait_until_responding(f"http://127.0.0.1:{port}/")
@@ -42,7 +42,7 @@ def test_a_key_in_the_browser_steps_the_cluster(address: str, page: Page):
         while text.encode() not in drawn:
             opened.value.wait_for_event("framereceived")
 
-    wait_for("Press n")
+    wait_for("no leader yet")
     drawn.clear()
     page.locator("textarea").press("n")
     wait_for("candidate")

@@ -1,6 +1,5 @@
 """The lab as a student meets it: the folder, the check, the film and the real servers."""
 
-import asyncio
 import inspect
 import shutil
 from pathlib import Path
@@ -11,6 +10,7 @@ from learnetcd.cli import main
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.report import run_lab_test
 from learnetcd.raft_lab.servers import check_servers
+from learnetcd.stage import run
 from learnetcd.tiny import raft
 from learnetcd.verification.tiny.editions import FOLDER
 from learnetcd_lessons.checks.lab import film_failure
@@ -18,7 +18,8 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.cells import Lesson
-from learnetcd_tui.stage.film import FilmApplication
+from learnetcd_tui.app.run_application import RunApplication
+from tests.tui.terminal_user import use
 
 CHAPTER = chapter_by_number(18)
 REFERENCE = (FOLDER / "raft.py").read_text("utf-8")
@@ -86,25 +87,24 @@ def test_a_notebook_embeds_the_film(mine):
 def test_the_film_steps_and_rewinds_in_the_terminal(mine):
     mine.write_text(VOTES_TWICE, "utf-8")
     _, film = film_failure(CHAPTER.exercise("elections"), mine)
-    application = FilmApplication(film.title, film.beats)
 
-    async def screens() -> list[str]:
-        shown = []
-        async with application.run_test(size=(80, 24)) as pilot:
-            for key in ("right", "end", "left", "question_mark"):
-                await pilot.press(key)
-                shown.append("\n".join(line.text for line in application.pane.lines))
-        return shown
+    async def scenario(user):
+        def words():
+            return " ".join(user.screen.replace("│", " ").split())
 
-    first, last, previous, explained = asyncio.run(asyncio.wait_for(screens(), 60))
-    assert film.beats[1].caption in first
-    assert last.count("leader, term 1") == 2
-    assert "can_vote = " in last
-    assert "▶" not in last
-    assert "Reread Figure 2" in last
-    assert film.beats[-2].caption in previous
-    assert "violated" not in previous
-    assert "step(term 1, RequestVoteReply" in explained
+        await user.type("right")
+        assert film.beats[1].caption in words()
+        await user.type("end")
+        assert user.screen.count("★ leader") == 2
+        assert "can_vote = " in user.screen
+        assert "Reread Figure 2" in words()
+        await user.type("left")
+        assert film.beats[-2].caption in words()
+        assert "violated" not in words()
+        await user.type("escape", "?")
+        assert "step(term 1, RequestVoteReply" in words()
+
+    use(RunApplication(run.Film(film.title, film.beats), animates=False), scenario, (80, 24))
 
 
 def test_a_released_notebook_can_still_test_a_subclass():

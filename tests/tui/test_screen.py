@@ -3,7 +3,16 @@
 import pytest
 
 from learnetcd_tui.guide import Guide, Page
-from tests.tui.screen_helpers import ELECTION, LARGE, SMALL, assert_looks_like, new_app, scene_app
+from tests.paths import ROOT
+from tests.tui.screen_helpers import (
+    ELECTION,
+    LARGE,
+    SMALL,
+    SNAPSHOTS,
+    assert_looks_like,
+    new_app,
+    scene_app,
+)
 from tests.tui.terminal_user import screen_after, use
 
 WRITE = (*ELECTION, "P", "enter", "right", "right")
@@ -18,6 +27,11 @@ def test_a_commit_and_a_partition_match_their_snapshots(size):
         assert_looks_like("partition-{}x{}".format(*size), user.screen)
 
     use(new_app(), scenario, size)
+
+
+def test_the_manual_shows_the_real_screen():
+    manual = (ROOT / "docs" / "using-the-screen.md").read_text("utf-8")
+    assert (SNAPSHOTS / "commit-80x24.txt").read_text("utf-8") in manual
 
 
 def test_an_ascii_terminal_gets_only_ascii():

@@ -279,8 +279,8 @@ LEARNING = (
         summary="step through a cluster in the terminal",
         description="""\
 Opens a simulated cluster in the terminal. Nothing happens until you press a key:
-the right arrow shows what happens next, and ? explains why. Press I for Inspect,
-the detailed view, and F1 for all keys.
+the right arrow shows what happens next, and ? explains why. Press / to search
+everything that you can do, and F1 for the keys.
 """,
         examples="""\
   learnetcd tui                              three members, before the first election
