@@ -32,7 +32,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Wrong,
 )
-from learnetcd_lessons.content import editor, lesson, v2_appendix, worked
+from learnetcd_lessons.content import editor, lesson, unnumbered, v2_appendix, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
@@ -50,16 +50,21 @@ def chapter_page(chapter: Chapter) -> str:
     page_cells = [part_cell(chapter, part) for part in chapter.body()]
     if chapter.appendix_text():
         page_cells.append(notebook.markdown_cell(v2_appendix.link()))
+    if tutorial := unnumbered.tutorial_after(chapter.number):
+        page_cells.append(notebook.tutorial_cell(tutorial))
     if next_chapter := chapter.next_chapter:
         page_cells.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
     return notebook.serialize_notebook(page_cells)
 
 
-def appendix_page() -> str:
-    """The page of the appendix on the v2 API."""
-    return notebook.serialize_notebook(
-        part_cell(chapter, part) for chapter, part in v2_appendix.parts()
-    )
+def unnumbered_page(page: unnumbered.UnnumberedPage) -> str:
+    """Return a tutorial, the error messages or the v2 appendix, as the JSON of a notebook."""
+    page_cells = [part_cell(chapter, part) for chapter, part in page.parts()]
+    if next_chapter := page.next_chapter:
+        how = "*This page shows stored output. To run and change its cells, use `learnetcd lab`.*"
+        page_cells.insert(1, notebook.markdown_cell(how))
+        page_cells.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
+    return notebook.serialize_notebook(page_cells)
 
 
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
@@ -85,8 +90,9 @@ def render_graphs_as_images(output: Output) -> Output:
 def part_text(chapter: Chapter, part: lesson.Part) -> str:
     """Return the Markdown for any part of a lesson other than a code cell."""
     match part:
-        case lesson.Prose(text):
-            return EXAMPLE.sub(r"[\g<0>](manual/examples.md)", lesson.without_claims(text))
+        case lesson.Prose(text, label):
+            text = EXAMPLE.sub(r"[\g<0>](manual/examples.md)", lesson.without_claims(text))
+            return spoiler(label, text) if label else text
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
         case lesson.Suggestion():
@@ -182,7 +188,7 @@ def raw_html(markup: str) -> str:
 
 def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
     """Return a question whose answers each expand to an explanation."""
-    rows = [f"<p><strong>Quiz.</strong> {inline_html(quiz.question)}</p>"]
+    rows = [f"<p><strong>{quiz.heading}.</strong> {inline_html(quiz.question)}</p>"]
     for index, option in enumerate(answer_sheet.shuffled_options(quiz)):
         letter = ascii_uppercase[index]
         feedback = explanations.quiz_feedback(quiz, option)

@@ -25,7 +25,7 @@ from learnetcd.core.tracing import Rule, TraceEvent
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content import claims, lesson, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapters
-from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, MAIN_ROUTE, PATHS, ROUTES
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.search import chinese
 
@@ -47,14 +47,25 @@ def lists() -> dict[str, str]:
 
 
 def chapter_list() -> str:
-    """Each chapter, with what a reader can do after it."""
-    return "".join(f"- **{link(chapter)}** {chapter.summary}\n" for chapter in chapters())
+    """Each route with its chapters and tutorials, and what a reader can do after each."""
+    lines = []
+    for route in ROUTES:
+        lines += [f"### {route.title}", "", f"{route.advice} Allow about {route.time}.", ""]
+        for page in route.pages():
+            name = link(page) if isinstance(page, Chapter) else f"Build it: {page.link()}"
+            lines.append(f"- **{name}** {page.summary}")
+        if LAB_CHAPTER in route.numbers:
+            lines += ["", f"The lab adds {LAB_TIME}."]
+        lines.append("")
+    return "\n".join(lines)
 
 
 def path_list() -> str:
     """Each path with its readers, its time and its chapters."""
     lines = []
     for path in PATHS.values():
+        if path.numbers == MAIN_ROUTE.numbers:
+            continue  # the list of chapters begins with it
         if path.story_minutes:
             contents = f"[one night on call]({path.name}.md)"
         else:

@@ -22,6 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd.figures.figure import Figure
 from learnetcd_book.python_runtime import SOURCE, run_program
 from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.content.unnumbered import TUTORIALS
 from learnetcd_lessons.grading.folder import write
 from learnetcd_lessons.jupyter.plot_output import Plot
 
@@ -85,7 +86,12 @@ def write_notebooks(folder: Path, notebooks: dict[str, str]) -> None:
         notebook = join_lines(json.loads(text))
         for cell in notebook["cells"]:
             cell["metadata"]["trusted"] = True  # or Jupyter replaces its stored pictures with text
-        notebook["cells"] = [browser_cell(cell) for cell in notebook["cells"]]
+        # A tutorial uses trio throughout, also in the cells that don't import it.
+        is_tutorial = any(file == page.file_name for page in TUTORIALS)
+        convert = tutorial_cell if is_tutorial else browser_cell
+        notebook["cells"] = [convert(cell) for cell in notebook["cells"]]
+        if is_tutorial:
+            notebook["cells"][0]["source"] += f"\n\n{NEEDS_INSTALLATION}"
         write(folder / file, json.dumps(notebook))
 
 
@@ -98,6 +104,18 @@ def browser_cell(cell: dict[str, Any]) -> dict[str, Any]:
         blocks = [ONLY_OUTPUT]
     elif cell["outputs"]:
         blocks.append(STORED_OUTPUT)
+    return _with_outputs(cell, blocks)
+
+
+def tutorial_cell(cell: dict[str, Any]) -> dict[str, Any]:
+    """Turn any code cell into text with its stored output."""
+    if cell["cell_type"] != "code":
+        return cell
+    return _with_outputs(cell, [f"```python\n{cell['source']}\n```"])
+
+
+def _with_outputs(cell: dict[str, Any], blocks: list[str]) -> dict[str, Any]:
+    """Return a Markdown cell with these blocks, followed by a code cell's outputs."""
     for output in cell["outputs"]:
         text = output["data"]["text/plain"]
         if svg := output["data"].get("image/svg+xml"):

@@ -14,8 +14,8 @@ from pathlib import Path
 
 from docutils.nodes import make_id  # type: ignore[import-untyped]
 
-from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.unnumbered import PAGES, V2
 from learnetcd_lessons.search import chinese, index, words
 from learnetcd_lessons.search.entries import course_index, plain, split_sections
 from learnetcd_lessons.search.index import Entry
@@ -69,9 +69,10 @@ def course_link(entry: Entry, source: Path) -> dict[str, str]:
         has_page = (source / "scenes" / f"{entry.name}.md").is_file()
         address = f"scenes/{entry.name}.html" if has_page else ""
         return {"address": address, "label": "Scene"}
+    if page := PAGES.get(entry.page):
+        label = "Appendix" if page is V2 else page.title
+        return {"address": section_address(page.slug, entry.title), "label": label}
     chapter = chapter_by_number(entry.chapter)
-    if v2_appendix.has_heading(chapter, entry.name):
-        return {"address": section_address(v2_appendix.SLUG, entry.title), "label": "Appendix"}
     if entry.title == chapter.title:
         return {"address": f"{chapter.slug}.html", "label": f"Chapter {chapter.number}"}
     label = f"Chapter {chapter.number}, {chapter.title}"

@@ -24,9 +24,9 @@ from learnetcd_book import (
     start_page,
 )
 from learnetcd_book.chapter_page import (
-    appendix_page,
     chapter_page,
     transcript_name,
+    unnumbered_page,
     walk_block,
 )
 from learnetcd_book.evening import pages as evening_pages
@@ -41,7 +41,7 @@ from learnetcd_book.workspace import (
     digest_of,
     list_package_files,
 )
-from learnetcd_lessons.content import claims, v2_appendix
+from learnetcd_lessons.content import claims, unnumbered
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
@@ -79,15 +79,14 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
 
 
 def _chapter_jobs(has_python: bool) -> list[Job]:
-    """Return a job for each chapter, one for the v2 appendix and one for the short course."""
+    """Return a job for each chapter, one for each unnumbered page and one for the short course."""
     jobs = []
     for chapter in chapters():
         inputs = digest_of(list_package_files(chapter.package))
         jobs.append(Job(chapter.slug, inputs, partial(build_chapter, chapter.number, has_python)))
-    v2_files = []
-    for chapter in v2_appendix.owners():
-        v2_files += list_package_files(chapter.package)
-    jobs.append(Job(v2_appendix.SLUG, digest_of(v2_files), partial(build_v2, has_python)))
+    for page in unnumbered.PAGES.values():
+        files = [file for owner, _ in page.sections() for file in list_package_files(owner.package)]
+        jobs.append(Job(page.slug, digest_of(files), partial(build_page, page.name, has_python)))
     jobs.append(Job("evening", _NO_INPUTS, partial(evening_pages.files, has_python)))
     return jobs
 
@@ -145,13 +144,15 @@ def build_chapter(number: int, has_python: bool) -> Texts:
     return texts
 
 
-def build_v2(has_python: bool) -> Texts:
-    """Make the page and the notebook of the appendix on the v2 API. The chapters make its runs."""
-    texts = {}
+def build_page(name: str, has_python: bool) -> Texts:
+    """Make an unnumbered page and its notebook. The chapters make the runs that it shows."""
+    page = unnumbered.PAGES[name]
+    texts = {f"source/{page.file_name}": unnumbered_page(page)}
     if has_python:
-        texts[f"notebooks/{notebook.APPENDIX_FILE}"] = notebook.appendix_text()
+        texts[f"notebooks/{page.file_name}"] = notebook.page_text(page)
+    if has_python and page is unnumbered.V2:  # the one job that depends on most chapters
         texts[f"notebooks/{CONTENTS_FILE}"] = notebook.contents_text()
-    return texts | {f"source/{v2_appendix.SLUG}.ipynb": appendix_page()}
+    return texts
 
 
 def build_scene(name: str, has_python: bool) -> Texts:

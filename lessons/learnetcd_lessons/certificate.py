@@ -291,12 +291,13 @@ def first_difference(page: str, expected_page: str) -> str:
 
 
 def title_notes(work: CertificateData) -> tuple[str, ...]:
-    """Return a note on each title that neither this edition nor the first one uses."""
+    """Return a note on each title that no edition of the course has used."""
     earlier = first_edition_titles()
+    former = {str(chapter.number): chapter.former_title for chapter in chapters()}
     return tuple(
         f"The page calls {id_} {printable(work.titles[id_])!r}, but the course calls it {title!r}."
         for id_, title in current_titles(work.solutions).items()
-        if work.titles[id_] not in (title, earlier.get(id_))
+        if work.titles[id_] not in (title, earlier.get(id_), former.get(id_))
     )
 
 

@@ -8,12 +8,12 @@ from tests.lab.stage_page import StagePage
 
 
 @pytest.mark.parametrize("width", [390, 900])
-def test_why_leads_on_to_the_code_which_follows_the_beats(page: Page, width: int):
+def test_the_code_is_one_click_away_and_follows_the_beats(page: Page, width: int):
     page.set_viewport_size({"width": width, "height": 800})
     stage = StagePage(page, Stage.open("first-leader", api="scene").session)
     pane = page.get_by_role("region", name="The code that ran")
     expect(pane).to_be_hidden()
-    stage.press("Next", "Why?", "Show the code", "Next")
+    stage.press("Next", "Code", "Next")
     expect(pane).to_contain_text("handle_vote_request")
     expect(pane.locator(".decisive").first).to_contain_text("it has not voted in this term")
     assert page.evaluate("document.documentElement.scrollWidth") <= width

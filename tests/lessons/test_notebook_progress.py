@@ -61,13 +61,23 @@ def test_the_next_question_is_one_that_is_still_open(lesson_folder):
     assert widget.question["number"] == 3
 
 
-def test_the_parts_list_every_chapter_in_order():
-    listed = [number for part in course.PARTS for number in part.numbers]
-    assert listed == [chapter.number for chapter in chapters()]
+def test_each_chapter_is_on_one_route():
+    listed = [number for route in course.ROUTES for number in route.numbers]
+    assert sorted(listed) == [chapter.number for chapter in chapters()]
 
 
-def test_the_course_takes_as_long_as_the_manual_says():
-    assert 30 <= sum(map(course.estimate_minutes, chapters())) / 60 <= 35
+def test_the_main_route_takes_as_long_as_the_manual_says():
+    hours = sum(map(course.estimate_minutes, course.MAIN_ROUTE.pages())) / 60
+    assert 20 <= hours <= 22
+
+
+def test_the_contents_count_the_stages_of_the_lab(lesson_folder):
+    chapter = chapter_by_number(18)
+    Progress.read(lesson_folder).record(chapter.id_of(chapter.exercise("elections")), PASSED)
+    *_, row = (
+        line for line in repr(show_contents(lesson_folder)).split("\n") if "Raft lab" in line
+    )
+    assert "1 of 6 stages" in row
 
 
 @pytest.mark.parametrize("taken", [17, 18])

@@ -3,6 +3,7 @@
 import json
 import linecache
 import re
+import runpy
 import shutil
 from pathlib import Path
 
@@ -56,6 +57,17 @@ def test_a_notebook_has_no_advice_for_other_front_ends_and_no_repeated_summary(c
     assert not re.findall(advice, text)
     body, _, summary = text.partition("## Summary")
     assert not [call for call in re.findall(r"lesson\.scene\(.*\)", summary) if call in body]
+
+
+@EVERY_CHAPTER
+def test_a_notebook_that_is_only_viewed_has_no_empty_scene_and_no_wildcard(chapter: Chapter):
+    stored = json.loads((NOTEBOOKS / notebook.file_name(chapter)).read_text(encoding="utf-8"))
+    for cell in stored["cells"]:
+        source = "".join(cell["source"])
+        if cell["cell_type"] == "code" and re.search(r"lesson\.(scene|terminal)\(", source):
+            assert cell["outputs"], source
+            if "lesson.terminal(" in source:
+                assert "…" not in str(cell["outputs"]), source
 
 
 @pytest.mark.parametrize(
@@ -220,6 +232,13 @@ def test_the_labs_terminals_find_our_commands(tmp_path: Path, monkeypatch: pytes
     path = lab.environment()["PATH"]
     for name in ("learnetcd", "etcdctl", "etcdutl", "python"):
         assert shutil.which(name, path=path)
+
+
+def test_a_skipped_first_cell_is_explained(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.delenv("PYTHONSTARTUP", raising=False)
+    names = runpy.run_path(lab.environment()["PYTHONSTARTUP"])
+    with pytest.raises(NameError, match="first code cell"):
+        names["lesson"].scene("split")
 
 
 @pytest.mark.usefixtures("without_pictures")

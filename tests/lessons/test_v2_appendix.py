@@ -6,8 +6,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons.content import lesson, v2_appendix
+from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.unnumbered import V2
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal import menu, pages, sections
@@ -16,7 +17,7 @@ LABELS = "1.e 9.f 10.d 10.e 10.f 12.e 13.d 15.e 15.f 16.d"
 
 
 def test_its_exercises_keep_their_released_labels():
-    shown = [(c, part) for c, part in v2_appendix.parts() if isinstance(part, lesson.ExercisePart)]
+    shown = [(c, part) for c, part in V2.parts() if isinstance(part, lesson.ExercisePart)]
     assert " ".join(c.label_of(c.exercise(part.exercise)) for c, part in shown) == LABELS
 
 
@@ -36,14 +37,14 @@ def test_it_is_printed_on_request(words: list[str], is_shown: bool, capsys):
 
 
 def test_each_section_opens_on_its_own_page():
-    for heading in sections.headings(None):
-        assert menu.open_chapter(None, heading)[1].page.title == heading
+    for heading in sections.headings(V2):
+        assert menu.open_chapter(V2, heading)[1].page.title == heading
 
 
 def test_an_answer_goes_to_the_sheet_of_its_chapter(tmp_path: Path):
     folder.start(tmp_path, [chapter_by_number(10)])
     before = folder.path_of(tmp_path, "10.quiz").read_text()
-    quiz = next(page for page in pages.appendix_guide(tmp_path).pages if page.title == "Quiz")
+    quiz = next(page for page in pages.unnumbered_guide(V2, tmp_path).pages if page.title == "Quiz")
     quiz.check_answer("A")
     assert folder.path_of(tmp_path, "10.quiz").read_text() != before
 

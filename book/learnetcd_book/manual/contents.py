@@ -75,6 +75,7 @@ PARTS = (
             "prompt": "type etcdctl commands at a simulated cluster",
             "scenes": "the prepared scenarios, and the language for writing your own",
             "../api": "the public Python interface",
+            "../error_messages": "why a member won't start, and what its warnings mean",
             "differences": "every deliberate difference from etcd",
             "compatibility": "what keeps working in later versions, and the file formats",
             "performance": "speed and memory use, compared with etcd",

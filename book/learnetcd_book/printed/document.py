@@ -11,7 +11,7 @@ from learnetcd.simulator.language.library import load_scene
 from learnetcd.stage import Stage
 from learnetcd_book.printed.chapter import IMPORT, image
 from learnetcd_book.printed.markup import blocks, call, inline, string
-from learnetcd_lessons.content import claims, lesson, v2_appendix
+from learnetcd_lessons.content import claims, lesson, unnumbered, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.terminal.pages import played
@@ -46,13 +46,14 @@ def main_file(printed: Sequence[Chapter], paper: str) -> str:
 
 
 def _appendices(printed: Sequence[Chapter]) -> Iterator[str]:
-    """Yield the appendices. Only the complete book has the common claims."""
+    """Yield the appendices. Only the complete book has the claims and the error messages."""
     letters = iter(ascii_uppercase)
     if v2_chapters := [chapter for chapter in printed if chapter.appendix_text()]:
         yield v2_api(next(letters), v2_chapters)
     yield _answers(next(letters), printed)
     if len(printed) == len(chapters()):
         yield common_claims(next(letters))
+        yield error_messages(next(letters))
     yield _glossary(next(letters))
 
 
@@ -88,3 +89,10 @@ def common_claims(letter: str) -> str:
                 texts.append(f"```\n{text}\n```")
     heading, _, body = "\n\n".join(texts).partition("\n")
     return call("appendix", letter, inline(heading.removeprefix("# "))) + blocks(body)
+
+
+def error_messages(letter: str) -> str:
+    """Return the appendix of etcd's error messages."""
+    page = unnumbered.ERRORS
+    _, _, body = page.text().partition(f"# {page.title}\n")
+    return call("appendix", letter, inline(page.title)) + blocks(body)

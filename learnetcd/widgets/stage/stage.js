@@ -78,6 +78,7 @@ export class Stage {
   #notice = html("p", { className: "banner", role: "alert" });
   #marks = html("p", { className: "marks" });
   #why = button("Why?", () => this.#explain(), "plain");
+  #codeOffer = button("Code", () => this.#showCode(true), "plain");
   #back = button("Back", () => this.#press(() => this.back()), "back");
   #next = button("Next", () => this.#step(), "next");
   #play = button("Play", () => this.toggle(), "play");
@@ -104,7 +105,7 @@ export class Stage {
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header,
     div("scene", this.#goals.element, this.#notice, this.#picture.element, this.#marks, this.#popup.element),
-    div("sentence", this.#caption.element, this.#reason, this.#why),
+    div("sentence", this.#caption.element, this.#reason, div("offers", this.#why, this.#codeOffer)),
     div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
     this.#code.element,
@@ -425,6 +426,7 @@ export class Stage {
     this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
     this.#undo.hidden = offersStartOver || !this.script.can_undo;
     this.#why.hidden = !(this.beat?.why || this.script.interactive) || Boolean(this.script.is_guided);
+    this.#codeOffer.hidden = this.#why.hidden || !this.script.interactive || !this.#code.element.hidden;
     const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
     const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
@@ -468,14 +470,12 @@ export class Stage {
       return this.showVerdicts(true);
     }
     const lines = (beat.why || "This step has no further explanation.").split("\n");
-    const offersCode = this.script?.interactive && this.#code.element.hidden;
     this.#popup.open("Explanation", [
       ...explanation({
         title: "",
         lines: lines.map((line, index) => ["", line, index === lines.length - 1 ? beat.citation : ""]),
       }),
       ...this.#lossButton("any"),
-      ...(offersCode ? [button("Show the code", () => this.#showCode(true))] : []),
     ]);
   }
 

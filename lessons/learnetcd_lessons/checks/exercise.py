@@ -314,6 +314,11 @@ class Quiz:
     optional: bool = field(default=False, kw_only=True)
     """Whether it may be left unanswered. To retire it, also remove it from the text."""
 
+    @property
+    def heading(self) -> str:
+        """What to call it above its question."""
+        return "Optional quiz" if self.optional else "Quiz"
+
 
 @dataclass(frozen=True, slots=True)
 class Statement:

@@ -13,7 +13,7 @@ Left out: real time, disks and sockets, which `own_server` covers.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice
@@ -30,6 +30,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.student_code import StudentCode, first_divergence
 from learnetcd.student_code.adapters import with_student_code
+from learnetcd.text import join_with_and
 from learnetcd.verification.model.model_checker import Search
 from learnetcd.verification.model.moves import Bounds
 from learnetcd.verification.model.start_states import start_states
@@ -50,6 +51,12 @@ class MemberFailure:
     def step(self) -> int:
         """The step before the failure."""
         return max(0, len(self.recording.decisions) - 1) if self.recording else 0
+
+
+def describe_share(functions: Iterable[str]) -> str:
+    """Say which of a member's functions are the learner's, so that a pass claims no more."""
+    names = join_with_and([f"`{name}`" for name in functions])
+    return f"You wrote {names or 'what your file imports'}; the rest of the member is learnetcd's."
 
 
 # --- basic operation ------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ If etcd is not installed, two learnetcd members replace it, and `learnetcd ctl` 
 
 from __future__ import annotations
 
+import ast
 import json
 import shutil
 import subprocess
@@ -29,6 +30,9 @@ from learnetcd.server.local.local_member import (
     free_addresses,
     local_members,
 )
+from learnetcd.source_lookup import defined_names
+from learnetcd.student_code import FUNCTIONS
+from learnetcd_lessons.checks.own_member import describe_share
 from learnetcd_lessons.checks.server_requests import fetch
 from learnetcd_lessons.checks.servers import (
     environment,
@@ -60,9 +64,16 @@ def check_with_real_cluster(path: Path) -> ExerciseResult:
         return ExerciseResult(False, f"Running with {others}: {error}")
     return ExerciseResult(
         True,
-        f"Your member joined {others}, became their leader, was killed with SIGKILL, and "
-        "caught up after restarting.",
+        f"The member joined {others}, became their leader, was killed with SIGKILL, and "
+        f"caught up after restarting. {describe_share(_functions_in(path))}",
     )
+
+
+def _functions_in(path: Path) -> list[str]:
+    """Return the functions of a member that a file binds, without running it in this process."""
+    statements = ast.parse(path.read_bytes()).body
+    names = {name for statement in statements for name in defined_names(statement)}
+    return [name for name in FUNCTIONS if name in names]
 
 
 @contextmanager

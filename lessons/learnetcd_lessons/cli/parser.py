@@ -18,7 +18,7 @@ from learnetcd_lessons.cli import (
 )
 from learnetcd_lessons.cli.film import run_film
 from learnetcd_lessons.cli.search import run_search, with_literal_words
-from learnetcd_lessons.content import v2_appendix
+from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.course import PATHS
 
 Handler = Callable[[argparse.Namespace], int]
@@ -46,7 +46,7 @@ EXAMPLES = """\
 examples:
   learnetcd lesson search quorum loss     find a section, a scene or a term
   learnetcd lesson check 3.2 --watch      check exercise 3.2 on every save
-  learnetcd lesson v2                     read the appendix on the v2 API
+  learnetcd lesson wal                    or server, member, errors, v2: unnumbered pages
   learnetcd lesson path operator          follow the path for operators
   learnetcd lesson assign --new hw1.toml  start an assignment
   learnetcd lesson results raft-*         grade several folders, as CSV"""
@@ -56,7 +56,7 @@ def run(argv: Sequence[str]) -> int:
     """Run the words after `learnetcd lesson`, and return the exit code."""
     if not argv:
         return reading.show_overview()
-    if argv[0].isdigit() or argv[0] == v2_appendix.NAME:
+    if argv[0].isdigit() or argv[0] in unnumbered.PAGES:
         args = build_chapter_parser(argv[0]).parse_args(argv[1:])
         return reading.show_chapter(argv[0], args)
     if argv[0] == "search":

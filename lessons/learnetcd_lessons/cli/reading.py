@@ -6,7 +6,7 @@ import argparse
 import sys
 
 from learnetcd_lessons.assignments.student_check import describe_assignment
-from learnetcd_lessons.content import v2_appendix
+from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import folder
@@ -26,12 +26,13 @@ def show_overview() -> int:
 
 
 def show_chapter(name: str, args: argparse.Namespace) -> int:
-    """Show a chapter or the v2 appendix in the TUI, or as text if there is no terminal."""
-    chapter = None if name == v2_appendix.NAME else chapter_by_number(int(name))
+    """Show a chapter or another page in the TUI, or as text if there is no terminal."""
+    chapter = unnumbered.PAGES.get(name) or chapter_by_number(int(name))
     chapter, heading = sections.find_section(chapter, args.section)
     lessons_dir = folder.find_current()
     streams = (sys.stdin, sys.stdout, sys.stderr)
-    if args.text or not all(stream.isatty() for stream in streams):
+    has_no_scenes = isinstance(chapter, unnumbered.UnnumberedPage) and chapter is not unnumbered.V2
+    if args.text or has_no_scenes or not all(stream.isatty() for stream in streams):
         progress = None if lessons_dir is None else Progress.read(lessons_dir)
         text = messages.chapter_text(chapter, progress)
         if heading:

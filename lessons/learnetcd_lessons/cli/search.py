@@ -8,8 +8,8 @@ from textwrap import fill
 
 from learnetcd.errors import UserError
 from learnetcd.platforms import shell_command
-from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.unnumbered import PAGES, V2
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.search.index import Entry, Index
 
@@ -60,10 +60,11 @@ def print_result(index: Index, entry: Entry, query: str) -> None:
 
 def heading(entry: Entry) -> str:
     """Return the line that says what a result is."""
-    if entry.kind != "section":
+    if not entry.chapter:
         return f"{entry.kind.capitalize()}: {entry.title}"
-    if v2_appendix.has_heading(chapter_by_number(entry.chapter), entry.name):
-        return f"Appendix, {v2_appendix.TITLE}: {entry.title}"
+    if page := PAGES.get(entry.page):
+        place = f"Appendix, {page.title}" if page is V2 else page.title
+        return place if entry.title == page.title else f"{place}: {entry.title}"
     title = chapter_by_number(entry.chapter).title
     if entry.title == title:
         return f"Chapter {entry.chapter}, {title}"
@@ -74,8 +75,10 @@ def open_command(entry: Entry) -> str:
     """Return the command that opens a result, or "" if the result is already complete."""
     if entry.kind == "scene":
         return f"learnetcd tui --scene {entry.name}"
-    if entry.kind != "section":
+    if not entry.chapter:
         return ""
-    if entry.title == chapter_by_number(entry.chapter).title:
-        return f"learnetcd lesson {entry.chapter}"
-    return f"learnetcd lesson {entry.chapter} --section {shell_command(entry.title)}"
+    page = PAGES.get(entry.page) or chapter_by_number(entry.chapter)
+    command = f"learnetcd lesson {entry.page or entry.chapter}"
+    if entry.title == page.title:
+        return command
+    return f"{command} --section {shell_command(entry.title)}"

@@ -1,11 +1,11 @@
-"""The course: the learning paths through the chapters, and how long they take.
+"""The course: its routes, the learning paths through its chapters, and how long they take.
 
     PATHS["operator"].chapters()        chapters 1, 3 to 6, 10 to 14, 16, 19 and 20
     estimate_minutes(chapter)           95
 
-Each path lists the chapters that one kind of reader needs. Times are estimates. Presenting a
-chapter takes one minute per 200 words or run. Studying it takes twice as long, plus the time for
-each quiz and required exercise.
+The contents divide the chapters into routes. A path is a selection from them, for one kind of
+reader. Times are estimates. Presenting a chapter takes one minute per 200 words or run. Studying it
+takes twice as long, plus the time for each required quiz and exercise.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, ids_of
+from learnetcd_lessons.content.unnumbered import TUTORIAL_MINUTES, UnnumberedPage, with_tutorials
 
 WORDS_PER_MINUTE = 200
 MINUTES: dict[type[Exercise], int] = {
@@ -42,28 +43,48 @@ STUDY_FACTOR = 2
 
 
 @dataclass(frozen=True, slots=True)
-class CoursePart:
-    """Consecutive chapters on one subject."""
+class Route:
+    """One of the three parts of the contents. Each chapter is on one of them."""
 
     title: str
-    numbers: range
-    advice: str = ""
+    numbers: tuple[int, ...]
+    advice: str
+
+    def chapters(self) -> tuple[Chapter, ...]:
+        """Return the route's chapters."""
+        return tuple(map(chapter_by_number, self.numbers))
+
+    def pages(self) -> list[Chapter | UnnumberedPage]:
+        """Return its chapters, with the tutorials in their places."""
+        return [*with_tutorials(self.chapters())]
+
+    @property
+    def time(self) -> str:
+        """How long it takes: `21 h`."""
+        return format_minutes(sum(map(estimate_minutes, self.pages())))
 
 
-PARTS = (
-    CoursePart("A first look", range(1, 3)),
-    CoursePart("Raft", range(3, 10)),
-    CoursePart("The store", range(10, 13)),
-    CoursePart("Clusters and their clients", range(13, 17)),
-    CoursePart(
-        "Your own Raft",
-        range(17, 19),
-        "Take chapter 17, which joins the functions that you have already written. Take 18 instead "
-        "if you want to write all of Raft from scratch, and allow a day or two more for its lab. "
-        "Later chapters need neither.",
-    ),
-    CoursePart("etcd in production", range(19, 22)),
+MAIN_ROUTE = Route(
+    "How etcd works",
+    tuple(range(1, 13)),
+    "Start here. The chapters show what etcd does, and three notebooks between them build it.",
 )
+ROUTES = (
+    MAIN_ROUTE,
+    Route(
+        "Operating etcd",
+        (13, 14, 15, 16, 19, 20, 21),
+        "A further route, for those who run etcd or Kubernetes.",
+    ),
+    Route(
+        "Writing Raft",
+        (17, 18),
+        "A further route, which you can begin after chapter 8. Take chapter 17 to test the "
+        "functions that you have written, or 18 to write all of Raft in its lab.",
+    ),
+)
+LAB_CHAPTER = 18
+LAB_TIME = "a day or two"
 ALTERNATIVES = {17: 18, 18: 17}
 """A learner who has completed one of these chapters is not sent to the other."""
 
@@ -81,6 +102,7 @@ class CoursePath:
     """If the path has only some exercises: the chapter and the name of each."""
     story_minutes: int = 0
     """If the path is a story on the site, to which its chapters are further reading: its time."""
+    has_tutorials: bool = False
 
     def chapters(self) -> tuple[Chapter, ...]:
         """Return the path's chapters."""
@@ -93,14 +115,15 @@ class CoursePath:
         selected = ((chapter_by_number(number), name) for number, name in self.exercises)
         return [chapter.id_of(chapter.exercise(name)) for chapter, name in selected]
 
-    def minutes(self, chapter: Chapter) -> int:
+    def minutes(self, chapter: Chapter | UnnumberedPage) -> int:
         """Return the time that the path spends in a chapter."""
         return estimate_minutes(chapter, self.has_exercises)
 
     @property
     def time(self) -> str:
         """How long it takes: `50 min`, `5.5 h`."""
-        return format_minutes(self.story_minutes or sum(map(self.minutes, self.chapters())))
+        pages = with_tutorials(self.chapters()) if self.has_tutorials else self.chapters()
+        return format_minutes(self.story_minutes or sum(map(self.minutes, pages)))
 
 
 EVENING = CoursePath(
@@ -124,6 +147,7 @@ EVENING = CoursePath(
 PATHS = {
     path.name: path
     for path in (
+        CoursePath("main", MAIN_ROUTE.numbers, "for learning how etcd works", has_tutorials=True),
         EVENING,
         CoursePath("lecture", (3, 5, 7), "for one lecture, without exercises", has_exercises=False),
         CoursePath(
@@ -132,22 +156,28 @@ PATHS = {
             "for etcd and Kubernetes operators",
         ),
         CoursePath(
-            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17, 18), "for distributed systems developers"
+            "builder",
+            (2, 3, 5, 6, 7, 8, 9, 12, 14, 17, 18),
+            "for distributed systems developers",
+            has_tutorials=True,
         ),
         CoursePath("interview", (3, 4, 5, 8, 9), "for the week before an interview"),
     )
 }
 
 
-def estimate_minutes(chapter: Chapter, with_exercises: bool = True) -> int:
-    """Estimate how long a chapter takes."""
+def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = True) -> int:
+    """Estimate how long a chapter or a tutorial takes."""
+    if isinstance(chapter, UnnumberedPage):
+        return TUTORIAL_MINUTES
     words = len(chapter.text("lesson.md").split())
     reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:
         return reading
     required = (type(exercise) for exercise in chapter.exercises if not exercise.optional)
     exercises = sum(MINUTES.get(kind, OTHER_EXERCISE_MINUTES) for kind in required)
-    return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * len(chapter.current_quizzes())
+    quizzes = sum(not quiz.optional for quiz in chapter.quizzes)
+    return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * quizzes
 
 
 def format_minutes(minutes: int) -> str:

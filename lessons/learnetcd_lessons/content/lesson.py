@@ -3,8 +3,9 @@
 A `lesson.md` file is written in the Markdown dialect that jupytext calls MyST, so Jupyter can open
 it as a notebook. The following fences are recognized between paragraphs:
 
-    ```{code-cell} python            a cell, run in the notebook and in the book
+    ```{code-cell} python            a cell; it can include the tiny edition's code (`definitions`)
     ```{try} slow_leader             a suggestion: a question, a cell, and an answer to reveal
+    ```{fold} Answer                 paragraphs that stay folded until the reader opens them
     ```{source} learnetcd.core.raft.rules:GRANT_VOTE
     ```{scene} vote-memory           the scene, played when the page is made
     ```{strip} fig8                  the same in small pictures, with its rule and without
@@ -36,6 +37,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.language.stage_lines import Goal, parse_goal
 from learnetcd.source_lookup import source_of
 from learnetcd.transcript_format import COMMAND
+from learnetcd_lessons.content import definitions
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
@@ -55,6 +57,8 @@ EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S
 """Matches either code, in which asterisks are literal, or emphasized text."""
 LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
 """Matches either code or a link."""
+PAGE_LINK = re.compile(r"\[([^\]]+)\]\((\w+\.ipynb)\)")
+"""A link to an unnumbered page."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
 TABLE = re.compile(r"^\|.*\|(?:\n\|.*\|)+$", re.M)
@@ -65,6 +69,8 @@ class Prose:
     """Paragraphs."""
 
     text: str
+    fold: str = ""
+    """If they give something away: the label behind which notebooks and web pages fold them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,10 +104,15 @@ class Cell:
         return "LiveCluster" in self.code
 
     @property
+    def needs_unix(self) -> bool:
+        """Whether it uses real members, opens the tiny edition's `Wal`, or says that it does."""
+        return self.needs_real_members or "(Wal(" in self.code or "# needs Unix" in self.code
+
+    @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
-        needs_trio = self.needs_real_members or self.imports("learnetcd.recipes")
-        return not self.is_plot and not needs_trio
+        imports_trio = self.imports("trio") or self.imports("learnetcd.recipes")
+        return not (self.is_plot or self.needs_unix or imports_trio)
 
 
 @dataclass(frozen=True, slots=True)
@@ -280,13 +291,15 @@ def _flush_prose(prose: list[str], parts: list[Part]) -> None:
 
 def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
     if kind == "code-cell":
-        return Cell("\n".join(body))
+        return Cell(definitions.expand("\n".join(body)))
+    if kind == "fold":
+        return Prose("\n".join(body), fold=name or "Answer")
     if kind == "try":
         return _parse_suggestion(name, body, number)
     if kind == "terminal":
         return _parse_terminal_part(name, body, number)
     if kind not in KINDS:
-        known = ", ".join(["code-cell", "terminal", *KINDS, "try"])
+        known = ", ".join(["code-cell", "fold", "terminal", *KINDS, "try"])
         raise UserError(f"Line {number}: unknown directive {{{kind}}}. Expected one of: {known}.")
     if not name or any(body):
         raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
@@ -367,6 +380,7 @@ def format_for_terminal(text: str, width: int = 0) -> str:
     # In EMPHASIS and LINK, the first group is code, which stays as it is.
     text = EMPHASIS.sub(lambda match: match[1] or match[3], text)
     text = QUOTATION.sub(lambda match: _format_quotation(match[0]), text)
+    text = PAGE_LINK.sub(r'"\1"', text)
     text = LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
     if width:
         return TABLE.sub(lambda match: format_columns(match[0], width), text)

@@ -38,11 +38,6 @@ def sections() -> list[tuple[Chapter, tuple[lesson.Part, ...]]]:
     return [(first, first_parts), *later_sections]
 
 
-def parts() -> list[tuple[Chapter, lesson.Part]]:
-    """Return each part with its chapter."""
-    return [(chapter, part) for chapter, section in sections() for part in section]
-
-
 def has_heading(chapter: Chapter, heading: str) -> bool:
     """Whether one of a chapter's headings is in the appendix."""
     return f"## {heading}\n" in chapter.appendix_text()

@@ -36,7 +36,7 @@ from learnetcd.student_code.subprocess_run import (
 from learnetcd_lessons.checks import clients
 from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, LabStage, OwnMember
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
-from learnetcd_lessons.checks.own_member import MemberFailure
+from learnetcd_lessons.checks.own_member import MemberFailure, describe_share
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_timeout
 from learnetcd_lessons.content.chapter import MEMBER_FILE, Chapter, chapters, exercise_by_id
 from learnetcd_lessons.grading.folder import open_in_tui_command
@@ -169,9 +169,10 @@ def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:
 def grade_member(exercise: OwnMember, path: Path) -> ExerciseResult:
     """Report a whole member's first failure."""
     assert exercise.run_simulation is not None, "it is judged here"
-    failure = exercise.run_simulation(student_code.load(path))
+    code = student_code.load(path)
+    failure = exercise.run_simulation(code)
     if failure is None:
-        return ExerciseResult(True, exercise.success_message)
+        return ExerciseResult(True, f"{exercise.success_message} {describe_share(code.functions)}")
     return result_from_failure(exercise, failure, path)
 
 

@@ -233,7 +233,7 @@ class Lesson(Checker):
         number = self.chapter.quizzes.index(quiz) + 1
         return show_question(
             CellOutput(f'{page.text}\n\nTo answer A, run: lesson.quiz("{name}", "A")'),
-            quiz.question,
+            f"(Optional) {quiz.question}" if quiz.optional else quiz.question,
             answer_sheet.option_texts(quiz),
             on_answer,
             right=pages.correct_letter(id_, number),

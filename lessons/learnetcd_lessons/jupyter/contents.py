@@ -6,13 +6,12 @@ import re
 from pathlib import Path
 
 from learnetcd.text import count
-from learnetcd_lessons.checks.exercise import Predict, can_run_here
-from learnetcd_lessons.content import course, lesson, v2_appendix
+from learnetcd_lessons.checks.exercise import LabStage, Predict, can_run_here
+from learnetcd_lessons.content import course, lesson, unnumbered
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
     chapter_by_number,
-    chapters,
     exercise_or_none,
     label_of,
     title_of,
@@ -23,13 +22,12 @@ from learnetcd_lessons.jupyter import prose, workspace
 from learnetcd_lessons.terminal import pages
 
 CONTENTS_FILE = "00_contents.ipynb"
-APPENDIX_FILE = f"{v2_appendix.SLUG}.ipynb"
 LINE_BREAK = "  \n"
 
 
 def file_name(chapter: Chapter) -> str:
     """Return the name of a chapter's notebook: `03_leader_election.ipynb`."""
-    words = re.findall(r"\w+", chapter.title.lower().replace("'", ""))
+    words = re.findall(r"\w+", chapter.former_title.lower().replace("'", ""))
     return f"{chapter.number:02}_{'_'.join(words)}.ipynb"
 
 
@@ -38,9 +36,8 @@ def file_name(chapter: Chapter) -> str:
 
 def introduction() -> str:
     """Return the title of the contents, and how long the course takes."""
-    hours = round(sum(map(course.estimate_minutes, chapters())) / 60)
     return (
-        f"# The etcd course\n\nAllow about {hours} hours for all {len(chapters())} chapters. "
+        f"# The etcd course\n\nThe main route takes about {course.MAIN_ROUTE.time}. "
         "The times are estimates, and include the required exercises and time to think."
     )
 
@@ -52,14 +49,21 @@ def index_page() -> str:
 
 
 def course_contents(progress: Progress | None) -> str:
-    """List the chapters by part, below the next step."""
+    """List the chapters and tutorials by route, below the next step."""
     paragraphs = [_next_step(progress)] if progress else []
     line_break = LINE_BREAK if progress else "\n"  # without ticks, the rows are a list
-    for part in course.PARTS:
-        rows = [_chapter_row(chapter_by_number(number), progress) for number in part.numbers]
-        paragraphs += [f"## {part.title}", part.advice, line_break.join(rows)]
-    paragraphs.append(f"Optional: [{v2_appendix.TITLE}]({APPENDIX_FILE}).")
-    return "\n\n".join(filter(None, paragraphs))
+    for route in course.ROUTES:
+        rows = [
+            _chapter_row(page, progress)
+            if isinstance(page, Chapter)
+            else _tutorial_row(page, progress)
+            for page in route.pages()
+        ]
+        if course.LAB_CHAPTER in route.numbers:
+            rows.append(_lab_row(progress))
+        paragraphs += [f"## {route.title}", route.advice, line_break.join(rows)]
+    paragraphs.append(f"For reference: {unnumbered.ERRORS.link()} and {unnumbered.V2.link()}.")
+    return "\n\n".join(paragraphs)
 
 
 def _next_step(progress: Progress) -> str:
@@ -82,11 +86,37 @@ def _chapter_row(chapter: Chapter, progress: Progress | None) -> str:
     return f"○ {link} · {status}"
 
 
+def _tutorial_row(page: unnumbered.UnnumberedPage, progress: Progress | None) -> str:
+    """A tutorial has nothing to grade, so it gets no tick."""
+    time = course.format_minutes(course.estimate_minutes(page))
+    if progress is None:
+        return f"- **Build it: {page.link()}** ({time}). {page.summary}"
+    return f"▸ Build it: {page.link()} · {time}"
+
+
+def _lab_row(progress: Progress | None) -> str:
+    """The lab's stages are optional, so its chapter's row does not count them."""
+    chapter = chapter_by_number(course.LAB_CHAPTER)
+    stages = [chapter.id_of(each) for each in chapter.exercises if isinstance(each, LabStage)]
+    link = f"[The Raft lab]({_chapter_path(chapter, progress)})"
+    if progress is None:
+        return f"- {link} ({course.LAB_TIME}). Write all of Raft, in {len(stages)} tested stages."
+    done = sum(progress.for_exercise(id_).done for id_ in stages)
+    if done == len(stages):
+        return f"✓ {link} · complete"
+    status = f"**{done} of {len(stages)} stages done**" if done else course.LAB_TIME
+    return f"○ {link} · {status}"
+
+
 def _chapter_link(chapter: Chapter, progress: Progress | None) -> str:
+    return f"[{chapter.number} {chapter.title}]({_chapter_path(chapter, progress)})"
+
+
+def _chapter_path(chapter: Chapter, progress: Progress | None) -> str:
     target = file_name(chapter)
     if progress and not progress.folder.is_relative_to(workspace.BROWSER_DRIVE):
         target = f"{folder.subfolder_name(progress.folder, chapter)}/{target}"
-    return f"[{chapter.number} {chapter.title}]({target})"
+    return target
 
 
 # --- a chapter ------------------------------------------------------------------------------------

@@ -89,7 +89,8 @@ def first_notebook_url(lessons_dir: Path) -> str:
 def environment() -> dict[str, str]:
     """The environment in which kernels find our packages, and terminals our commands."""
     python_path = os.pathsep.join(filter(None, sys.path))
-    return os.environ | {"PYTHONPATH": python_path, "PATH": search_path()}
+    defaults = {"PYTHONSTARTUP": str(Path(__file__).with_name("kernel_startup.py"))}
+    return defaults | os.environ | {"PYTHONPATH": python_path, "PATH": search_path()}
 
 
 def prepare_folder(name: str | None) -> Path:

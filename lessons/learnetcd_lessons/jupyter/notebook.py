@@ -33,7 +33,7 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
 )
-from learnetcd_lessons.content import editor, lesson, v2_appendix, walk, worked
+from learnetcd_lessons.content import editor, lesson, unnumbered, v2_appendix, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.transcripts import (
     terminal_blocks,
@@ -41,14 +41,15 @@ from learnetcd_lessons.content.transcripts import (
     transcripts,
     typed_lines,
 )
+from learnetcd_lessons.content.unnumbered import UnnumberedPage
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cells, contents, prediction, prose
-from learnetcd_lessons.jupyter.contents import APPENDIX_FILE as APPENDIX_FILE
 from learnetcd_lessons.jupyter.contents import file_name as file_name
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
+from learnetcd_lessons.terminal.recorded_blocks import recorded_output
 
 Bundle = dict[str, str]
 """An output of a cell, by media type."""
@@ -87,7 +88,8 @@ def main(argv: list[str]) -> int:
     """Write the notebooks of all chapters into a folder."""
     for chapter in chapters():
         folder.write(Path(argv[0]) / file_name(chapter), notebook_text(chapter))
-    folder.write(Path(argv[0]) / APPENDIX_FILE, appendix_text())
+    for page in unnumbered.PAGES.values():
+        folder.write(Path(argv[0]) / page.file_name, page_text(page))
     folder.write(Path(argv[0]) / contents.CONTENTS_FILE, contents_text())
     folder.write(Path(argv[0]) / "README.md", contents.index_page())
     return 0
@@ -107,11 +109,13 @@ def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str =
 
     `next_folder` is the next chapter's subfolder, if that is not named by its slug.
     """
-    all_cells = [*collapsed_cells(chapter)]
+    top = "../" if in_folders else ""
+    all_cells = [_with_page_links(cell, top) for cell in collapsed_cells(chapter)]
+    if tutorial := unnumbered.tutorial_after(chapter.number):
+        all_cells.append(tutorial_cell(tutorial, top))
     if after := chapter.next_chapter:
         prefix = f"../{next_folder or after.slug}/" if in_folders else ""
         all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
-    top = "../" if in_folders else ""
     links = [f"[All chapters]({top}{contents.CONTENTS_FILE})"]
     if chapter.appendix_text():
         links.append(v2_appendix.link(top))
@@ -119,11 +123,31 @@ def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str =
     return serialize_notebook(all_cells)
 
 
+def _with_page_links(cell: dict[str, Any], top: str) -> dict[str, Any]:
+    """Make a cell's links to unnumbered pages lead to the top of the learner's folder."""
+    if cell["cell_type"] != "markdown":
+        return cell
+    link = rf"[\1]({top}\2)"
+    return cell | {"source": [lesson.PAGE_LINK.sub(link, line) for line in cell["source"]]}
+
+
+def page_text(page: UnnumberedPage, next_folder: str = "") -> str:
+    """Return an unnumbered page's notebook. `next_folder` holds the next chapter's notebook."""
+    if page is unnumbered.V2:
+        return appendix_text()
+    all_cells = [cell for owner, part in page.parts() for cell in part_cells(owner, part)]
+    if after := page.next_chapter:
+        prefix = f"{next_folder}/" if next_folder else ""
+        all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
+    all_cells.append(markdown_cell(f"[All chapters]({contents.CONTENTS_FILE})"))
+    return serialize_notebook(all_cells)
+
+
 @cache
 def appendix_text() -> str:
     """Return the notebook of the appendix on the v2 API, whose cells name their chapters."""
     all_cells = []
-    for chapter, part in v2_appendix.parts():
+    for chapter, part in unnumbered.V2.parts():
         for cell in map(collapse_cell, part_cells(chapter, part)):
             # `lesson.quiz(...)` becomes, for example, `lessons[11].quiz(...)`.
             own = f"lessons[{chapter.number}]."
@@ -146,6 +170,11 @@ def next_chapter_cell(chapter: Chapter, target: str) -> dict[str, Any]:
     return markdown_cell(
         f"**Next: [{chapter.number} {chapter.title}]({target}).** {chapter.summary}"
     )
+
+
+def tutorial_cell(page: UnnumberedPage, top: str = "") -> dict[str, Any]:
+    """Return the cell that links to the tutorial after a chapter."""
+    return markdown_cell(f"**First, build it: {page.link(top)}.** {page.summary}")
 
 
 def collapse_cell(cell: dict[str, Any]) -> dict[str, Any]:
@@ -184,20 +213,21 @@ def chapter_cells(chapter: Chapter) -> Iterator[dict[str, Any]]:
 def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
     """Yield the cells for one part of a chapter's text."""
     match part:
-        case lesson.Prose(text):
+        case lesson.Prose(text, fold=""):
             yield markdown_cell(prose.for_notebook(text))
-        case lesson.Cell(needs_real_members=True) if not platforms.IS_UNIX:
+        case lesson.Prose(text, label):
+            yield _folded_cell(label, prose.for_notebook(text))
+        case lesson.Cell(needs_unix=True) if not platforms.IS_UNIX:
             yield _stored_cell(part, outputs(chapter)[part])
         case lesson.Cell():
             yield written_cell(part, outputs(chapter)[part])
         case lesson.Suggestion():
-            answer = f"<details><summary>Answer</summary>\n\n{part.answer}\n\n</details>"
             yield markdown_cell(part.prompt)
-            if part.cell.needs_real_members and not platforms.IS_UNIX:
+            if part.cell.needs_unix and not platforms.IS_UNIX:
                 yield _stored_cell(part.cell, Output(""))
             else:
                 yield code_cell(part.cell.code)
-            yield markdown_cell(answer)
+            yield _folded_cell("Answer", part.answer)
         case lesson.TerminalPart():
             yield _terminal_cell(chapter, part)
         case lesson.EditorPart():
@@ -217,10 +247,13 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(f"- {text} (See {prose.section_link(heading, heading)}.)")
         case lesson.StatementPart(text, name):
             yield markdown_cell(f"- {text}")
-            yield code_cell(f'lesson.scene("{name}")')
+            claim = {"text/markdown": f"*{chapter.scene(name).claim}*"}
+            yield code_cell(f'lesson.scene("{name}")', claim)
         case lesson.QuizPart(name):
-            page = pages.quiz_page(chapter, chapter.quiz(name), pages.WorkSaver(chapter, None))
-            yield code_cell(f'lesson.quiz("{name}")', question_output(f"**Quiz.** {page.text}"))
+            quiz = chapter.quiz(name)
+            page = pages.quiz_page(chapter, quiz, pages.WorkSaver(chapter, None))
+            question = question_output(f"**{quiz.heading}.** {page.text}")
+            yield code_cell(f'lesson.quiz("{name}")', question)
         case lesson.WalkPart():
             outline = walk.markdown(runs=False)
             yield code_cell("lesson.walk()", {"text/markdown": outline})
@@ -231,6 +264,10 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             exercise = chapter.exercise(name)
             yield _task_cell(chapter, exercise)
             yield from exercise_cells(chapter, exercise)
+
+
+def _folded_cell(label: str, text: str) -> dict[str, Any]:
+    return markdown_cell(f"<details><summary>{label}</summary>\n\n{text}\n\n</details>")
 
 
 def written_cell(cell: lesson.Cell, output: Output) -> dict[str, Any]:
@@ -252,7 +289,7 @@ def _terminal_cell(chapter: Chapter, part: lesson.TerminalPart) -> dict[str, Any
         return code_cell(call, {"text/markdown": listing})
     if part in (blocks := terminal_blocks(chapter)):
         call = f'lesson.terminal(r"""\n{typed_lines(part)}\n""", block={blocks.index(part) + 1})'
-        return code_cell(call, {"text/plain": part.text})
+        return code_cell(call, {"text/plain": recorded_output(chapter, part)})
     label = f"*{part.label}*\n\n" if part.label else ""
     return markdown_cell(label + listing)
 

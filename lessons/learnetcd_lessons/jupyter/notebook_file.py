@@ -24,6 +24,7 @@ from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage, with_tutorials
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
@@ -37,14 +38,13 @@ class NotebookFile:
     """A notebook in a lessons folder. Its file need not exist yet."""
 
     lessons_dir: Path
-    chapter: Chapter | None
-    """None for the appendix on the v2 API, which collects sections of several chapters."""
+    chapter: Chapter | UnnumberedPage
 
     @property
     def path(self) -> Path:
         """The notebook's path in the learner's folder."""
-        if self.chapter is None:
-            return self.lessons_dir / notebook.APPENDIX_FILE
+        if isinstance(self.chapter, UnnumberedPage):
+            return self.lessons_dir / self.chapter.file_name
         return folder.chapter_dir(self.lessons_dir, self.chapter) / notebook.file_name(self.chapter)
 
     def create(self) -> None:
@@ -69,7 +69,7 @@ class NotebookFile:
     def update(self) -> Path:
         """Write the current edition with the learner's solutions, and return the backup's path."""
         contents = self._generate()
-        included_chapters = [self.chapter] if self.chapter else chapters()
+        included_chapters = [self.chapter] if isinstance(self.chapter, Chapter) else chapters()
         for chapter in included_chapters:
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
@@ -84,15 +84,15 @@ class NotebookFile:
         return contents
 
     def _render(self) -> str:
-        if self.chapter is None:
-            return notebook.appendix_text()
         next_chapter = self.chapter.next_chapter  # the last cell links to it
         next_folder = folder.subfolder_name(self.lessons_dir, next_chapter) if next_chapter else ""
+        if isinstance(self.chapter, UnnumberedPage):
+            return notebook.page_text(self.chapter, next_folder)
         return notebook.notebook_text(self.chapter, in_folders=True, next_folder=next_folder)
 
     def _current_edition(self) -> str:
-        if self.chapter is None:
-            source = "".join(chapter.appendix_text() for chapter in chapters())
+        if isinstance(self.chapter, UnnumberedPage):
+            source = self.chapter.text()
         else:
             source = self.chapter.text("lesson.md")
         return f"{__version__} {folder.checksum(source)}"
@@ -100,9 +100,8 @@ class NotebookFile:
 
 def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
     """Return the notebooks of a folder in reading order, whether or not they exist."""
-    files = [NotebookFile(lessons_dir, chapter) for chapter in chapters()]
-    appendix = NotebookFile(lessons_dir, chapter=None)
-    return [*files, appendix]
+    pages = (*with_tutorials(chapters()), ERRORS, V2)
+    return [NotebookFile(lessons_dir, page) for page in pages]
 
 
 def write_contents(lessons_dir: Path) -> None:

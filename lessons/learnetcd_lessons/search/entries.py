@@ -13,7 +13,7 @@ from functools import cache
 from learnetcd.controller import glossary
 from learnetcd.simulator.language import library
 from learnetcd.simulator.language.scene_file import parse_header
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, unnumbered, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.search.index import Entry, Index
 
@@ -38,6 +38,9 @@ REPEATED_SECTIONS = ("Key terms", "Further reading")
 def course_index() -> Index:
     """Return the index of the whole course."""
     sections = [section for chapter in chapters() for section in section_entries(chapter)]
+    for page in unnumbered.PAGES.values():
+        if page.owner:
+            sections += section_entries(page.subfolder(), page.name)
     terms = [
         Entry("glossary", term.name, term.name, term.meaning, ", ".join(term.keywords))
         for term in glossary.ENTRIES
@@ -51,8 +54,8 @@ def course_index() -> Index:
     return Index([*sections, *terms, *scenes])
 
 
-def section_entries(chapter: Chapter) -> Iterator[Entry]:
-    """Yield the sections of a chapter. The first one has the chapter's own title."""
+def section_entries(chapter: Chapter, page: str = "") -> Iterator[Entry]:
+    """Yield the sections of a chapter, or of a page's subfolder. The first has its title."""
     text = "\n\n".join(part_markdown(chapter, part) for part in lesson.parse(chapter.full_text()))
     for number, (heading, body) in enumerate(split_sections(text)):
         if number == 0:
@@ -62,13 +65,14 @@ def section_entries(chapter: Chapter) -> Iterator[Entry]:
             title = name if number else chapter.title
             messages = tuple(table_messages(body))
             yield Entry(
-                "section",
+                "tutorial" if page and unnumbered.PAGES[page].after else "section",
                 name,
                 title,
                 plain(body),
                 keywords=chapter.title,
                 chapter=chapter.number,
                 messages=messages,
+                page=unnumbered.V2.name if v2_appendix.has_heading(chapter, name) else page,
             )
 
 

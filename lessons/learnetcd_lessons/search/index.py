@@ -24,7 +24,7 @@ from typing import Literal
 from learnetcd_lessons.search.synonyms import SYNONYMS
 from learnetcd_lessons.search.words import query_words, stem, stems
 
-Kind = Literal["section", "scene", "glossary", "manual", "api"]
+Kind = Literal["section", "tutorial", "scene", "glossary", "manual", "api"]
 
 WEIGHTS = {
     "title": 1.5,  # at most, of a term in the title; in the text, it approaches 1 when repeated
@@ -44,6 +44,7 @@ KIND_WEIGHTS: dict[Kind, float] = {
     "section": 1,
     "glossary": 0.9,
     "scene": 0.7,
+    "tutorial": 0.7,  # the chapter on the same subject comes first
     "manual": 1,
     "api": 0.5,
 }
@@ -67,6 +68,8 @@ class Entry:
     chapter: int = 0
     messages: tuple[tuple[str, str], ...] = ()
     """The log messages in its tables, each with its explanation."""
+    page: str = ""
+    """The name of its unnumbered page, which `chapter` owns, or "" if it is in that chapter."""
 
 
 class Index:
@@ -170,7 +173,7 @@ class Index:
             return sum(weight for term, weight in terms.items() if term in line)
 
         sentences = re.split(r"(?<=[.?!]) (?=[A-Z])|\n", entry.text)
-        best = max(sentences, key=relevance) if entry.kind == "section" else entry.text
+        best = max(sentences, key=relevance) if entry.chapter else entry.text
         _, explanation = longest_quote(entry, self.typed_stems(query))
         if explanation:
             best = explanation

@@ -13,9 +13,11 @@ from contextlib import redirect_stdout
 from dataclasses import dataclass
 from importlib import import_module
 from io import StringIO
+from typing import Any
 
 from learnetcd import Cluster
 from learnetcd.figures.figure import Figure
+from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
@@ -68,7 +70,14 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
         return Output(output.printed, Figure(without_prolog(svg), output.value.source))
     if isinstance(output.value, Cluster):
         return Output(output.printed, output.value.draw("stage"))
+    if type(output.value).__name__ == "TinyCluster":  # importing it would need trio
+        return Output(output.printed, draw_tiny_cluster(output.value))
     return output
+
+
+def draw_tiny_cluster(cluster: Any) -> Figure:  # noqa: ANN401 (see the caller)
+    """Draw the current step, as the stage does in a reopened notebook."""
+    return Figure(str(captioned_frame(cluster._run.view().beat, WIDE)), repr(cluster))
 
 
 def run(code: str, namespace: dict[str, object]) -> Output:

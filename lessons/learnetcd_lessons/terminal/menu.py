@@ -10,8 +10,8 @@ from functools import partial
 
 from learnetcd.session.session import Session
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
-from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.unnumbered import PAGES, V2, UnnumberedPage
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
@@ -27,12 +27,11 @@ def lessons() -> tuple[Lesson, ...]:
         Lesson(str(chapter.number), chapter.title, chapter.summary, partial(open_chapter, chapter))
         for chapter in chapters()
     )
-    opener = partial(open_chapter, None)
-    return (*numbered, Lesson(v2_appendix.NAME, v2_appendix.TITLE, v2_appendix.SUMMARY, opener))
+    return (*numbered, Lesson(V2.name, V2.title, V2.summary, partial(open_chapter, V2)))
 
 
-def open_chapter(chapter: Chapter | None, heading: str = "") -> tuple[Session, Guide]:
-    """Return the cluster and the pages of a chapter, or for None of the v2 appendix.
+def open_chapter(chapter: Chapter | UnnumberedPage, heading: str = "") -> tuple[Session, Guide]:
+    """Return the cluster and the pages of a chapter, or of an unnumbered page.
 
     Answers are saved in the learner's folder, if there is one.
     """
@@ -49,11 +48,11 @@ def search(query: str) -> list[SearchResult]:
         elif entry.kind == "glossary":
             results.append(SearchResult(f"glossary: {entry.name}", entry.text, term=entry.name))
         else:
-            chapter = chapter_by_number(entry.chapter)
+            chapter = PAGES.get(entry.page) or chapter_by_number(entry.chapter)
+            name = entry.page or str(entry.chapter)
             text = index.excerpt(entry, query, EXCERPT_CHARS)
-            opener = partial(open_chapter, chapter, entry.name)
-            section = Lesson(str(chapter.number), entry.title, text, opener)
-            results.append(SearchResult(f"{chapter.number} {entry.title}", text, lesson=section))
+            section = Lesson(name, entry.title, text, partial(open_chapter, chapter, entry.name))
+            results.append(SearchResult(f"{name} {entry.title}", text, lesson=section))
     return results
 
 

@@ -29,7 +29,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import claims, editor, lesson, v2_appendix, walk, worked
+from learnetcd_lessons.content import claims, editor, lesson, unnumbered, walk, worked
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
@@ -97,12 +97,19 @@ def format_overview(progress: Progress | None) -> str:
             columns = f"{progress_symbol(state)} {label_of(id_):<7} {exercise_kind(id_):<15}"
             notes = optional_note(id_, lessons_dir) + progress_note(state)
             lines.append(f"    {columns} {title_of(id_)}{notes}")
-    lines += [f"{v2_appendix.NAME}  {v2_appendix.TITLE}", f"    {v2_appendix.SUMMARY}"]
+        if tutorial := unnumbered.tutorial_after(chapter.number):
+            lines += format_unnumbered(tutorial)
+    lines += format_unnumbered(unnumbered.ERRORS) + format_unnumbered(unnumbered.V2)
     return "\n".join(lines)
 
 
+def format_unnumbered(page: unnumbered.UnnumberedPage) -> list[str]:
+    """An unnumbered page's lines in the overview. They begin with the name that opens it."""
+    return [f"{page.name}  {page.title}", f"    {page.summary}"]
+
+
 def format_compact_overview(progress: Progress | None) -> str:
-    """The whole course on a small screen: progress in each chapter, and the four paths."""
+    """The whole course on a small screen: progress in each chapter, and the paths."""
     cells = []
     for chapter in chapters():
         title = shorten(chapter.title, 27)
@@ -172,6 +179,9 @@ def format_course_path(path: CoursePath, progress: Progress | None) -> str:
         time = f"{path.minutes(chapter)} min"
         symbols = progress_symbols(chapter, progress)
         lines.append(f"{chapter.number:>2}  {chapter.title:<44} {symbols:<10} {time:>7}")
+        if path.has_tutorials and (page := unnumbered.tutorial_after(chapter.number)):
+            title = f"Build it: {page.title} ({page.name})"
+            lines.append(f"    {title:<55} {path.minutes(page):>3} min")
     if 8 in path.numbers:
         lines += ["", "To write all of Raft yourself, go to chapter 18 directly after chapter 8."]
     return "\n".join(lines)
@@ -316,9 +326,18 @@ def strip_header(chapter: Chapter, exercise: Exercise, text: str) -> str:
 # --- the text of a chapter ------------------------------------------------------------------------
 
 
-def chapter_text(chapter: Chapter | None, progress: Progress | None) -> str:
-    """Return a chapter as text, or for None the appendix on the v2 API."""
-    parts = [(chapter, part) for part in chapter.parts()] if chapter else v2_appendix.parts()
+def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progress | None) -> str:
+    """Return a chapter or an unnumbered page as text."""
+    if isinstance(chapter, Chapter):
+        parts = [(chapter, part) for part in chapter.parts()]
+    else:
+        parts = chapter.parts()
+        if after := chapter.next_chapter:
+            closing = (
+                f"To run these cells, open {chapter.file_name} in `learnetcd lab`. "
+                f"The course continues with `learnetcd lesson {after.number}`."
+            )
+            parts.append((after, lesson.Prose(closing)))
     texts = []
     answers: list[str] = []
     for owner, part in parts:
@@ -387,7 +406,7 @@ def quiz_text(chapter: Chapter, quiz: Quiz) -> str:
     options = "\n".join(f"- {letter}: {option.text}" for letter, option in lettered)
     number = chapter.quizzes.index(quiz) + 1
     instructions = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
-    return format_aside(f"Quiz: {quiz.question}\n\n{options}\n\n{instructions}")
+    return format_aside(f"{quiz.heading}: {quiz.question}\n\n{options}\n\n{instructions}")
 
 
 def exercise_text(chapter: Chapter, exercise: Exercise, lessons_dir: Path | None) -> str:

@@ -17,10 +17,12 @@ from functools import cache
 from pathlib import Path
 
 from learnetcd.figures.figure import Figure
-from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.lesson import Cell, Suggestion
+from learnetcd_lessons.content.unnumbered import folders_with_cells
 from learnetcd_lessons.terminal.cell_runner import Output as Output
 from learnetcd_lessons.terminal.cell_runner import run_cells
+from learnetcd_lessons.terminal.recorded_blocks import record_blocks
 
 FOLDER = "outputs"
 INDEX = "cells.json"
@@ -105,9 +107,11 @@ def digest(cells: list[Cell]) -> str:
 
 def main(numbers: list[str]) -> None:
     """Store the outputs of the chapters with these numbers, or of all chapters."""
-    selected = [chapter_by_number(int(number)) for number in numbers]
-    for chapter in selected or chapters():
-        store_outputs(chapter)
+    selected = [chapter_by_number(int(number)).number for number in numbers]
+    for chapter in folders_with_cells():  # a chapter's number includes the pages that it owns
+        if chapter.number in selected or not selected:
+            store_outputs(chapter)
+            record_blocks(chapter)
 
 
 if __name__ == "__main__":

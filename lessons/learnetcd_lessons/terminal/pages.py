@@ -37,7 +37,7 @@ from learnetcd_lessons.checks.exercise import (
     Round,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import lesson, v2_appendix, walk
+from learnetcd_lessons.content import lesson, unnumbered, walk
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_id, exercise_by_id
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.command_summary import summarize_commands
@@ -60,10 +60,10 @@ def guide(chapter: Chapter, here: Path | None) -> Guide:
     return Guide([*pages(chapter, WorkSaver(chapter, here))])
 
 
-def appendix_guide(here: Path | None) -> Guide:
-    """The pages of the appendix on the v2 API."""
+def unnumbered_guide(page: unnumbered.UnnumberedPage, here: Path | None) -> Guide:
+    """The pages of an unnumbered page of the course, such as the appendix on the v2 API."""
     all_pages: list[Page] = []
-    for chapter, parts in v2_appendix.sections():
+    for chapter, parts in page.sections():
         all_pages += pages(chapter, WorkSaver(chapter, here), parts)
     return Guide(all_pages)
 

@@ -10,22 +10,22 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import load_scene
-from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage
 from learnetcd_lessons.search.entries import plain, split_sections
-from learnetcd_lessons.terminal.pages import appendix_guide, guide, played
+from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
 from learnetcd_tui.guide import Guide, Page
 
 V2_SCENE = "ttl"
-"""The scene on which the appendix opens."""
+DEFAULT_SCENE = "one-write"
+"""The scenes on which the appendix and the other unnumbered pages open."""
 OTHER_SCENE = "(This page has no scene. The picture shows another part of the chapter.)"
 
 
-def headings(chapter: Chapter | None) -> list[str]:
-    """Return the title and the headings of a chapter, or of the v2 appendix, without markup."""
-    if chapter is None:
-        sections = (chapter.appendix_text() for chapter in v2_appendix.owners())
-        return [v2_appendix.TITLE, *headings_in("".join(sections))]
+def headings(chapter: Chapter | UnnumberedPage) -> list[str]:
+    """Return the title and the headings of a chapter or another page, without markup."""
+    if isinstance(chapter, UnnumberedPage):
+        return headings_in(chapter.text())
     return headings_in(chapter.text("lesson.md"))
 
 
@@ -34,27 +34,34 @@ def headings_in(markdown: str) -> list[str]:
     return [plain(heading) for heading, _ in split_sections(markdown)]
 
 
-def find_section(chapter: Chapter | None, typed: str) -> tuple[Chapter | None, str]:
+def find_section(
+    chapter: Chapter | UnnumberedPage, typed: str
+) -> tuple[Chapter | UnnumberedPage, str]:
     """Find the heading that is, or else the first that contains, what the user typed.
 
-    Return its chapter, or None for the v2 appendix, which has a chapter's last sections.
+    Return its page too, because the v2 appendix and the error messages continue some chapters.
     """
     if not typed:
         return chapter, ""
     own = headings(chapter)
-    appendix = headings_in(chapter.appendix_text()) if chapter else []
-    matches = [heading for heading in (*own, *appendix) if typed.casefold() in heading.casefold()]
+    places = dict.fromkeys(own, chapter)
+    if isinstance(chapter, Chapter):
+        appendix = headings_in(chapter.appendix_text())
+        places |= dict.fromkeys(appendix, V2)
+        if chapter.number == ERRORS.owner:
+            places |= dict.fromkeys(headings(ERRORS), ERRORS)
+    else:
+        appendix = []
+    matches = [heading for heading in places if typed.casefold() in heading.casefold()]
     if not matches and re.search("(?i)optional|v2", typed):  # aliases for the v2 sections
         matches = appendix[:1]
     if not matches:
-        place = f"Chapter {chapter.number}" if chapter else "The appendix"
+        place = f"Chapter {chapter.number}" if isinstance(chapter, Chapter) else repr(chapter.title)
         sections = "; ".join(own[1:])
         raise UserError(f"{place} has no section {typed!r}. Its sections are: {sections}.")
     exact = [heading for heading in matches if heading.casefold() == typed.casefold()]
     heading = exact[0] if exact else matches[0]
-    if heading in own:
-        return chapter, heading
-    return None, heading
+    return (chapter if heading in own else places[heading]), heading
 
 
 def section_text(chapter_text: str, heading: str) -> str:
@@ -65,11 +72,15 @@ def section_text(chapter_text: str, heading: str) -> str:
 
 
 def open_section(
-    chapter: Chapter | None, heading: str, lessons_dir: Path | None
+    chapter: Chapter | UnnumberedPage, heading: str, lessons_dir: Path | None
 ) -> tuple[Session, Guide]:
     """Return a chapter's pages, open at a heading, and the cluster that belongs next to them."""
-    whole_guide = guide(chapter, lessons_dir) if chapter else appendix_guide(lessons_dir)
-    pages = whole_guide.pages
+    if isinstance(chapter, Chapter):
+        pages = guide(chapter, lessons_dir).pages
+        scene = chapter.scene(chapter.referenced_scenes()[0])
+    else:
+        pages = unnumbered_guide(chapter, lessons_dir).pages
+        scene = load_scene(V2_SCENE if chapter is V2 else DEFAULT_SCENE)
     position = find_page(pages, headings(chapter), heading)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
     page = pages[position]
@@ -79,7 +90,6 @@ def open_section(
     if position > 0 and openers:
         open_latest_cluster = openers[-1]
         return open_latest_cluster(), Guide(pages, position)
-    scene = chapter.scene(chapter.referenced_scenes()[0]) if chapter else load_scene(V2_SCENE)
     return played(scene), Guide(pages, position)
 
 

@@ -12,6 +12,7 @@ from learnetcd.cli.commands import COMMANDS
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.glossary import GLOSSARY
+from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.search.entries import course_index
 from tests.book.links import ONLY_ON_THE_SITE, Page, broken_links, read_pages, resolve, size_of
 from tests.lessons.search_queries import LOG_LINES, OTHERS, REPORTED, SECTIONS, UNRELATED
@@ -26,7 +27,7 @@ def pages(published: Path) -> dict[str, Page]:
 def test_every_chapter_and_register_has_a_page(pages: dict[str, Page]):
     expected = {f"{chapter.slug}.html" for chapter in chapters()}
     expected |= {"index.html", "glossary.html", "rules.html", "events.html", "claims.html"}
-    expected.add("appendix_v2_api.html")
+    expected |= {f"{page.slug}.html" for page in PAGES.values()}
     assert expected <= pages.keys()
 
 

@@ -1,1 +1,1 @@
-"""Chapter 17: build your own Raft member."""
+"""Chapter 17: testing a Raft member."""

@@ -136,7 +136,7 @@ WHAT_IT_PROVES = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Combine your functions into a member, test it under faults, and run it with etcd.",
+    summary="Put your functions into a member, test it under faults, and run it with etcd.",
     exercises=(FIRST_LIFE, STORMS, KNOWN_BUGS, REFERENCE, BESIDE_ETCD),
     quizzes=(WHAT_IT_PROVES,),
     statements=(

@@ -342,6 +342,7 @@ AFTER_A_RESTORE = Quiz(
 
 SECOND_NODE = Quiz(
     name="second_node",
+    optional=True,
     question="You have grown a control plane from one node to two, each with an etcd voter. The "
     "new node fails at night. What gets `kubectl apply` working again?",
     options=(

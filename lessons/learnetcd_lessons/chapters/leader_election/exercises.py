@@ -262,6 +262,7 @@ WHO_IS_NEEDED = Quiz(
 
 AFTER_A_RESTART = Quiz(
     name="after_a_restart",
+    optional=True,
     question="S2 votes for S1 in term 5, but the response is lost, and S1 dies. S2 loses power and "
     "restarts. S3, which has the longest log, then requests its vote for term 5. How does S2 "
     "respond?",
@@ -287,6 +288,7 @@ AFTER_A_RESTART = Quiz(
 
 SPLIT = Quiz(
     name="split",
+    optional=True,
     question="All three members vote for themselves in term 7. What is the consequence?",
     options=(
         Right(
@@ -310,6 +312,7 @@ SPLIT = Quiz(
 
 WHO_WAITS_AFRESH = Quiz(
     name="who_waits_afresh",
+    optional=True,
     question="S2's election timer has 300 ms left. It has voted for S1, and now rejects S3's "
     "RequestVote for the same term. If no other message arrives, when does S2 start an election?",
     options=(

@@ -378,6 +378,7 @@ load balancer sends each request to a different member.
 
 ANY_MEMBER = Quiz(
     name="any_member",
+    optional=True,
     question="x is 1 on every member, and then a write of x=2 is acknowledged. Bob now sends a "
     "serializable read to S3, a follower. What does it take for him to get 1?",
     options=(
@@ -452,6 +453,7 @@ NOT_THERE = Quiz(
 
 AFTER_THE_QUESTION = Quiz(
     name="after_the_question",
+    optional=True,
     question="A majority responded to the leader's last heartbeat 50 ms ago. Now a linearizable "
     "read arrives. Why does the leader send another heartbeat?",
     options=(

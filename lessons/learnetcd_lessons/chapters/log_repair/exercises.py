@@ -252,6 +252,7 @@ TWO_LEADERS = Quiz(
 
 OLD_APPEND = Quiz(
     name="old_append",
+    optional=True,
     question="A follower has entries 1 to 9. It receives an AppendEntries with entries 4 and 5, "
     "identical to its own. What does it do?",
     options=(
@@ -276,6 +277,7 @@ OLD_APPEND = Quiz(
 
 FIRST_GUESS = Quiz(
     name="first_guess",
+    optional=True,
     question="Because of a bug, a new leader sets every follower's next index to 1. What is the "
     "effect?",
     options=(

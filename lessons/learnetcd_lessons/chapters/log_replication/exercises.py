@@ -383,6 +383,7 @@ to another member. The check runs your program under several different faults, b
 
 AT_A_FOLLOWER = Quiz(
     name="at_a_follower",
+    optional=True,
     question="A client sends x=2 to S3, a follower, waits for the response, and then reads x from "
     "S3's own store. Nothing fails. What does it see?",
     options=(

@@ -302,6 +302,7 @@ THE_SECOND_MEMBER = Quiz(
 
 A_LEARNER_HELPS = Quiz(
     name="a_learner_helps",
+    optional=True,
     question="A cluster has two voters and a learner that has every entry. One voter fails. What "
     "does it take to commit writes again?",
     options=(

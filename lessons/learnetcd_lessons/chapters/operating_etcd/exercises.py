@@ -194,6 +194,7 @@ ONE_SLOW_FOLLOWER = Quiz(
 
 DELETE_EVERYTHING = Quiz(
     name="delete_everything",
+    optional=True,
     question="The database has reached its quota, and you delete half of the keys. What happens to "
     "the size of the database file?",
     options=(

@@ -265,6 +265,7 @@ You need the same commands as in exercise 8.2.
 
 ON_A_MAJORITY = Quiz(
     name="on_a_majority",
+    optional=True,
     question="The leader of term 4 finds that an entry from term 2 is in the logs of three out of "
     "five members. When may it treat that entry as committed?",
     options=(

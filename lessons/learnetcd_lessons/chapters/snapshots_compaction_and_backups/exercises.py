@@ -327,6 +327,7 @@ with a different member ID than m1 had.
 
 MAY_IT_FORGET = Quiz(
     name="may_it_forget",
+    optional=True,
     question="S3 has been down for a week, during which S1 and S2 have committed a million "
     "entries. What must they keep for S3?",
     options=(
@@ -376,6 +377,7 @@ DELETED_BY_MISTAKE = Quiz(
 
 UNDER_THE_OLD_ID = Quiz(
     name="under_the_old_id",
+    optional=True,
     question="One of three members has lost its disk, and you have yesterday's copy of its data "
     "directory. How do you bring it back?",
     options=(

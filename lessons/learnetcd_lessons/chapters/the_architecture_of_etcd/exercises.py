@@ -282,6 +282,7 @@ outcome. Three of the six definitions are wrong.
 
 RED_OR_BLUE = Quiz(
     name="red_or_blue",
+    optional=True,
     question="x is red, and the leader, S1, is partitioned from the "
     "others. One client writes x=blue to S1. Another then reads x from S1's own store. "
     "What does it get?",

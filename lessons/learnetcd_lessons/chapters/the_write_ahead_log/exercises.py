@@ -234,6 +234,7 @@ on your WAL.
 
 AFTER_THE_NIGHT = Quiz(
     name="after_the_night",
+    optional=True,
     question="A follower has received entries 1 to 9, and has synced 1 to 7, when its power fails. "
     "Where does its log end just after the restart?",
     options=(
@@ -282,6 +283,7 @@ ONE_ENTRY_LESS = Quiz(
 
 NEW_DISK = Quiz(
     name="new_disk",
+    optional=True,
     question="S2's disk has failed, and you have replaced it. What is the safe way to bring S2 "
     "back?",
     options=(

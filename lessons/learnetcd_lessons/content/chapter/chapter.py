@@ -47,6 +47,8 @@ from learnetcd_lessons.content.first_edition import (
 
 EXERCISE_DIRECTIVE = re.compile(r"^```\{(?:exercise|quiz)\} (\w+)$", re.M)
 APPENDIX_FILE = "v2.md"
+FORMER_TITLES = {"build_your_own_raft_member": "Build your own Raft member"}
+"""By folder: a title that learners' notebooks are named after, and their certificates show."""
 KEY_TERMS = "## Key terms"
 EXPECTED_FEEDBACK = re.compile(r"^# gets: (.+)$", re.M)
 """In an incorrect solution: an excerpt of the expected feedback."""
@@ -133,6 +135,11 @@ class Chapter:
         return self.package.rpartition(".")[2]
 
     @property
+    def former_title(self) -> str:
+        """Its title up to version 0.5.0."""
+        return FORMER_TITLES.get(self.folder, self.title)
+
+    @property
     def slug(self) -> str:
         """The chapter's name in file paths: `03_leader_election`."""
         return f"{self.number:02}_{self.folder}"
@@ -200,10 +207,15 @@ class Chapter:
 
     def parts(self) -> tuple[lesson.Part, ...]:
         """Return the body, followed by the commands that open what comes next."""
+        from learnetcd_lessons.content.unnumbered import tutorial_after  # it imports this module
+
         parts = self.body()
         if self.appendix_text():
             command = f"`learnetcd lesson {self.number} --section v2`"
             parts = (*parts, lesson.Prose(f"Optional: for the v2 API, run {command}."))
+        if tutorial := tutorial_after(self.number):
+            how = f"Open it in `learnetcd lab`, or read it with `learnetcd lesson {tutorial.name}`."
+            parts = (*parts, lesson.Prose(f"**First, build it: {tutorial.title}.** {how}"))
         if (after := self.next_chapter) is None:
             return parts
         lead = f"**Next: chapter {after.number}, {after.title}.** {after.summary}"

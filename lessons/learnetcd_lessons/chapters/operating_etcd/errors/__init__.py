@@ -1,0 +1,1 @@
+"""The reference page of etcd's error messages."""

@@ -1,0 +1,1 @@
+"""The third tutorial: a member, with its snapshots."""

@@ -1,0 +1,1 @@
+"""The first tutorial: a server and a store."""

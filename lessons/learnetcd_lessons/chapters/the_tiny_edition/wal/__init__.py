@@ -1,0 +1,1 @@
+"""The second tutorial: a write-ahead log."""

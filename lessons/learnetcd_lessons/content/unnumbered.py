@@ -1,0 +1,132 @@
+"""The pages of the course that have no number: three tutorials, a reference and an appendix.
+
+    PAGES["wal"].title          "A write-ahead log", which `learnetcd lesson wal` opens
+    tutorial_after(6)           the same page
+
+They add no exercises to the course, so labels and stored progress do not depend on them. A page's
+text is in the folder of the chapter that owns it. The appendix has a section in each of several
+chapters (`v2_appendix`). Any other page is a subfolder, with the layout of a chapter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from learnetcd_lessons.content import lesson, v2_appendix
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+
+TUTORIAL_MINUTES = 60
+
+
+@dataclass(frozen=True, slots=True)
+class UnnumberedPage:
+    """A page outside the sequence of chapters."""
+
+    name: str
+    """What takes the place of a chapter's number in `learnetcd lesson NAME`."""
+    slug: str
+    """The name of its notebook and its web page. A tutorial's sorts next to its chapter's."""
+    title: str
+    summary: str
+    owner: int = 0
+    """The chapter whose subfolder `name` holds its text, or 0 for the appendix."""
+    after: int = 0
+    """For a tutorial: the chapter that it follows."""
+
+    @property
+    def file_name(self) -> str:
+        """The name of its notebook, which is at the top of a learner's folder."""
+        return f"{self.slug}.ipynb"
+
+    def link(self, top: str = "") -> str:
+        """Return a Markdown link to it. `top` leads to the top of the learner's folder."""
+        return f"[{self.title}]({top}{self.file_name})"
+
+    def subfolder(self) -> Chapter:
+        """Return its own folder, which has a text and outputs as a chapter's does."""
+        package = f"{chapter_by_number(self.owner).package}.{self.name}"
+        return Chapter(self.owner, package, self.title, self.summary)
+
+    def sections(self) -> list[tuple[Chapter, tuple[lesson.Part, ...]]]:
+        """Return its parts, grouped by the folder that they come from."""
+        if not self.owner:
+            return v2_appendix.sections()
+        return [(self.subfolder(), self.subfolder().body())]
+
+    def parts(self) -> list[tuple[Chapter, lesson.Part]]:
+        """Return each part with its folder."""
+        return [(folder, part) for folder, section in self.sections() for part in section]
+
+    def text(self) -> str:
+        """Return its Markdown, from the title on."""
+        if not self.owner:
+            sections = (chapter.appendix_text() for chapter in v2_appendix.owners())
+            return "\n".join([f"# {self.title}", *sections])
+        return self.subfolder().text("lesson.md")
+
+    @property
+    def next_chapter(self) -> Chapter | None:
+        """The chapter that follows a tutorial."""
+        return chapter_by_number(self.after + 1) if self.after else None
+
+
+TUTORIALS = (
+    UnnumberedPage(
+        "server",
+        "02a_a_server_and_a_store",
+        "A server and a store",
+        "Grow a dictionary into an HTTP server with compare-and-swap and watches, and meet trio.",
+        owner=18,
+        after=2,
+    ),
+    UnnumberedPage(
+        "wal",
+        "06a_a_write_ahead_log",
+        "A write-ahead log",
+        "Write the file that survives a power failure, a torn write and a flipped bit.",
+        owner=18,
+        after=6,
+    ),
+    UnnumberedPage(
+        "member",
+        "08a_a_member",
+        "A member",
+        "Join Raft, the WAL and the store in one loop, and run three real processes.",
+        owner=18,
+        after=8,
+    ),
+)
+"""The notebooks that build the tiny edition."""
+ERRORS = UnnumberedPage(
+    "errors",
+    "error_messages",
+    "etcd's error messages",
+    "Look up why a member won't start, or what a warning in its server log means.",
+    owner=19,
+)
+V2 = UnnumberedPage(v2_appendix.NAME, v2_appendix.SLUG, v2_appendix.TITLE, v2_appendix.SUMMARY)
+PAGES = {page.name: page for page in (*TUTORIALS, ERRORS, V2)}
+
+
+def tutorial_after(number: int) -> UnnumberedPage | None:
+    """Return the tutorial that follows a chapter, if there is one."""
+    return next((page for page in TUTORIALS if page.after == number), None)
+
+
+def with_tutorials(selected: tuple[Chapter, ...]) -> Iterator[Chapter | UnnumberedPage]:
+    """Yield chapters, each followed by its tutorial if it has one."""
+    for chapter in selected:
+        yield chapter
+        if tutorial := tutorial_after(chapter.number):
+            yield tutorial
+
+
+def subfolders() -> list[Chapter]:
+    """Return the folders of the pages that have their own."""
+    return [page.subfolder() for page in PAGES.values() if page.owner]
+
+
+def folders_with_cells() -> list[Chapter]:
+    """Return every folder whose text may have code cells, and thus stored outputs."""
+    return [*chapters(), *subfolders()]

@@ -1,0 +1,180 @@
+"""The tutorials print what is stored, end with the tiny edition's code, and their answers work."""
+
+import ast
+import json
+import re
+import shutil
+import sys
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+from textwrap import dedent
+
+import pytest
+
+from learnetcd import platforms
+from learnetcd.cli import main
+from learnetcd_book import notebook_lab
+from learnetcd_lessons.content.lesson import Cell, Prose
+from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS
+from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.terminal.cell_runner import run_cell
+from learnetcd_lessons.terminal.output import code_cells, stored_outputs
+from tests.paths import ROOT
+
+EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
+NO_CACHE = shutil.ignore_patterns("__pycache__")
+VARIES = "# this number varies"
+LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}
+"""What the tutorials use without showing it."""
+
+
+def cells_of(name):
+    return code_cells(PAGES[name].subfolder())
+
+
+@pytest.fixture(scope="module")
+def run():
+    """Return a function that gives the one run of a tutorial: its variables and its outputs."""
+
+    @cache
+    def run_tutorial(name):
+        names = {}
+        return names, {cell: run_cell(cell, names).text for cell in cells_of(name)}
+
+    return run_tutorial
+
+
+def functions(source):
+    """Yield the name and the syntax of each function and method, without its decorators."""
+    for node in ast.parse(source).body:
+        owner, members = (node.name, node.body) if isinstance(node, ast.ClassDef) else ("", [node])
+        for member in members:
+            if isinstance(member, ast.FunctionDef | ast.AsyncFunctionDef):
+                classes = [decorator.args[0].id for decorator in member.decorator_list]
+                member.decorator_list = []
+                yield ".".join(filter(None, [owner, *classes, member.name])), ast.dump(member)
+
+
+def test_the_last_version_of_each_function_is_the_tiny_editions():
+    written = {}
+    for page in TUTORIALS:
+        for cell in cells_of(page.name):
+            written |= functions(cell.code)
+    for module in ("server", "store", "wal", "member"):
+        path = Path(import_module(f"learnetcd.tiny.{module}").__file__)
+        for name, syntax in functions(path.read_text(encoding="utf-8")):
+            assert name in LEFT_OUT or written[name] == syntax, name
+
+
+@pytest.mark.parametrize("name", [name for name in PAGES if name != "v2"])
+def test_a_stored_notebook_has_the_cells_of_its_page(name):
+    def sources(text):
+        return [cell["source"] for cell in json.loads(text)["cells"]]
+
+    stored = (ROOT / "notebooks" / PAGES[name].file_name).read_text(encoding="utf-8")
+    assert sources(stored) == sources(notebook.page_text(PAGES[name])), "run `make picture`"
+
+
+@EVERY_TUTORIAL
+def test_a_tutorial_prints_what_is_stored(name, run):
+    stored = stored_outputs(PAGES[name].subfolder())
+    assert stored, "run `make picture`"
+    for cell, text in run(name)[1].items():
+        if VARIES in cell.code:  # lost updates, or reads during a save: some, but not all ten
+            assert 1 <= int(text.strip("'")) <= (9 if name == "server" else 1000)
+        else:
+            assert text == stored[cell].text
+
+
+def your_turn(name):
+    """Return the code of the cell that the reader is to change, and that of the folded answer."""
+    parts = [part for _, part in PAGES[name].parts()]
+    (answer,) = (part for part in parts if isinstance(part, Prose) and part.fold == "Answer")
+    lines = re.findall(r"^    .*\n", answer.text, re.M)
+    return parts[parts.index(answer) - 1].code, dedent("".join(lines))
+
+
+def insert_above(code, line, addition):
+    (margin,) = re.findall(rf"^( *){re.escape(line)}", code, re.M)
+    return code.replace(line, addition.replace("\n", f"\n{margin}") + line)
+
+
+def test_an_increment_in_the_store_loses_no_update(run):
+    code, answer = your_turn("server")
+    changed = insert_above(code, 'if request.method == "GET":', answer)
+    assert run_cell(Cell(changed), run("server")[0]).value == "10"
+
+
+def test_recovery_without_a_repair_fails_at_the_second_restart(run):
+    code, _ = your_turn("wal")
+    changed = re.sub(r" *self\.replace\(.*\n", "", code)
+    first, second = run_cell(Cell(changed), run("wal")[0]).text.splitlines()
+    assert (first.split()[0], second.split()[0]) == ("first", "refused:")
+
+
+def test_a_leader_that_sends_first_is_faster_and_loses_nothing(run):
+    code, answer = your_turn("member")
+    changed = insert_above(code, "await self.save_records()", answer)
+    text = run_cell(Cell(changed), run("member")[0]).text
+    assert " 12 ms  OK" in text
+    assert "value='red'" in text
+
+
+def test_the_member_runs_on_the_readers_own_raft(tmp_path, monkeypatch):
+    shutil.copytree(ROOT / "learnetcd/tiny", tmp_path / "18_the_tiny_edition/mine", ignore=NO_CACHE)
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "path", [*sys.path])
+    monkeypatch.setattr(sys, "dont_write_bytecode", False)
+    fold = next(part for _, part in PAGES["member"].parts() if getattr(part, "fold", ""))
+    first, *others = (cell for cell in cells_of("member") if not cell.needs_unix)
+    own_import = dedent(fold.text.partition("\n\n")[2])
+    names = {}
+    try:
+        run_cell(Cell(own_import + "\n" + first.code.partition("\n")[2]), names)
+        *_, last = [run_cell(cell, names) for cell in others]
+    finally:
+        del sys.modules["mine"], sys.modules["mine.raft"]
+    assert names["Raft"].__module__ == "mine.raft"
+    assert "value='red'" in last.text
+    assert not [*tmp_path.rglob("__pycache__")]
+
+
+@pytest.mark.parametrize("name", ["wal", "member"])
+def test_without_unix_the_remaining_cells_still_run(name, monkeypatch):
+    monkeypatch.setattr(platforms, "IS_UNIX", False)
+    cells = json.loads(notebook.page_text(PAGES[name]))["cells"]
+    remaining = [Cell("".join(cell["source"])) for cell in cells if cell["cell_type"] == "code"]
+    assert 0 < len(remaining) < len(cells_of(name))
+    monkeypatch.undo()
+    names = {}
+    for cell in remaining:
+        run_cell(cell, names)
+
+
+@EVERY_TUTORIAL
+def test_a_browser_shows_the_stored_output_and_runs_nothing(name, tmp_path):
+    page = PAGES[name]
+    notebook_lab.write_notebooks(tmp_path, {page.file_name: notebook.page_text(page)})
+    cells = json.loads((tmp_path / page.file_name).read_text(encoding="utf-8"))["cells"]
+    assert {cell["cell_type"] for cell in cells} == {"markdown"}
+    assert any("```text" in cell["source"] for cell in cells)
+
+
+def test_a_cell_that_imports_trio_does_not_run_in_a_browser():
+    assert not Cell("import trio").runs_in_browser
+
+
+@pytest.mark.parametrize(
+    ("words", "expected"),
+    [
+        (["wal"], "os.fsync(file.fileno())"),
+        (["6"], "learnetcd lesson wal"),
+        (["errors", "--section", "damaged"], "crc mismatch"),
+        (["19", "--section", "Damaged files"], "crc mismatch"),
+        (["search", "walpb: crc mismatch"], "learnetcd lesson errors --section"),
+    ],
+)
+def test_the_terminal_leads_to_the_unnumbered_pages(words, expected, capsys):
+    assert main(["lesson", *words]) == 0
+    assert expected in capsys.readouterr().out
