@@ -13,7 +13,6 @@ from learnetcd.controller.view_state import (
     ViewState,
 )
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
 from learnetcd.stage.code import code_of_sentence
 
@@ -22,9 +21,6 @@ if TYPE_CHECKING:
 
 NARRATION_STEPS = 60
 """How many steps the story covers before the current step or the selected sentence."""
-
-SPACE_TIME_STEPS = 60
-"""The maximum number of steps in the space-time diagram."""
 
 
 def build_view_state(controller: Controller) -> ViewState:
@@ -51,10 +47,8 @@ def build_view_state(controller: Controller) -> ViewState:
         selected=controller.selected,
         cursor=controller.cursor,
         running=controller.running,
-        space_time=partial(_draw_space_time, controller),
         speed=str(controller.pace),
         loading_progress=controller.loading_progress,
-        example_commands=session.invitation,
         notice=controller.notice,
     )
 
@@ -103,16 +97,3 @@ def _source_of(controller: Controller, narration: Sequence[Narration]) -> Source
     # Finding the code replays a step, so do it only on demand, and only once.
     code = cache(partial(code_of_sentence, controller.session, sentence))
     return Source(sentence.source, code, sentence.step, sentence.citation)
-
-
-def _draw_space_time(controller: Controller) -> tuple[str, ...]:
-    """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
-    from learnetcd.figures.exports import ExportRequest, export  # lazy: not needed to start
-
-    step = controller.session.view().step
-    if step == 0 or not isinstance(controller.session, Session):
-        return ()
-    first = max(1, step - SPACE_TIME_STEPS)
-    diagram = export(controller.session, ExportRequest("text", "space-time", first, step))
-    _title, *rows = diagram.splitlines()
-    return tuple(row for row in rows if row.strip())

@@ -6,7 +6,7 @@ the view state.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import field
 from enum import Enum
 from string import ascii_uppercase
@@ -95,13 +95,9 @@ class ViewState:
     cursor: int = 0
     """The selected row in the list of possible next steps."""
     running: bool = False
-    space_time: Callable[[], Sequence[str]] = field(default=tuple, compare=False)
-    """Returns the rows of a space-time diagram of recent steps, headed by the member names."""
     speed: str = ""
     loading_progress: str = ""
     """How much of a long recording is available while the rest is loading."""
-    example_commands: tuple[str, ...] = ()
-    """Example commands that send requests to real members from another terminal."""
     notice: str = ""
     """The result of the last action, or the reason it failed."""
 

@@ -102,7 +102,7 @@ def test_a_lesson_shares_the_screen_and_turns_pages():
         assert "S2 leads" not in user.screen
         assert user.app.controller.session.view().step == user.app.player.stage.opening_step()
         await user.pilot.resize_terminal(*SMALL)
-        await user.type("right", "escape")
+        await user.type("right")
         assert "vote?" in user.screen
         assert "Second page." not in user.screen
         await user.type("pagedown")

@@ -12,7 +12,6 @@ them, so `width_of` gets their width from the terminal library.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 from rich.cells import cell_len, chop_cells, set_cell_size
@@ -138,42 +137,6 @@ def paragraph(text: str, width: int, style: str = "", target: Target | None = No
 def split_to_width(text: str, width: int) -> list[str]:
     """Split text into pieces of at most `width` columns."""
     return chop_cells(text, width) if width_of(text) > width else [text]
-
-
-def last_lines(
-    count: int, draw: Callable[[int], list[Line]], height: int, selected: int | None = None
-) -> list[Line]:
-    """Return the last lines of a long list, or those around the selected item if it is earlier.
-
-    `draw` returns the lines for one item, and is called only for visible items.
-    """
-    lines: list[Line] = []
-    index = count
-    while index > 0 and len(lines) < height:
-        index -= 1
-        lines = draw(index) + lines
-    first_whole_item = index + 1 if len(lines) > height else index
-    if selected is None or selected >= count or selected >= first_whole_item:
-        return lines[-height:]
-    return _lines_around(selected, count, draw, height)
-
-
-def _lines_around(
-    selected: int, count: int, draw: Callable[[int], list[Line]], height: int
-) -> list[Line]:
-    """Return `height` lines, with the selected item near their middle."""
-    below: list[Line] = []
-    index = selected
-    while index < count and len(below) <= height // 2:  # reserve half for what follows
-        below += draw(index)
-        index += 1
-    above: list[Line] = []
-    index = selected
-    while index > 0 and len(above) + len(below) < height:
-        index -= 1
-        above = draw(index) + above
-    top = max(0, min(len(above), len(above) + len(below) - height))
-    return [*above, *below][top : top + height]
 
 
 def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:

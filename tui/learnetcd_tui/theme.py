@@ -1,15 +1,10 @@
 """The theme: the colors for each style name, and ASCII replacements for the glyphs.
 
-Panes draw with style names ("leader", "conflict chosen") rather than colors, and use a single set
+Lines are drawn with style names ("leader", "entry-fill") rather than colors, and with a single set
 of glyphs. This module maps the names to styles for dark and light backgrounds. On an ASCII-only
-terminal, each glyph is replaced by a character of the same width, so the layout doesn't change:
+terminal, each glyph is replaced by a character of the same width, so the layout doesn't change.
 
-    x=1· stored    x=1▪ durable    x=1▣ committed    x=1█ applied
-    x=1s           x=1d            x=1c              x=1a
-
-Color is never the only cue: roles have a letter and a shape, marks have a glyph, changes have a
-star, and violated invariants are labeled VIOLATED. On the stage, the subjects of a beat are bold,
-and everything else is dim.
+Color is never the only cue: roles are written out, and every mark has a glyph.
 """
 
 from collections.abc import Collection
@@ -31,18 +26,17 @@ ASCII = str.maketrans(
         "–": "-", "§": "S", "•": "-", "▒": ":", "▓": "#", "↩": "<", "×": "x", "≠": "!",
         "╭": ".", "╮": ".", "╰": "`", "╯": "'", "╎": ":", "║": "H", "◀": "<", "◂": "<",
         "┏": "#", "┓": "#", "┗": "#", "┛": "#", "╔": "+", "╗": "+", "╚": "+", "╝": "+",
-        "▇": "#", "▁": "_", "★": "*", "♥": "*", "○": "o", "◉": "@", "◌": "o", "┫": "|",
+        "▇": "#", "▁": "_", "★": "*", "♥": "*", "○": "_", "◉": "@", "◌": "o", "┫": "|",
         "▂": ".", "▃": "-", "▄": "-", "▅": "=", "▆": "=",
         "▊": "|", "▎": "|", "▔": "-", "▀": "-", "▌": "|", "▐": "|", "▍": "|", "▋": "|", "▉": "|",
-        "╸": "-", "╺": "-", "▕": "|", "⏎": "<", "┄": ".", "┳": "#", "╤": "+", "╏": "!", "⋮": ":",
-        "▷": ">", "◁": "<", "◐": "o", "╷": "|", "‣": "-",
-        **{chr(braille): "." for braille in range(0x2800, 0x2900)},
+        "╸": "-", "╺": "-", "▕": "|", "⏎": "<", "┄": ".", "┳": "#", "╤": "+", "╏": "!",
+        "▷": ">", "◁": "<", "◐": "~", "╷": "|", "‣": "-",
     }
 )  # fmt: skip
 """The ASCII replacement for each glyph."""
 
 COLORS = PALETTE | {
-    **{f"{name}-text": COLOURS[name] for name in ("rule", "leader", "follower")},
+    **{f"{name}-text": COLOURS[name] for name in ("rule", "leader")},
     "dim-text": Color(PALETTE["dim"].light, PALETTE["wire"].dark),
     "faint": recede(PALETTE["dim"], 0.55),
     "faint-leader": recede(PALETTE["leader"], 0.45),
@@ -58,7 +52,6 @@ COLORS = PALETTE | {
 STYLES = {
     "": "ink on ground",
     "dim": "dim-text",
-    "stored": "dim-text",
     "past": "dim",
     **{name: name for name in ("faint", "faint-leader", "faint-wall")},
     "leader-line": "leader-text",
@@ -68,10 +61,7 @@ STYLES = {
     "key": "bold leader-text",
     "leader": "bold leader-text",
     "vote": "bold vote",
-    "candidate": "bold vote",
-    "word": "bold vote",
     "committed": "bold commit",
-    "applied": "bold commit",
     "strong": "bold strong",
     "title": "bold title",
     "changed": "bold changed",
@@ -82,7 +72,6 @@ STYLES = {
     "leader-fill": "bold on-leader on leader",
     "rule": "rule-text",
     "focus": "bold ground on title",
-    "follower": "follower-text",
     "down": "dim-text strike",
     "timer": "timer",
     "durable": "entry",
@@ -99,9 +88,6 @@ STYLES = {
     "subject": "bold",
     "underlined": "underline",
     **{name: f"ink on {name}" for name in PALETTE if name.startswith("term-")},
-    "first-side": "on entry-receded",
-    "second-side": "on leader-receded",
-    "third-side": "on vote-receded",
 }
 """Each style in the syntax of Rich, with the names of `COLORS`."""
 
@@ -116,7 +102,6 @@ RECEDED = {
     "cut": "rule-text",
     "rule": "rule-text",
     **{name: STYLES[name] for name in ("focus", "down", "timer")},
-    **{name: STYLES[name] for name in ("first-side", "second-side", "third-side")},
 }
 """What a style becomes when the name "receded" accompanies it. All others become "dim"."""
 

@@ -5,8 +5,8 @@
 
 `Application` shows a session, and `RunApplication` a film or the tiny edition.
 
-Modules, in reading order: `screen`, `key_footer`, `question`, `stage_app`; `application`, `commands`, `footer`,
-`incident`; `run_application`.
+Modules, in reading order: `screen`, `key_footer`, `question`, `stage_app`; `application`,
+`commands`, `footer`, `incident`; `run_application`.
 """
 
 from learnetcd_tui.app.application import Application

@@ -21,7 +21,7 @@ from learnetcd_tui.app.footer import footer_keys
 from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.guide import CourseSearch, Guide, Lesson
+from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson
 from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.recovery import EXIT_CODES, save_recovery_file
 from learnetcd_tui.stage.session_player import SessionPlayer
@@ -120,6 +120,8 @@ class Application(StageApp[SessionPlayer]):
         state = super().screen_state()
         if self.is_console_open:
             state = replace(state, hint="")
+        elif self.guide is not None and not self.shows_page:
+            state = replace(state, hint=self.guide.verdict.partition("\n")[0] or state.hint)
         return replace(state, keys=footer_keys(self, state))
 
     def _follow_incident(self) -> None:
@@ -187,8 +189,12 @@ class Application(StageApp[SessionPlayer]):
         if self.incident and self.incident.press(name):
             return
         name = self.commands.normalize_case(name)
+        step = self.controller.session.view().step
         if not self.commands.handle_key(name):
             super().press(name)
+        has_moved = self.controller.session.view().step != step or self.player.selected
+        if has_moved and name not in GUIDE_KEYS and self.main_screen.is_short_and_narrow:
+            self.shows_page = False  # it would cover what the key has done
 
     def click(self, target: Target) -> None:
         """A click on a wall heals a link, and one on anything else in the picture explains it."""

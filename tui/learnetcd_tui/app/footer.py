@@ -61,7 +61,7 @@ def _lesson_keys(app: Application) -> list[KeyHint]:
     if app.guide is None:
         return []
     if not app.shows_page:
-        return [KeyHint("escape", "Esc", "back to the page")]
+        return [KeyHint("pagedown", "PgDn", "back to the page")]
     hints = [KeyHint("pagedown", "PgDn", "read on")]
     if app.guide.page.check_answer:
         hints.append(KeyHint("a", "a", "answer"))

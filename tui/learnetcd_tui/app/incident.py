@@ -55,9 +55,9 @@ class Incident:
         film = Film(on_call.heading, self.on_call.film())
         view = film.seek(self._position)
         self._position = view.number
-        hint = ""
+        aside = ""
         if on_call.is_revealed:
-            hint = _film_text(on_call, view.beat.caption, view.beat.why)
+            aside = _film_text(on_call, view.beat.caption, view.beat.why)
         else:
             frame = replace(view.beat.after, violation="", marks=(), groups=(), links=())
             view = replace(view, beat=replace(view.beat, caption="", board=None, after=frame))
@@ -66,7 +66,7 @@ class Incident:
             History(film, view),
             clock=on_call.clock,
             notice=self.app.controller.notice,
-            hint=hint,
+            aside=aside,
             keys=self._footer_keys(on_call),
         )
 

@@ -71,12 +71,11 @@ class RunApplication(StageApp[Player]):
         """The current beat. The first and the last one of a film always show their reason."""
         state = super().screen_state()
         view = state.view
-        hint = ""
+        state = replace(state, selected_member=self._member)
         if self._is_film and (view.at_end or view.number == 0 or view.beat.code):
-            hint = "" if state.shows_why else view.beat.why
+            state = replace(state, aside="" if state.shows_why else view.beat.why)
         elif view.number == 0:
-            hint = "Press → to start, or / for everything that you can do."
-        state = replace(state, hint=hint, selected_member=self._member)
+            state = replace(state, hint="Press → to start, or / for everything that you can do.")
         return replace(state, keys=self._footer_keys(state))
 
     def _footer_keys(self, state: StageState) -> tuple[KeyHint, ...]:

@@ -26,6 +26,7 @@ NOUN_STYLES = {
 def draw_caption(state: StageState) -> list[Line]:
     """The paragraphs of the caption, not yet wrapped."""
     lines = draw_sentence(state.view.beat.caption, UNWRAPPED)
+    lines += _draw_text(state.aside, "")
     if state.notice:
         return lines + _draw_text(state.notice, "warn")
     if state.card:

@@ -52,6 +52,8 @@ class StageState:
     """The result of the last key. It takes the place of the hint."""
     hint: str = ""
     """The next step of the tour, or another suggestion."""
+    aside: str = ""
+    """Prose that belongs to the caption, such as the reason in a film."""
     card: PredictionCard | None = None
     keys: tuple[KeyHint, ...] = ()
     """The footer, with the most important keys first."""

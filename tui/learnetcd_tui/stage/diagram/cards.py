@@ -160,7 +160,7 @@ def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Targ
     if not member.timeout_ms or bar.width < len(label) + 2:
         label = ""
     room = bar.width - len(label)
-    length = max(1, round(room * member.timeout_ms / longest_ms))
+    length = max(1, round(room * member.timeout_ms / longest_ms)) if member.timeout_ms else room
     filled = ceil(member.timer * length)
     x = grid.put(bar.x, bar.y, "━" * filled, "vote" if member.timer < URGENT else "timer", target)
     grid.put(x, bar.y, "─" * (length - filled), "rule", target)
