@@ -1,7 +1,7 @@
 """Coordination: wait for a condition that may already be true.
 
-    barrier     three parties each write "1" to /barriers/start/NAME, and proceed once all have;
-                in the next round they write "2"
+    barrier     three parties each write "1 waiting" to /barriers/start/NAME, and once all
+                have, they write "1" and proceed; the next round is "2"
     condition   wait until /config/mode is "on"
 
 **Naive**: the program reads the key and, if the condition is false, waits for the next change. If
@@ -13,16 +13,21 @@ that read. After each change, it evaluates the condition against the current sta
 event. It then makes no difference whether the condition became true after one change, after ten, or
 before the first read.
 
-**Not guaranteed**: the condition may be false again by the time the program continues.
+**Not guaranteed**: the condition may be false again by the time the program continues. A party
+that crashes at a barrier still counts as having arrived, whereas etcd's recipe ties it to a lease.
 """
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
+from typing import NamedTuple
+
+import trio
 
 from learnetcd.client import (
     AnyClient,
+    ClientError,
     CompareFailedError,
     KeyExistsError,
     KeyNotFoundError,
@@ -30,7 +35,20 @@ from learnetcd.client import (
     Node,
 )
 from learnetcd.client.failover import retry_through_outage
+from learnetcd.core.store.path import clean
 from learnetcd.recipes.presence import in_background
+
+WAITING = "waiting"
+LEFT = "left"
+PASSED = ""
+LEAVE_TIMEOUT_S = 5
+
+
+class Arrival(NamedTuple):
+    """A party's latest round at a barrier, and its state in that round."""
+
+    generation: int
+    state: str
 
 
 async def wait_until(
@@ -61,44 +79,74 @@ async def wait_until_naively(
 async def wait_at_barrier(client: AnyClient, barrier: str, name: str, parties: int) -> None:
     """Wait at a barrier until all parties have arrived. The barrier is reusable.
 
-    Each party records how many times it has arrived. These keys are never deleted, because a slow
-    party must still be able to see that everyone arrived, even after the others have reached the
-    next round.
+    Each party records its latest round. These keys are never deleted, because a slow party must
+    still be able to see that its round is complete, even after the others have reached the next.
+
+    A party that is cancelled withdraws its arrival. When it calls again, or after a crash, it
+    resumes its round, which the others may have passed in the meantime.
     """
     directory = f"/barriers/{barrier}"
+    key = clean(f"{directory}/{name}")
     files, _ = await client.files(directory, quorum=True)
-    generation = completed_rounds(files, parties) + 1
+    generation = _round_to_join(files, key, parties)
 
     def is_complete(mirror: Mirror) -> bool:
         return completed_rounds(mirror.files.values(), parties) >= generation
 
-    # From here on, an error would leave the caller unable to tell whether it has arrived. If it
-    # called again, it might wait alone in the next round.
-    await retry_through_outage(lambda: _arrive(client, f"{directory}/{name}", generation))
-    await retry_through_outage(lambda: wait_until(client, directory, is_complete))
+    async def record(state: str) -> None:
+        await retry_through_outage(lambda: _record(client, key, Arrival(generation, state)))
+
+    try:
+        await record(WAITING)
+        await retry_through_outage(lambda: wait_until(client, directory, is_complete))
+        await record(PASSED)
+    except trio.Cancelled:
+        with trio.move_on_after(LEAVE_TIMEOUT_S) as cleanup_scope, suppress(ClientError):
+            cleanup_scope.shield = True
+            await _record(client, key, Arrival(generation, LEFT))
+        raise
 
 
-async def _arrive(client: AnyClient, key: str, generation: int) -> None:
-    """Record an arrival. The writes are conditional, so a delayed one cannot undo a later round."""
+def _round_to_join(files: list[Node], key: str, parties: int) -> int:
+    """The next round, unless this party has yet to pass the latest complete one."""
+    completed = completed_rounds(files, parties)
+    own = [_parse_arrival(file) for file in files if file.key == key]
+    if any(arrival.generation == completed and arrival.state != PASSED for arrival in own):
+        return completed
+    return completed + 1
+
+
+async def _record(client: AnyClient, key: str, arrival: Arrival) -> None:
+    """Write a party's key. The writes are conditional, so a delayed one cannot undo a later one."""
+    value = f"{arrival.generation} {arrival.state}".rstrip()
     with suppress(KeyExistsError):
-        await client.create(key, str(generation))
+        await client.create(key, value)
         return
     while True:
         file = (await client.get(key, quorum=True)).node
-        if _count_arrivals(file) >= generation:
+        stored = _parse_arrival(file)
+        if stored == arrival or stored.generation > arrival.generation:
             return
         with suppress(CompareFailedError):
-            await client.swap(key, str(generation), index=file.modified_index)
+            await client.swap(key, value, index=file.modified_index)
             return
 
 
 def completed_rounds(files: Iterable[Node], parties: int) -> int:
-    """Count how many times at least `parties` parties have arrived."""
-    arrivals = sorted(map(_count_arrivals, files), reverse=True)
-    return arrivals[parties - 1] if len(arrivals) >= parties else 0
+    """Return the latest round that `parties` parties have reached, or that one has passed."""
+    arrivals = list(map(_parse_arrival, files))
+    reached = sorted(map(_latest_round_reached, arrivals), reverse=True)
+    reached_by_all = reached[parties - 1] if len(reached) >= parties else 0
+    passed = (arrival.generation for arrival in arrivals if arrival.state == PASSED)
+    return max(reached_by_all, max(passed, default=0))
 
 
-def _count_arrivals(file: Node) -> int:
-    if file.value and file.value.isdecimal():
-        return int(file.value)
-    return 1  # earlier versions write "here"
+def _latest_round_reached(arrival: Arrival) -> int:
+    return arrival.generation - 1 if arrival.state == LEFT else arrival.generation
+
+
+def _parse_arrival(file: Node) -> Arrival:
+    generation, _, state = (file.value or "").partition(" ")
+    if generation.isdecimal():
+        return Arrival(int(generation), state)
+    return Arrival(1, PASSED)  # earlier versions write "here"

@@ -8,6 +8,7 @@ import trio
 from learnetcd import Cluster
 from learnetcd.client.v3 import Client, Credentials, PermissionDeniedError
 from tests.certificates import SecureCluster, pki
+from tests.client.restricted import ACCOUNT_COMMANDS, check_files_need_only_their_prefix
 from tests.client.secured import check_certificate_gives_access_to_v3_keys
 from tests.client.v3_scenarios import SCENARIOS
 from tests.oracle.test_v3 import etcdctl_v3
@@ -104,3 +105,15 @@ def test_a_real_etcd_is_reached_by_tls(folder):
         check_certificate_gives_access_to_v3_keys(cluster.clients[0])
     finally:
         cluster.stop()
+
+
+@pytest.mark.parametrize("program", [REAL, OURS], ids=["etcd", "ours"])
+def test_a_role_on_a_directorys_prefix_suffices_for_its_files(folder, program):
+    etcd = Process(program, folder / "data")
+    try:
+        etcd.wait_until_serving()
+        for command in ACCOUNT_COMMANDS:
+            etcdctl_v3(etcd.port, *command.split())
+        trio.run(check_files_need_only_their_prefix, etcd.url)
+    finally:
+        etcd.stop()

@@ -1,6 +1,7 @@
 """`Cluster.run_program` and its clients. `test_manual.py` runs the manual's examples."""
 
 import gc
+import signal
 from contextlib import suppress
 
 import pytest
@@ -252,3 +253,25 @@ def test_a_client_leaves_the_member_that_its_watch_found_without_a_leader():
     cluster = Cluster(3, profile="etcd-3.5")
     revision = cluster.put("x", "1")
     assert cluster.run_program(main) == "2"
+
+
+def test_ctrl_c_interrupts_a_hook(cluster):
+    finished = []
+
+    @cluster.on(events.WalSynced)
+    def press_ctrl_c(event):
+        signal.raise_signal(signal.SIGINT)
+        finished.append(event)
+
+    with pytest.raises(KeyboardInterrupt):
+        cluster.run_program(cluster.client("Ann").put, "x", "1")
+    assert finished == []
+
+
+def test_a_ttl_may_be_a_float_without_a_fraction(cluster):
+    grant = cluster.client("Ann").grant
+    assert cluster.run_program(grant, 10 / 2).ttl_s == 5
+    with pytest.raises(ValueError, match="whole number of seconds"):
+        cluster.run_program(grant, 2.5)
+    with pytest.raises(TypeError, match="number of seconds"):
+        cluster.run_program(grant, "5")

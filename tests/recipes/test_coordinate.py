@@ -1,5 +1,6 @@
 """A barrier holds each time."""
 
+import pytest
 import trio
 
 from learnetcd.client import Client
@@ -49,5 +50,41 @@ def test_a_barrier_with_keys_from_an_earlier_version_still_blocks():
         with trio.move_on_after(5) as limit:
             await wait_at_barrier(etcd, "start", "a", 2)
         assert limit.cancelled_caught
+
+    run_on_cluster(program)
+
+
+@pytest.mark.parametrize("order", ["ab", "ba"])
+def test_a_cancelled_party_no_longer_counts_and_both_pass_when_it_returns(order):
+    async def program(cluster, nursery):
+        etcd = Client(urls_of(cluster), new_transport(cluster))
+        passed = []
+
+        async def work(name):
+            await wait_at_barrier(etcd, "start", name, 2)
+            passed.append(name)
+
+        with trio.move_on_after(1):
+            await work("a")
+        nursery.start_soon(work, order[0])
+        await trio.sleep(5)
+        assert passed == []
+        nursery.start_soon(work, order[1])
+        await trio.sleep(5)
+        assert sorted(passed) == ["a", "b"]
+
+    run_on_cluster(program)
+
+
+def test_a_party_that_crashed_resumes_the_round_that_the_other_has_passed():
+    async def program(cluster, nursery):
+        etcd = Client(urls_of(cluster), new_transport(cluster))
+        await etcd.set("/barriers/start/a", "1 waiting")
+        with trio.fail_after(5):
+            for name in "ba":
+                await wait_at_barrier(etcd, "start", name, 2)
+        with trio.move_on_after(5) as next_round:
+            await wait_at_barrier(etcd, "start", "a", 2)
+        assert next_round.cancelled_caught
 
     run_on_cluster(program)

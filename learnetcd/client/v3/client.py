@@ -155,12 +155,12 @@ class Client:
 
     # -- leases -------------------------------------------------------------------------------
 
-    async def grant(self, ttl_s: int) -> Lease:
+    async def grant(self, ttl_s: float) -> Lease:
         """Grant a lease. The cluster may choose a longer TTL, but never a shorter one."""
         # Retrying is safe, because a duplicate lease has no keys and will simply expire.
         granted = await self._caller.call(
             "lease/grant",
-            LeaseGrantRequest(ttl_s),
+            LeaseGrantRequest(requests.whole_seconds(ttl_s)),
             LeaseGrantResponse,
             idempotent=True,
         )

@@ -15,14 +15,24 @@ This lets mirrors and all of the recipes run on either API, with revisions in pl
 two APIs have separate key spaces, so a lock taken through one does not exclude a program that uses
 the other.
 
+One request covers both the file /jobs and the directory /jobs/. A role that may read only one of
+them is denied that request, so it is then repeated for each alone.
+
 Source: etcd 3.4 etcdserver/api/v2v3, which emulates the v2 API on the v3 store.
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Self
 
-from learnetcd.client.results import ERROR_CLASSES, Change, Node, RequestRejectedError
+from learnetcd.client.results import (
+    ERROR_CLASSES,
+    Change,
+    Node,
+    PermissionDeniedError,
+    RequestRejectedError,
+)
 from learnetcd.client.v3.client import Client
 from learnetcd.client.v3.requests import Key, Request, delete, get, put
 from learnetcd.client.v3.results import KeyValueResult, LeaseNotFoundError, Pair
@@ -59,16 +69,28 @@ class Files:
 
     async def files(self, directory: str, *, quorum: bool = False) -> tuple[list[Node], int]:
         """Return all files under a directory, sorted by key, and the revision of the read."""
-        result = await self._client.get(clean(directory), prefix=True, serializable=not quorum)
+        result = await self._read_all(directory, quorum)
         return [to_node(pair) for pair in result if is_file_in(directory, pair)], result.revision
+
+    async def _read_all(self, directory: str, quorum: bool) -> KeyValueResult:
+        for prefix in (clean(directory), prefix_of(directory)):
+            with suppress(PermissionDeniedError):
+                return await self._client.get(prefix, prefix=True, serializable=not quorum)
+        return await self._client.get(clean(directory), serializable=not quorum)
 
     async def now(self) -> int:
         """Return the current revision."""
-        return (await self._client.get("/", serializable=True)).revision
+        with suppress(PermissionDeniedError):
+            return (await self._client.get("/", serializable=True)).revision
+        return (await self._client.txn()).revision  # without keys, it needs no permission
 
     def watch(self, key: str, *, after: int) -> Changes:
         """Iterate over changes to a file or directory tree after the revision `after`."""
-        return Changes(self._client.watch(clean(key), prefix=True, after=after), key)
+        narrower = (
+            self._client.watch(prefix_of(key), prefix=True, after=after),
+            self._client.watch(clean(key), after=after),
+        )
+        return Changes(self._client.watch(clean(key), prefix=True, after=after), key, *narrower)
 
     # -- writing ------------------------------------------------------------------------------
 
@@ -149,8 +171,11 @@ class Files:
         return _change_for_delete(clean(key), result.revision, previous_node)
 
     async def _delete_all(self, path: str) -> Change:
-        below = f"{path.rstrip('/')}/"
-        result = await self._client.txn(then=[delete(path), delete(below, prefix=True)])
+        delete_below = delete(prefix_of(path), prefix=True)
+        try:
+            result = await self._client.txn(then=[delete(path), delete_below])
+        except PermissionDeniedError:
+            result = await self._client.txn(then=[delete_below])
         if not any(deletion.count for deletion in result.results):
             raise v2_error(KEY_NOT_FOUND, path, result.revision)
         return _change_for_delete(path, result.revision)
@@ -177,8 +202,9 @@ class Files:
 class Changes:
     """An async iterator of the changes to a file or directory."""
 
-    def __init__(self, watch: Watch, key: str) -> None:
-        """Wrap a v3 watch, and report its events as v2 changes."""
+    def __init__(self, watch: Watch, key: str, *narrower: Watch) -> None:
+        """Report a v3 watch's events as v2 changes. If it is denied, try the `narrower` ones."""
+        self._narrower = list(narrower)
         self._watch = watch
         self._key = key
 
@@ -189,7 +215,14 @@ class Changes:
     async def __anext__(self) -> Change:
         """Wait for the next change."""
         while True:
-            change = await anext(self._watch)
+            try:
+                change = await anext(self._watch)
+            except PermissionDeniedError:
+                if not self._narrower:
+                    raise
+                self._narrower[0].after = self._watch.after
+                self._watch = self._narrower.pop(0)
+                continue
             if is_file_in(self._key, change.pair):
                 revision = change.pair.mod_revision
                 if change.is_removal:
@@ -197,10 +230,14 @@ class Changes:
                 return Change("set", to_node(change.pair), None, revision)
 
 
+def prefix_of(directory: str) -> str:
+    """The prefix of the keys under a directory."""
+    return f"{clean(directory).rstrip('/')}/"
+
+
 def is_file_in(directory: str, pair: Pair) -> bool:
     """Whether a key is this file or a file under this directory. Counter keys are excluded."""
-    path = clean(directory)
-    is_inside = pair.key == path or pair.key.startswith(f"{path.rstrip('/')}/")
+    is_inside = pair.key == clean(directory) or pair.key.startswith(prefix_of(directory))
     return is_inside and not pair.key.endswith("/")
 
 

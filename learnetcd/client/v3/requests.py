@@ -96,6 +96,15 @@ def put(key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = Fals
     return PutRequest(to_bytes(key), to_bytes(value), _lease_id(lease), previous)
 
 
+def whole_seconds(ttl_s: object) -> int:
+    """Check a lease's TTL. It may be a float such as `10 / 2`, but etcd has no fractions."""
+    if not isinstance(ttl_s, int | float):
+        raise TypeError(f"a TTL must be a number of seconds, not {ttl_s!r}")
+    if isinstance(ttl_s, float) and not ttl_s.is_integer():
+        raise ValueError(f"a TTL must be a whole number of seconds, not {ttl_s!r}: round it up")
+    return int(ttl_s)
+
+
 def _lease_id(lease: object) -> int:
     lease_id = getattr(lease, "id", lease)
     if not isinstance(lease_id, int):
@@ -151,7 +160,8 @@ class Condition(Compare):
         """Fail, because Python would reduce `0 < version < 5` or `a and b` to the second half."""
         raise TypeError(
             "a condition has no truth value, so it cannot be chained or used with `and`, `or`, "
-            "`not` or `if`. List each one: txn(when=[key.version > 0, key.version < 5], ...)"
+            "`not` or `if`. List each one: txn(when=[key.version > 0, key.version < 5], ...). "
+            "For an optional one, test `condition is not None`."
         )
 
 

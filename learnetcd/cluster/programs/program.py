@@ -116,6 +116,7 @@ class Program(trio.abc.Clock, trio.abc.Instrument):
             with self.ending_on_failure():
                 self._take_turn()
 
+    @trio.lowlevel.disable_ki_protection  # or Ctrl+C could not interrupt a hook
     def _take_turn(self) -> None:
         """Take steps until a task can continue."""
         runner = self._runner
