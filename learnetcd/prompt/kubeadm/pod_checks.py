@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from learnetcd.errors import UserError
 from learnetcd.prompt.cluster import startup
 from learnetcd.prompt.cluster.endpoints import LOCAL_HOSTS
-from learnetcd.prompt.kubeadm import manifest, pki
+from learnetcd.prompt.kubeadm import etcd_flags, manifest, pki
 from learnetcd.prompt.kubeadm.manifest import ADDRESS, APISERVER, ETCD, Pod
 from learnetcd.server.options import configuration, setting_sources
 from learnetcd.server.options.settings import Settings
@@ -31,15 +31,6 @@ NODE_FLAGS = {
     "kubeconfig",
 }
 """The flags whose effect the node simulates, as opposed to the member."""
-REMOVED_FLAGS = (
-    "enable-v2",
-    "experimental-enable-v2v3",
-    "proxy",
-    "debug",
-    "log-output",
-    "log-package-levels",
-)
-"""The node runs etcd 3.6, which lacks these flags of 3.4, and all `--proxy-*` ones."""
 
 
 def startup_error(pod: Pod, read: pki.Read, *, has_data: bool) -> str:
@@ -64,10 +55,7 @@ def startup_error(pod: Pod, read: pki.Read, *, has_data: bool) -> str:
 
 
 def _check_etcd(pod: Pod, read: pki.Read, *, has_data: bool) -> None:
-    given = setting_sources.from_command_line(pod.command[1:])
-    for name in pod.flags:
-        if name in REMOVED_FLAGS or name.startswith("proxy-"):
-            raise UserError(f"flag provided but not defined: -{name}")
+    given = setting_sources.from_command_line(etcd_flags.without_added(pod.command[1:]))
     settings = configuration.with_defaults(given.values())
     configuration.check_addresses(settings)
     _check_listeners(settings)
@@ -101,7 +89,8 @@ def member_flags(pod: Pod) -> dict[str, str]:
     return {
         name: value
         for name, value in pod.flags.items()
-        if name not in original or (name in startup.KNOBS and value != original[name])
+        if name not in etcd_flags.ADDED
+        and (name not in original or (name in startup.KNOBS and value != original[name]))
     }
 
 
@@ -113,7 +102,8 @@ def ignored_edits(pod: Pod) -> list[str]:
         edits.append("the image")
     for name in original.flags | pod.flags:
         is_simulated = name in NODE_FLAGS or (pod.name == ETCD and startup.is_simulated(name))
-        if pod.flag(name) != original.flag(name) and not is_simulated:
+        has_effect = is_simulated and name not in etcd_flags.ADDED
+        if pod.flag(name) != original.flag(name) and not has_effect:
             edits.append(f"--{name}")
     return edits
 

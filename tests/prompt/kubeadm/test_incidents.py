@@ -155,9 +155,23 @@ def test_etcdctl_needs_the_right_certificates(name, flags, error):
     assert error in play(name, [f"etcdctl {flags} endpoint health"])[1]
 
 
-def test_etcd_does_not_start_with_a_flag_that_its_version_has_dropped():
-    session, _ = play(RESTORE, [rf"sed -i '14a\    - --enable-v2=true' {ETCD}", "sleep 3"])
-    assert not session.history.timeline.world.alive(1)
+@pytest.mark.parametrize(
+    ("flag", "runs"),
+    [
+        ("--enable-v2=true", False),
+        ("--experimental-backend-bbolt-freelist-type=map", False),
+        ("--compact-hash-check-enabled", False),
+        ("--slow-disk=1ms", False),
+        ("--tls-min-version=TLS1.2", True),
+        ("--socket-reuse-port", True),
+        ("--listen-client-http-urls=https://127.0.0.1:2382", True),
+    ],
+)
+def test_etcd_starts_only_with_the_flags_of_its_version(flag, runs):
+    session, _ = play(RESTORE, [rf"sed -i '14a\    - {flag}' {ETCD}", "sleep 3"])
+    world = session.history.timeline.world
+    assert world.alive(1) == runs
+    assert world.machine(1).incarnation == (3 if runs else 2)
 
 
 def test_an_edit_is_one_line_that_can_be_undone_and_shared():
