@@ -3,6 +3,9 @@
 import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from http.client import HTTPConnection
+from select import select
 from urllib.request import urlopen
 
 import pytest
@@ -92,3 +95,34 @@ def test_it_works_inside_trio():
             assert cluster.is_linearizable("x")
 
     trio.run(main)
+
+
+def test_a_member_that_is_cut_off_forwards_no_renewal():
+    def renew(member, lease):
+        with urlopen(f"{member.url}/v3/lease/keepalive", b'{"ID": %d}' % lease) as response:
+            return int(json.load(response)["result"]["TTL"])
+
+    with ThreadPoolExecutor() as pool, LiveCluster(3, autorun=False) as cluster:
+        lease = cluster.grant_lease(600)
+        follower = cluster.followers[0]
+        cluster.isolate(follower)
+        renewal = pool.submit(renew, follower, lease)
+        for _ in range(2):  # its server asks the member again after each attempt to forward
+            cluster.run_until(events.RequestReceived, where=lambda event: event.member == follower)
+        assert {request.member for request in cluster.requests[-2:]} == {follower}
+        assert not renewal.done()
+        cluster.heal()
+        cluster.run_until(renewal.done)
+
+
+def test_a_paused_member_does_not_even_report_its_version():
+    with LiveCluster(3) as cluster:
+        paused, running = cluster.followers
+        paused.pause()
+        with closing(HTTPConnection(paused.url.removeprefix("http://"))) as connection:
+            connection.request("GET", "/version")
+            assert put_over_http(running) == 2
+            readable, _, _ = select([connection.sock], [], [], 0)
+            assert not readable
+            paused.resume()
+            assert connection.getresponse().status == 200

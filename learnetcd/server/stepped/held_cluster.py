@@ -67,6 +67,7 @@ from learnetcd.server.options.settings import Settings
 from learnetcd.server.ports import open_ports
 from learnetcd.server.server import run_components
 from learnetcd.server.stepped.held_tasks import RunningTask, list_task_tree
+from learnetcd.server.stepped.pausable_poller import PausablePoller
 from learnetcd.server.v2proxy import proxy as proxies
 from learnetcd.server.v2proxy.proxy import Proxy
 from learnetcd.server.v3.capture import with_capture
@@ -140,6 +141,18 @@ class MemberSlot:
         """The root of its tasks, while it runs."""
         self.scope = trio.CancelScope()
         self.ended = trio.Event()
+
+    def set_faults(self, *, is_paused: bool, cut_off: frozenset[int]) -> None:
+        """Apply a pause and the cuts to what the server does by itself, and so passes no gate."""
+        if self.server is None:
+            return
+        self.server.peers.cut_off = cut_off
+        poller = self.server.clients_server.poller
+        assert isinstance(poller, PausablePoller), "`_build_server` has installed it"
+        if is_paused:
+            poller.sending.hold()
+        else:
+            poller.sending.release()
 
     @property
     def held_gates(self) -> tuple[Gate, ...]:
@@ -256,6 +269,9 @@ class HeldCluster:
             return lambda input: self.observer(slot.member_id, input)
 
         server = assemble(settings, data, ports, slot.gates, record, startup)
+        server.clients_server.poller.close()
+        server.clients_server.poller = PausablePoller()
+        server.driver.in_batch = server.clients_server.poller.in_batch
         server.clients_server.connect = partial(CapturingConnection, self.capture)
         server.v3_service.handlers = with_capture(server.v3_service.handlers, self.capture)
         return server

@@ -91,6 +91,8 @@ class Peers:
         self._nursery: trio.Nursery
         self._last_members: Item | None = None
         """The members directory as of the last check."""
+        self.cut_off: frozenset[int] = frozenset()
+        """The peers that a stepped cluster treats as unreachable, although their sockets work."""
 
     async def run(self) -> None:
         """Maintain the links until cancelled."""
@@ -230,7 +232,7 @@ class Peers:
     def connected_for_s(self, member_id: int) -> float:
         """How long the link to a peer has been continuously healthy; 0 if it is down."""
         link = self._links.get(member_id)
-        if link is None or link.connected_since is None:
+        if link is None or link.connected_since is None or member_id in self.cut_off:
             return 0.0
         return trio.current_time() - link.connected_since
 
@@ -238,7 +240,7 @@ class Peers:
         """Forward a request to the leader, returning None if it cannot be reached."""
         leader = self._driver.member.raft.leader
         headers = {"Content-Type": "application/protobuf"}
-        if leader not in self._links:
+        if leader not in self._links or leader in self.cut_off:
             return None
         for url in self._links[leader].urls:
             with suppress(NoResponseError):

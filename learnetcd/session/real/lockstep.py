@@ -126,13 +126,24 @@ class Lockstep:
                     cluster.feed(member, input)
             case Crash(member):
                 left = await cluster.crash(member)
+                self._mirror_faults(trial)
                 return Crash(member, kept=count_surviving_records(world.disk(member), left))
             case Restart(member):
                 await cluster.start(member)
                 self._started_in[member] = world.step
             case _:
                 pass  # network conditions exist only in the simulated copy
+        self._mirror_faults(trial)
         return decision
+
+    def _mirror_faults(self, world: World) -> None:
+        """Tell each server whether it is paused, and to which peers it cannot forward requests."""
+        for member, slot in self._cluster.slots.items():
+            is_paused = world.paused(member)
+            cut_off = frozenset(
+                peer for peer in world.member_ids if is_paused or not world.can_reach(member, peer)
+            )
+            slot.set_faults(is_paused=is_paused, cut_off=cut_off)
 
     def _receiver_restarted(self, packet: Packet) -> bool:
         """Whether the receiver has restarted since the packet was sent, closing the connection.
