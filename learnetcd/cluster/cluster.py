@@ -287,7 +287,7 @@ class Cluster(BaseCluster):
         return self._runner.member(membership.add(self._runner, learner=learner, start=start))
 
     def promote(self, learner: Member | str) -> None:
-        """Make a learner a voter. Unlike etcd, this does not check that it has caught up."""
+        """Make a learner a voter. With an etcd profile, first wait for it to catch up."""
         membership.promote(self._runner, self[learner]._id)
 
     def remove_member(self, member: Member | str) -> None:

@@ -6,6 +6,7 @@ meantime, the rest of that plan is outdated.
 
 from __future__ import annotations
 
+import sys
 from typing import Any
 
 from learnetcd.cluster.request import LIMIT_MS, Request
@@ -73,18 +74,22 @@ def run_until_condition(runner: Runner, text: str, limit_ms: int) -> bool:
 def run_at_prompt(runner: Runner, line: str) -> Output:
     """Type a line at the prompt, and return its output. Raise `RequestError` if it fails."""
     # Lazy, because the shell takes longer to import than a hundred runs take.
+    from learnetcd.prompt.cluster.etcdctl_lines import SHORTCUTS
     from learnetcd.prompt.follower import shell_at
     from learnetcd.prompt.prompt import Prompt
     from learnetcd.prompt.terminals import INTERRUPT
 
     with runner.move():
         runner.forbid_running()
-        prompt = Prompt(runner.session)
+        prompt = Prompt(runner.session, is_program=True)
         lines = prompt.run(line)
         shell = shell_at(runner.session.history, runner.world.step)
         if shell.is_reading:
             prompt.run(INTERRUPT)  # or else the next command would become this one's input
             raise UserError(f"{line!r} needs more input. Pass all of its lines in one string.")
+    for printed in lines:
+        if printed.kind == "hint" and printed.text in SHORTCUTS and runner.world.setup.fidelity:
+            print(f"learnetcd: {printed.text}", file=sys.stderr)
     errors = [printed.text for printed in lines if printed.kind == "error"]
     if errors and shell.has_failed:
         hints = [printed.text for printed in lines if printed.kind == "hint"]

@@ -1,7 +1,7 @@
 """Membership changes, one at a time.
 
-Left out: the checks with which etcd's server protects the quorum, so that a program can find out
-why they exist.
+With an etcd profile, the leader first makes the checks with which etcd protects the quorum. In the
+profile `paper`, a program can find out why they exist.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
 from learnetcd.etcd.api.member_changes import check_promote
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Crash, StartMember
+from learnetcd.simulator.server import reconfiguration
 
 
 def add(runner: Runner, *, learner: bool, start: bool) -> int:
@@ -29,13 +30,12 @@ def add(runner: Runner, *, learner: bool, start: bool) -> int:
         if member > MAX_MEMBERS:
             raise UserError(f"A cluster can have only the members S1 to S{MAX_MEMBERS}.")
         leader = _wait_for_ready_leader(runner)
-        if learner and leader.configuration.learners and runner.world.setup.rejects_unsafe_changes:
-            raise RequestRejectedError("etcd allows only one learner. Promote or remove it first.")
+        change = Change(ChangeKind.ADD_LEARNER if learner else ChangeKind.ADD_VOTER, member)
+        _require_allowed(runner, leader, change)
         runner.execute(StartMember(member))
         if not start:
             runner.execute(Crash(member, is_clean=True))
-        kind = ChangeKind.ADD_LEARNER if learner else ChangeKind.ADD_VOTER
-        _change_and_wait(runner, leader, Change(kind, member))
+        _change_and_wait(runner, leader, change)
         return member
 
 
@@ -47,7 +47,9 @@ def promote(runner: Runner, member: int) -> None:
             raise RequestRejectedError(f"{member_name(member)} is not a learner.")
         if runner.world.setup.rejects_unsafe_changes:
             leader = _wait_for_learner(runner, member)
-        _change_and_wait(runner, leader, Change(ChangeKind.ADD_VOTER, member))
+        change = Change(ChangeKind.ADD_VOTER, member)
+        _require_allowed(runner, leader, change)
+        _change_and_wait(runner, leader, change)
 
         def is_informed() -> bool:
             if not runner.world.can_reach(leader.id, member):
@@ -64,7 +66,9 @@ def remove(runner: Runner, member: int) -> None:
         leader = _wait_for_ready_leader(runner)
         if member not in (*leader.configuration.voters, *leader.configuration.learners):
             raise RequestRejectedError(f"{member_name(member)} does not belong to the cluster.")
-        _change_and_wait(runner, leader, Change(ChangeKind.REMOVE, member))
+        change = Change(ChangeKind.REMOVE, member)
+        _require_allowed(runner, leader, change)
+        _change_and_wait(runner, leader, change)
         if runner.world.alive(member):
             runner.execute(Crash(member, is_clean=True))
 
@@ -87,7 +91,7 @@ def _wait_for_ready_leader(runner: Runner) -> Raft:
 
 
 def _wait_for_learner(runner: Runner, learner: int) -> Raft:
-    """Return the leader once a learner has caught up with it, as etcd requires for a promotion."""
+    """Give a learner time to catch up, as etcd requires for a promotion, and return the leader."""
 
     def is_in_sync() -> bool:
         leader = leaders.lasting_leader(runner.world)
@@ -96,12 +100,14 @@ def _wait_for_learner(runner: Runner, learner: int) -> Raft:
         return check_promote(runner.world.member(leader), learner) != LEARNER_NOT_READY
 
     runner.run_to(runner.world.now + runner.world.config(learner).request_timeout_ms, is_in_sync)
-    if not is_in_sync():
-        raise RequestRejectedError(
-            f"{member_name(learner)} has not caught up with the leader, so etcd does not promote "
-            "it. Check that it is running and connected."
-        )
     return _wait_for_ready_leader(runner)
+
+
+def _require_allowed(runner: Runner, leader: Raft, change: Change) -> None:
+    try:
+        reconfiguration.require_allowed(runner.world, leader.id, ConfigChange((change,)))
+    except reconfiguration.UnsafeChangeError as error:
+        raise RequestRejectedError(str(error)) from None
 
 
 def _change_and_wait(runner: Runner, leader: Raft, change: Change) -> None:

@@ -199,9 +199,9 @@ def _failure_reason(record: ClientRecord) -> str:
         return str(response.refused)
     if response.outcome is Outcome.REFUSED:
         return str(response.error or "the member is down, or has been removed")
-    if response.error is None:
-        return "the connection was closed"
     waited_ms = record.answered_at - record.asked_at
+    if response.error is None:
+        return f"the connection was closed after {waited_ms:,} ms without a response"
     return f"it timed out after {waited_ms:,} ms"
 
 

@@ -17,7 +17,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
 from learnetcd.simulator import calls
-from learnetcd.simulator.decisions import Decision, Note, TypeLine
+from learnetcd.simulator.decisions import Decision, Note, RunLine, TypeLine
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
 
@@ -31,8 +31,9 @@ READING_MS = 1_500
 class Prompt:
     """A command line for the cluster of a session."""
 
-    def __init__(self, session: ReadableSession) -> None:
+    def __init__(self, session: ReadableSession, *, is_program: bool = False) -> None:
         """Attach to a session, whose run may already contain typed lines."""
+        self._is_program = is_program
         self.session = session
         self._typed: list[str] = []
 
@@ -55,7 +56,9 @@ class Prompt:
             known = len(transcript.lines)
             typed = line.replace("\r\n", "\n").split("\n")
             session.execute_each(
-                decision for text in typed for decision in _plan_line(history, text)
+                decision
+                for text in typed
+                for decision in _plan_line(history, text, self._is_program)
             )
             for text in typed:
                 self._remember(text)
@@ -141,10 +144,11 @@ class Prompt:
             self._typed.append(line)
 
 
-def _plan_line(history: History, line: str) -> Iterator[Decision]:
+def _plan_line(history: History, line: str, is_program: bool) -> Iterator[Decision]:
     """Yield the decisions that a line causes. Each is executed before the next is computed."""
     timeline = history.timeline
-    yield TypeLine(json.dumps(line))
+    kind = RunLine if is_program and timeline.setup.fidelity else TypeLine
+    yield kind(json.dumps(line))
     until_ms = None
     while True:
         shell = shell_at(history, timeline.step)

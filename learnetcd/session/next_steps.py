@@ -15,6 +15,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.session.views import Choice
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
+    Cancel,
     Crash,
     Decision,
     Deliver,
@@ -69,6 +70,8 @@ def choice_text(world: World, decision: Decision) -> str:
             return f"{member_name(member)} receives c{number}"
         case Expire(member=member, request_id=number):
             return f"{member_name(member)} request timeout of c{number}"
+        case Cancel(request_id=number, is_at_deadline=True):
+            return f"the client of c{number} gives up"
         case Crash(member=member, is_removed=True):
             return f"{member_name(member)} exits: it was removed"
         case _:

@@ -10,7 +10,7 @@ from learnetcd.errors import UserError
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session import table_runs
 from learnetcd.session.run_tree import History, Origin, start_history
-from learnetcd.simulator.defaults import default_setup
+from learnetcd.simulator.defaults import default_setup, session_setup
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import library
 from learnetcd.simulator.log_tables.table import parse_table
@@ -52,7 +52,7 @@ def open_scene(
     scene = current_scene_name(scene or "")
     scene_seed = 1 if seed is None else seed
     loaded = library.load_scene(scene, scene_seed) if scene else None
-    setup = loaded.setup if loaded else _plain_setup(api)
+    setup = loaded.setup if loaded else session_setup(api)
     if scene in library.scene_names() and not api:
         setup = replace(setup, api=V2)  # as existing programs expect
     if student_code is not None and "apply" in student_code.functions:
@@ -82,13 +82,6 @@ def replay_with_student_code(
     history = History(timeline, Origin(recording.title))
     history.truncation_reason = reason
     return history
-
-
-def _plain_setup(api: str | None) -> Setup:
-    """The setup without a scene. A program that names no API expects only one correction."""
-    if api:
-        return Setup().with_corrections()
-    return Setup().with_knobs(hold_proposals=True)
 
 
 def _with_overrides(

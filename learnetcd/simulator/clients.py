@@ -137,7 +137,16 @@ class RequestQueued(TraceEvent):
 class Clients(Mapping[int, ClientRecord]):
     """All requests in a run, keyed by request id, in the order they were sent."""
 
-    __slots__ = ("_pending", "_records", "_watching", "queued", "states", "withheld", "writers")
+    __slots__ = (
+        "_pending",
+        "_records",
+        "_watching",
+        "queued",
+        "states",
+        "unread",
+        "withheld",
+        "writers",
+    )
 
     def __init__(self) -> None:
         self._records: Chunks[ClientRecord] = Chunks()
@@ -145,6 +154,8 @@ class Clients(Mapping[int, ClientRecord]):
         self._watching: dict[int, int] = {}  # likewise, for open watches
         self.queued: dict[int, ClientRecord] = {}
         """The pending requests that a server holds or has forwarded (see `routing`)."""
+        self.unread: dict[int, ClientRecord] = {}
+        """The abandoned requests that a member will still read (see `silence`). Only replaced."""
         self.states: dict[str, ClientState] = {}
         """The clients of programs, by name. Forks share it, so it is only replaced."""
         self.withheld: tuple[Delivery, ...] = ()
@@ -268,6 +279,9 @@ class Clients(Mapping[int, ClientRecord]):
 
     def disconnect(self, member: int, now: int, step: int) -> None:
         """Close the connections to a crashed member. Its pending requests end as unknown."""
+        self.unread = {
+            key: record for key, record in self.unread.items() if record.member != member
+        }
         for request_id, position in [*self._pending.items(), *self._watching.items()]:
             if self._records[position].member == member:
                 self.abandon(request_id, now, step)
@@ -287,6 +301,7 @@ class Clients(Mapping[int, ClientRecord]):
         copy._pending = self._pending.copy()
         copy._watching = self._watching.copy()
         copy.queued = self.queued.copy()
+        copy.unread = self.unread
         copy.states = self.states
         copy.withheld = self.withheld
         copy.writers = self.writers

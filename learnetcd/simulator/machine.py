@@ -18,10 +18,12 @@ Disk faults, such as running out of space, are described in `disk_faults`.
 
 from __future__ import annotations
 
+import shlex
 from dataclasses import dataclass, field
 
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.member import Member
+from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Snapshot
 from learnetcd.core.raft.seeded_random import draw
@@ -132,6 +134,7 @@ class Machine:
         "origin",
         "paused",
         "rate",
+        "ready_index",
         "removed_ids",
         "snapshots",
         "sync",
@@ -153,7 +156,9 @@ class Machine:
         self.is_lost = False
         """Whether the machine is gone for good."""
         self.is_ready = True
-        """Whether the member serves clients, which etcd does only once it has found a leader."""
+        """Whether the member serves clients (see `readiness`)."""
+        self.ready_index = UNLIMITED
+        """The entry that it must apply to become ready, once it has found a leader."""
         self.removed_ids: frozenset[int] = frozenset()
         """The members whose removal this one has applied."""
         self.disk = disk
@@ -192,6 +197,11 @@ class Machine:
         """Locally taken snapshots that are being saved, oldest first."""
         self.next_due: tuple[DueKey, Decision] | None = None
         """This machine's earliest event, or None if the member is down, paused or idle."""
+
+    def typed_flags(self) -> dict[str, str]:
+        """The value of each of `flags`, by its name."""
+        words = (word.removeprefix("--").partition("=") for word in shlex.split(self.flags))
+        return {name: value for name, _, value in words}
 
     # -- the clock ----------------------------------------------------------------------------
 
@@ -263,10 +273,10 @@ class Machine:
         else:
             self.apply = Task(self.apply.due, self.apply.cause_step, through)
 
-    def measure_database(self) -> None:
+    def measure_database(self, *, wastes_pages: bool) -> None:
         """Let the database file grow with the store, and tell the member its size."""
         if self.member is not None:
-            self.database = self.database.measured(self.member)
+            self.database = self.database.measured(self.member, self._seed, wastes_pages)
             self.member.v3.database_bytes = self.database.size
 
     def request_snapshot(self, snapshot: Snapshot, now: int, step: int) -> None:
@@ -367,6 +377,7 @@ class Machine:
         """Start the member from its disk. Raises `CorruptDiskError` if the contents are invalid."""
         stored = self.disk.recovered()
         self.has_torn_write = False
+        self.ready_index = UNLIMITED
         self.member = Member(
             self.id,
             self.config,

@@ -43,6 +43,7 @@ LINKS = 100
 LOSS = 200
 DUPLICATION = 300
 OVERTAKING = 400
+UNSENT = 900
 
 
 @fast_dataclass(slots=True)  # not frozen: that would slow down each message
@@ -168,6 +169,14 @@ class Network:
             doubled=will_duplicate,
         )
         self._enqueue(packet)
+
+    def lose_unsent(self, sender: int, now: int, seed: int) -> None:
+        """Lose the last few messages of this instant, which a crash may catch in their buffers."""
+        sent = (packet for packet in self.packets.values() if packet.sender == sender)
+        latest = sorted((packet for packet in sent if packet.sent_at == now), key=lambda p: p.order)
+        surviving = draw(seed, UNSENT + sender, now, len(latest) + 1)
+        for packet in latest[surviving:]:
+            self.packets[packet.key] = replace(packet, lost=True)
 
     def lose_next(self, rule: LoseNext) -> None:
         """Arrange for the next messages of a given kind to be dropped."""

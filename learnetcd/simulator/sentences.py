@@ -127,6 +127,8 @@ def intervention_sentence(world: World, decision: Decision) -> str:
         case decisions.SetWallClock(member=member, wall_ms=wall_ms):
             reading = time_text(wall_ns=wall_ms * 1_000_000)
             return f"{member_name(member)}'s wall clock reads {reading}."
+        case decisions.Cancel(member=member, request_id=number, is_at_deadline=True):
+            return f"The client of request c{number} gives up: {member_name(member)} is silent."
         case decisions.Cancel(member=member, request_id=number):
             return f"The client of request c{number} disconnects from {member_name(member)}."
         case _ if isinstance(decision, decisions.ClientDecision):

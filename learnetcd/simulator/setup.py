@@ -42,6 +42,9 @@ from learnetcd.simulator.request_syntax import format_value
 WALL_MS = 1_500_000_000_000
 """The wall-clock time at the start of a run (a day in July 2017). TTLs are measured from it."""
 
+FIDELITY = 1
+"""The highest `Setup.fidelity`. To correct the simulator again, increase it and test for it."""
+
 SettingValue = int | bool | str
 """The value of one `Config` setting. The string values are "unlimited", "safe" and "lease"."""
 
@@ -64,6 +67,7 @@ EXAMPLES = (
     "wall-clock 1500000000000",
     "api v3",
     "corrections on",
+    "fidelity 1",
     "worker on",
 )
 """An example of each line of a setup."""
@@ -126,6 +130,14 @@ class Setup:
     """
     has_worker: bool = False
     """Whether the prompt's kubectl shows the Pods of every Deployment as running."""
+    fidelity: int = 0
+    """How closely the servers follow etcd. Each level adds corrections to the one before.
+
+    0: as in version 0.5.0.
+    1: a paused member is silent (`silence`), one that starts must publish itself (`readiness`),
+       a crash may lose the latest messages, timeouts are etcd's, a database can outgrow its
+       quota, and membership changes are checked (`is_strict`).
+    """
 
     def __post_init__(self) -> None:
         """Reject an invalid setup."""
@@ -141,6 +153,11 @@ class Setup:
             raise unknown_name_error("kind of disk", self.disks, (VALUES, FILES))
         if self.api not in (V2, V3):
             raise unknown_name_error("API", self.api, (V2, V3))
+        if not 0 <= self.fidelity <= FIDELITY:
+            raise UserError(
+                f"Expected a fidelity from 0 to {FIDELITY}, found {self.fidelity}. "
+                "A higher one needs a later version of learnetcd."
+            )
         for rule in self.broken_rules:
             if rule not in BROKEN_RULES:
                 raise unknown_name_error("rule", rule, BROKEN_RULES)
@@ -183,14 +200,19 @@ class Setup:
         settings = profile_settings(profile)
         own = dict(self.knobs)
         if all(name in own for name in settings):
-            return setup.with_knobs(**settings)
+            return replace(setup.with_knobs(**settings), fidelity=profile_fidelity(profile))
         if "paper_timer" in own:  # in the recordings of 0.4.0, only this one follows
             return setup.with_knobs(paper_timer=settings["paper_timer"])
         return setup
 
     @property
     def is_strict(self) -> bool:
-        """Whether the prompt takes no shortcuts, such as starting a member that was added."""
+        """Whether members are added and started as in etcd, and not by a shortcut."""
+        return self.fidelity > 0 or self.takes_no_shortcuts
+
+    @property
+    def takes_no_shortcuts(self) -> bool:
+        """Whether, as in an incident, `etcdctl` also has one endpoint and never starts a member."""
         return bool(dict(self.knobs).get("strict_reconfig_check"))
 
     @property
@@ -198,13 +220,13 @@ class Setup:
         """Whether members reject a membership change that endangers the quorum."""
         own = dict(self.knobs)
         if "strict_reconfig_check" in own:
-            return self.is_strict
-        return bool(own.get("reject_unsafe_changes"))
+            return self.takes_no_shortcuts
+        return bool(own.get("reject_unsafe_changes", self.fidelity > 0))
 
     def config(self, member: int, profile: str = "") -> Config:
         """Build one member's `Config` from `profile`, which defaults to the setup's own."""
         if profile and profile != self.profile:
-            return self.with_profile(profile).config(member)
+            return replace(self.with_profile(profile), fidelity=self.fidelity).config(member)
         own_settings = {name: value for owner, name, value in self.member_knobs if owner == member}
         settings = dict(self.knobs) | own_settings
         config = PROFILES[self.profile]
@@ -215,6 +237,10 @@ class Setup:
             config = replace(config, **changes)
         except ValueError as error:
             raise UserError(f"Invalid settings for S{member}: {error}.") from None
+        if self.fidelity and "request_timeout_ms" not in settings:
+            # As in etcd, a request may outlast a failover, which takes two election timeouts.
+            failover_ms = 2 * config.election_ticks * config.tick_ms
+            config = replace(config, request_timeout_ms=config.request_timeout_ms + failover_ms)
         for rule in self.broken_rules:
             config = replace(config, rules=config.rules.without(rule))
         parts = dict(self.parts).get(member)
@@ -239,6 +265,8 @@ class Setup:
         lines += [f"seed {self.seed}", f"profile {self.profile}"]
         if self.api != V2:
             lines.append(f"api {self.api}")
+        if self.fidelity:
+            lines.append(f"fidelity {self.fidelity}")
         lines += [f"knob {name} {format_value(value)}" for name, value in self.knobs]
         lines += [
             f"knob {name} {format_value(value)} S{owner}"
@@ -298,6 +326,11 @@ def profile_settings(profile: str) -> dict[str, SettingValue]:
         "wait_for_disk": is_etcd,
         "reject_unsafe_changes": is_etcd,
     }
+
+
+def profile_fidelity(profile: str) -> int:
+    """The fidelity of a new cluster. The paper describes no server to be faithful to."""
+    return 0 if profile == "paper" else FIDELITY
 
 
 def is_setup_line(line: str) -> bool:
@@ -378,8 +411,8 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
             values["members"] = tuple(range(1, int(count) + 1))
         case ["members" | "learners" as name, *members]:
             values[name] = tuple(_parse_member(word) for word in members)
-        case ["seed", number]:
-            values["seed"] = int(number)
+        case ["seed" | "fidelity" as name, number]:
+            values[name] = int(number)
         case ["profile" | "api" as kind, name]:
             values[kind] = name
         case ["knob", name, value]:

@@ -59,7 +59,7 @@ from learnetcd.simulator.incidents import node
 from learnetcd.simulator.interventions import apply_intervention
 from learnetcd.simulator.network import packet_name
 from learnetcd.simulator.programs import client_faults, writers
-from learnetcd.simulator.server import removals, routing
+from learnetcd.simulator.server import removals, routing, silence
 
 if TYPE_CHECKING:
     from learnetcd.simulator.machine import Machine, Task
@@ -79,6 +79,8 @@ def decide(world: World, decision: Decision) -> None:
             _fire_timer(world, world.active_machine(member))
         case Submit(member, request_id, request, client):
             _submit(world, member, request_id, request, client)
+        case Cancel(is_at_deadline=True):
+            routing.give_up(world, decision)
         case Cancel(member, request_id):
             _cancel(world, member, request_id)
         case Dispatch():
@@ -148,7 +150,7 @@ def _apply(world: World, machine: Machine, through: int) -> None:
         removals.record(world, member, configuration)
     # In other runs, only `MeasureDatabase` changes the size.
     if machine.config.simulate_server or world.load.has_started:
-        machine.measure_database()
+        machine.measure_database(wastes_pages=world.setup.fidelity > 0)
 
 
 def _fire_timer(world: World, machine: Machine) -> None:
@@ -234,13 +236,13 @@ def _set_load(world: World, per_second: int, key: str) -> None:
 def _cancel(world: World, member: int, request_id: int) -> None:
     clients = world.clients
     client = clients[request_id].client if clients.is_open(request_id) else ""
-    may_be_paused = request_id in clients.queued or client in clients.states
+    may_be_paused = world.setup.fidelity or request_id in clients.queued or client in clients.states
     machine = world.writable_machine(member) if may_be_paused else world.active_machine(member)
     if not clients.is_open(request_id) or clients[request_id].member != member:
         raise ImpossibleDecisionError(
             f"Request c{request_id} is not pending on {member_name(member)}."
         )
     world.begin_step(world.now)
-    clients.abandon(request_id, world.now, world.step)
+    silence.abandon(world, request_id)
     if not machine.paused and clients.state_of(client).can_send(member):
         world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))

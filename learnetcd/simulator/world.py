@@ -54,14 +54,14 @@ from learnetcd.simulator.digest import RECENT_ENTRIES, checkpoint_digest, digest
 from learnetcd.simulator.disks.disk import Disk, DiskWriteError, ValueDisk
 from learnetcd.simulator.disks.disk_faults import SOUND, MemberStopped, WriteFailedError
 from learnetcd.simulator.disks.file_disk import FileDisk
-from learnetcd.simulator.disks.files import File, close_database, publish
+from learnetcd.simulator.disks.files import File, close_database
 from learnetcd.simulator.incidents.node import Layer
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.load import Load, next_write
 from learnetcd.simulator.machine import ARRIVAL, GATE_OF, LOAD, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
 from learnetcd.simulator.programs import client_faults
-from learnetcd.simulator.server import removals, routing
+from learnetcd.simulator.server import readiness, removals, routing
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.simulator.transitions import decide
 
@@ -160,6 +160,10 @@ class World:
     def paused(self, member: int) -> bool:
         """Whether the member's process is suspended."""
         return member in self._machines and self._machines[member].paused
+
+    def is_silent(self, member: int) -> bool:
+        """Whether the member accepts connections without responding: it is paused, or not ready."""
+        return self.alive(member) and (self.paused(member) or not self.machine(member).is_ready)
 
     def can_reach(self, member: int, peer: int) -> bool:
         """Whether a peer responds to a member, which takes both directions of their link."""
@@ -270,7 +274,7 @@ class World:
                 write = next_write(self)
                 if write is not None:
                     first = (key, write)
-        if self.clients.queued or self.removed_ids:
+        if self.clients.queued or self.clients.unread or self.removed_ids:
             for key, decision, _ in self._server_decisions():
                 if first is None or is_before(key, first[0]):
                     first = (key, decision)
@@ -377,8 +381,8 @@ class World:
             self.panic(member, str(error))
             return
         machine.inputs += 1
-        if not machine.is_ready and member.raft.leader:
-            publish(self, machine)
+        if not machine.is_ready:
+            readiness.update(self, machine)
         try:
             self._execute_effects(machine, effects)
         except DiskWriteError as failure:
@@ -476,7 +480,7 @@ class World:
     def start(self, member: int) -> None:
         """Start a member from its disk."""
         machine = self.writable_machine(member)
-        # In a strict run, a member that starts later serves no clients until it finds a leader.
+        # In a strict run, a member that starts later serves no clients until it is ready.
         machine.is_ready = self.step == 0 or not self.setup.is_strict
         self._execute_effects(machine, machine.start(self.now, self._tracer))
         machine.set_timer(self.step)

@@ -27,6 +27,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator import load
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
+    Cancel,
     Crash,
     Decision,
     Deliver,
@@ -362,5 +363,7 @@ def is_automatic(world: World, decision: Decision) -> bool:
         return any(due.decision == decision for due in world.choices())
     if isinstance(decision, Crash):
         return decision.is_removed
+    if isinstance(decision, Cancel):
+        return decision.is_at_deadline
     is_load = world.load.interval_ms > 0 and load.is_write(decision)
     return is_load or isinstance(decision, ALWAYS_AUTOMATIC)

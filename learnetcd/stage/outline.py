@@ -195,7 +195,7 @@ class Outline:
             for decision in added
             if isinstance(decision, Submit) and decision.client
         }
-        if self._typed_lines or TypeLine in map(type, added):
+        if self._typed_lines or any(isinstance(decision, TypeLine) for decision in added):
             from learnetcd.prompt.follower import shell_through  # lazy: it needs `ctl`
 
             shell = shell_through(self.history, timeline.played_to)

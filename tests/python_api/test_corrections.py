@@ -189,7 +189,7 @@ def test_an_etcd_profile_has_one_learner_and_promotes_it_only_in_sync():
     learner = cluster.add_member(learner=True, start=False)
     with pytest.raises(RequestError, match="only one learner"):
         cluster.add_member(learner=True)
-    with pytest.raises(RequestError, match="has not caught up"):
+    with pytest.raises(RequestError, match="in sync with leader"):
         cluster.promote(learner)
     learner.restart()
     cluster.promote(learner)

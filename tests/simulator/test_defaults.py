@@ -21,7 +21,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator import schedule, world_queries
 from learnetcd.simulator.decisions import Crash
 from learnetcd.simulator.defaults import default_setup, with_timeouts
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import FIDELITY, Setup
 from learnetcd.simulator.world import World
 from tests.paths import ROOT
 
@@ -146,6 +146,29 @@ def test_a_recording_lists_the_corrections_that_its_scene_did_not_turn_off():
     assert dict(setup.knobs) == {**CORRECTIONS, "hold_proposals": False}
     assert "corrections on" not in setup.lines()
     assert Setup.parse(setup.lines()) == setup
+
+
+def test_the_manual_lists_the_settings_of_corrections_on():
+    manual = (ROOT / "docs" / "scenes.md").read_text("utf-8")
+    listed = manual.partition("turns off again:\n\n")[2].partition("\n\n")[0]
+    assert re.findall(r"`(\w+)`", listed) == list(CORRECTIONS)
+
+
+def test_only_a_new_cluster_with_an_etcd_profile_has_a_fidelity():
+    etcd = default_setup(profile="etcd-3.5")
+    assert Setup.parse(etcd.lines()).fidelity == FIDELITY
+    assert default_setup().fidelity == 0
+    assert Setup.parse(["profile etcd-3.5", "corrections on"]).fidelity == 0
+    with pytest.raises(UserError, match="later version"):
+        Setup.parse([f"fidelity {FIDELITY + 1}"])
+
+
+def test_the_request_timeout_follows_the_election_timeout_unless_it_is_given():
+    etcd = default_setup(profile="etcd-3.5")
+    assert etcd.config(1).request_timeout_ms == 7000
+    assert with_timeouts(etcd, 5000).config(1).request_timeout_ms == 15_000
+    assert etcd.with_knobs(request_timeout_ms=900).config(1).request_timeout_ms == 900
+    assert default_setup().config(1, "etcd-3.5").request_timeout_ms == 5000
 
 
 def test_every_bundled_scene_and_exercise_asks_for_the_corrections():

@@ -56,13 +56,6 @@ DIFFERENCES = (
     ),
     # Documented shortcuts, and the choices of a client.
     Difference(
-        "`add_member()`, `remove_member()` and the TUI's actions propose their change unchecked.",
-        ("one follower down",),
-        dict.fromkeys(CHANGES, "ok"),
-        profiles=("etcd-3.5",),
-        front_ends=("Python", "TUI"),
-    ),
-    Difference(
         "etcdctl's watch requires a leader. Ours do not, which is the default of etcd's client.",
         WITHOUT_LEADER,
         {"watch": "ok: first"},

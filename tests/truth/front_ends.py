@@ -52,8 +52,8 @@ class AtPrompt:
     faulty = ""
     """The member for which etcdctl does not wait long."""
 
-    def __init__(self, profile, quota_bytes):
-        self.open(Session(new_cluster(default_setup(profile=profile))))
+    def __init__(self, profile, quota_bytes, seed=1):
+        self.open(Session(new_cluster(default_setup(seed=seed, profile=profile))))
         if quota_bytes:
             self.type(f"restart S1 S2 S3 --quota-backend-bytes={quota_bytes}")
             self.let_connections_age()
@@ -82,11 +82,18 @@ class AtPrompt:
             command += " --command-timeout=1s"
         return self.type(f"printf {stdin!r} | {command}" if stdin else command)
 
-    def add(self, member, *, learner):
+    def add(self, member, *, learner, start=True):
         name = f"S{len(self.cluster) + 1}"
         url = peer_url(number(name))
         self.etcdctl(member, f"member add {name} --peer-urls={url} --learner={learner}")
+        if start and self.cluster[name].crashed:
+            peers = ",".join(f"{peer}={peer_url(number(peer))}" for peer in self._listed(member))
+            self.type(f"start {name} --initial-cluster={peers} --initial-cluster-state=existing")
         return name
+
+    def _listed(self, member):
+        lines = self.etcdctl(member, "member list --consistency=s").splitlines()
+        return [f"S{line.partition(',')[0]}" for line in lines]
 
     def promote(self, member, learner):
         self.etcdctl(member, f"member promote {number(learner)}")
@@ -147,6 +154,9 @@ class AtPrompt:
         self.cluster.run(seconds=3)
         self.faulty = member
 
+    def expect_silence(self, member):
+        self.faulty = member
+
     def wait_for_exit(self, member):
         self.cluster.run_until(lambda: self.cluster[member].crashed, limit_ms=2000)
 
@@ -163,9 +173,9 @@ class AtPrompt:
 
 
 class InPython(AtPrompt):
-    def __init__(self, profile, quota_bytes):
+    def __init__(self, profile, quota_bytes, seed=1):
         settings = {"quota_bytes": quota_bytes} if quota_bytes else {}
-        self.cluster = Cluster(3, profile=profile, **settings)
+        self.cluster = Cluster(3, seed=seed, profile=profile, **settings)
 
     def type(self, line):
         with reporting_failure():
@@ -176,11 +186,11 @@ class InPython(AtPrompt):
             return super().send(member, request)
         return send_from_python(self.cluster, member, request)
 
-    def add(self, member, *, learner):
+    def add(self, member, *, learner, start=True):
         if not self.leads(member):
-            return super().add(member, learner=learner)
+            return super().add(member, learner=learner, start=start)
         with reporting_failure():
-            return self.cluster.add_member(learner=learner).name
+            return self.cluster.add_member(learner=learner, start=start).name
 
     def promote(self, member, learner):
         if not self.leads(member):
@@ -207,7 +217,8 @@ class InTui(AtPrompt):
     def do(self, member, action, text=""):
         self.controller.do("choose_member", member)
         self.controller.do(action, text)
-        assert not self.controller.was_rejected, self.controller.notice
+        if self.controller.was_rejected:
+            raise FailedError(self.controller.notice)
 
     def request(self, member, action, text):
         self.do(member, action, text)
@@ -220,11 +231,12 @@ class InTui(AtPrompt):
         result = self.request(member, *request.action)
         return result if request.result else None
 
-    def add(self, member, *, learner):
-        if not self.leads(member):
-            return super().add(member, learner=learner)
+    def add(self, member, *, learner, start=True):
+        if not self.leads(member) or not start:
+            return super().add(member, learner=learner, start=start)
         new = len(self.cluster) + 1
         self.request(member, "more", f"learner {new}" if learner else f"add {new}")
+        self.settle()
         return f"S{new}"
 
     def promote(self, member, learner):

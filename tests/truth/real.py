@@ -74,7 +74,7 @@ class RealEtcd:
             raise FailedError(done.stderr.decode())
         return done.stdout.decode()
 
-    def add(self, member, *, learner):
+    def add(self, member, *, learner, start=True):
         wait_until(self._founders_are_healthy)
         name = f"S{len(self._ports) + 1}"
         _, peer_port = self._ports[name] = free_ports(2)
@@ -82,6 +82,8 @@ class RealEtcd:
         output = self.etcdctl(member, f"member add {name} --peer-urls={url} --learner={learner}")
         self._ids[name] = re.search(r"Member +(\w+) added", output)[1]
         self._members.add(name)
+        if not start:
+            return name
         wait_until(lambda: self._join(name), ignoring=AssertionError)
         if learner:
             self._faulty.add(name)
@@ -173,6 +175,9 @@ class RealEtcd:
 
     def wait_for_leader_loss(self, member):
         wait_until(lambda: "leader" not in self._status(member))
+        self._faulty.add(member)
+
+    def expect_silence(self, member):
         self._faulty.add(member)
 
     def wait_for_exit(self, member):

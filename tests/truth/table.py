@@ -33,7 +33,9 @@ class FailedError(Exception):
             return f"rejected: {rejection[1]}"
         if "has been compacted" in str(self):
             return "rejected: mvcc: required revision has been compacted"
-        assert re.search("deadline|refused|is down|no response", str(self)), str(self)
+        assert re.search("deadline|refused|is down|no response|without a response", str(self)), str(
+            self
+        )
         return UNAVAILABLE
 
 
@@ -181,6 +183,34 @@ OPERATIONS = {
 """The rows of an operator. Each ends at its first failure."""
 
 
+def check_health(etcd, member):
+    try:
+        etcd.etcdctl(member, "endpoint health")
+    except FailedError:
+        return "unhealthy"
+    return "healthy"
+
+
+def add_two_learners(etcd, member):
+    first = etcd.add(member, learner=True, start=False)
+    try:
+        etcd.add(member, learner=True, start=False)
+    finally:
+        etcd.remove(member, first)
+
+
+def undo_mistyped_addition(etcd, member):
+    etcd.remove(member, etcd.add(member, learner=False, start=False))
+
+
+REPAIRS = {
+    "endpoint health": check_health,
+    "add two learners": add_two_learners,
+    "add and remove an unstarted voter": undo_mistyped_addition,
+}
+"""More such rows, which the paper's profile does not play."""
+
+
 # -- situations: each returns the member that gets the requests -----------------------------------
 
 
@@ -249,6 +279,14 @@ def without_quorum(etcd, leader, follower):
     return follower
 
 
+def restarted_alone(etcd, leader, follower):
+    for member in FOUNDERS:
+        etcd.crash(member)
+    etcd.restart(follower)
+    etcd.expect_silence(follower)
+    return follower
+
+
 def with_full_database(etcd, leader, follower):
     with suppress(FailedError):
         for _ in range(30):
@@ -268,6 +306,7 @@ SITUATIONS = {
     "isolated follower": at_isolated_follower,
     "isolated leader": at_isolated_leader,
     "no quorum": without_quorum,
+    "restarted without a quorum": restarted_alone,
     "learner": at_learner,
     "leader": at_leader,
     "follower": at_follower,
@@ -290,7 +329,7 @@ def quota_of(situation):
     return QUOTA_BYTES if situation == "full database" else 0
 
 
-def play(etcd, situation):
+def play(etcd, situation, operations):
     """Return the cells of one column."""
     leader = etcd.wait_for_leader()
     follower, etcd.bystander = (name for name in FOUNDERS if name != leader)
@@ -298,7 +337,7 @@ def play(etcd, situation):
     member = SITUATIONS[situation](etcd, leader, follower)
 
     cells = {row: outcome(etcd.send, member, request) for row, request in requests.items()}
-    cells |= {row: outcome(operation, etcd, member) for row, operation in OPERATIONS.items()}
+    cells |= {row: outcome(operation, etcd, member) for row, operation in _in_order(operations)}
 
     etcd.end_faults()
     survivor = etcd.wait_for_leader()
@@ -309,6 +348,11 @@ def play(etcd, situation):
         etcd.restore(survivor, "backup.db")
         cells["keys after snapshot restore"] = _read_keys(etcd, survivor)
     return cells
+
+
+def _in_order(operations):
+    """The removal comes last, because it leaves only two members."""
+    return sorted(operations.items(), key=lambda item: item[1] is remove_bystander)
 
 
 def outcome(function, *arguments):

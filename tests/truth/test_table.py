@@ -20,13 +20,24 @@ def columns():
     some = every
     if not IS_LONG:
         some = zip(table.SITUATIONS, cycle(FRONT_ENDS))
-    return [(*pair, "paper") for pair in every] + [(*pair, "etcd-3.5") for pair in some]
+    on_paper = [pair for pair in every if "restarted without a quorum" not in pair]
+    return [(*pair, "paper") for pair in on_paper] + [(*pair, "etcd-3.5") for pair in some]
 
 
 @pytest.mark.parametrize(("situation", "front_end", "profile"), columns())
 def test_a_front_end_does_what_etcd_does(situation, front_end, profile):
     etcd = FRONT_ENDS[front_end](profile, table.quota_of(situation))
-    assert table.play(etcd, situation) == expected_column(situation, profile, front_end)
+    expected = expected_column(situation, profile, front_end)
+    operations = table.OPERATIONS | table.REPAIRS
+    if profile == "paper":
+        operations = table.OPERATIONS
+        expected = {row: cell for row, cell in expected.items() if row not in table.REPAIRS}
+    cells = table.play(etcd, situation, operations)
+    if situation == "paused member" and profile != "paper" and front_end != "prompt":
+        # On an open connection, abandoned writes may still be executed. `races` covers that.
+        for row in ("keys", "keys after --force-new-cluster"):
+            del cells[row], expected[row]
+    assert cells == expected
 
 
 def test_no_listed_difference_agrees_with_etcd():

@@ -77,7 +77,7 @@ class Call:
             if self._lacks_required_leader():
                 return call.respond(RpcError(NO_LEADER))
             return call.submission()
-        await self._transport.wait_for(lambda: not world.paused(self.member), deadline)
+        await self._transport.wait_for(lambda: not world.is_silent(self.member), deadline)
         if not world.alive(self.member):
             raise NotConnectedError("connection refused")
         server = ServerInfo(member_name(self.member), CLUSTER_ID)
@@ -146,6 +146,10 @@ class Call:
 
     def _lacks_required_leader(self) -> bool:
         world = self._runner.world
-        if not self._requires_leader or not calls.is_up(world, self.member):
+        if (
+            not self._requires_leader
+            or not world.alive(self.member)
+            or world.is_silent(self.member)
+        ):
             return False
         return not world.member(self.member).raft.leader

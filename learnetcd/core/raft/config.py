@@ -7,7 +7,10 @@ paper and etcd is one line here, and one lesson.
     etcd-3.3   adds a no-op entry at the start of each term, check-quorum, a persisted commit index
     etcd-3.5   adds pre-vote
 
+An etcd profile has that release's Raft settings, but not its bugs: the later fixes apply to both.
+
 Recordings depend on these, so a new cluster adds its settings in `learnetcd.simulator.defaults`.
+Add no switch for a correction of the simulator. `Setup.fidelity` selects those.
 """
 
 from __future__ import annotations

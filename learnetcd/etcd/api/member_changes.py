@@ -79,6 +79,27 @@ def build_change_request(
 # --- the quorum must not be lost ----------------------------------------------------------------
 
 
+def check_change(
+    member: Member,
+    facts: ServerInfo,
+    kind: ChangeKind,
+    target: ClusterMember,
+    members: Sequence[ClusterMember] = (),
+    *,
+    is_promotion: bool = False,
+) -> Status | None:
+    """Return an error if a member must not propose a change, whether it is real or simulated."""
+    if is_promotion:
+        return check_promote(member, target.id, members)
+    match kind:
+        case ChangeKind.ADD_VOTER | ChangeKind.ADD_LEARNER:
+            return check_add(member, facts, target, members)
+        case ChangeKind.REMOVE:
+            return check_remove(member, facts, target.id, members)
+        case _:
+            return None
+
+
 def check_add(
     member: Member, facts: ServerInfo, new: ClusterMember, members: Sequence[ClusterMember] = ()
 ) -> Status | None:

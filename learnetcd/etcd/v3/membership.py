@@ -36,7 +36,7 @@ from learnetcd.core.wire.rpcpb.cluster import (
 from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
 from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.etcd.api import member_changes
-from learnetcd.etcd.api.member_changes import check_add, check_remove, new_member
+from learnetcd.etcd.api.member_changes import check_change, new_member
 from learnetcd.etcd.api.peer_urls import BadRequestError, validate_url
 from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.etcd.v3 import state
@@ -56,22 +56,19 @@ def parse_change(
     member: Member, facts: ServerInfo, request: Message, members: Sequence[ClusterMember] = ()
 ) -> tuple[ChangeKind, ClusterMember]:
     """Return the requested change, raising `RpcError` if it is currently unsafe."""
-    error: Status | None = None
     match request:
         case MemberAddRequest():
             target = new_member(member, validated_peer_urls(request), is_learner=request.isLearner)
             kind = ChangeKind.ADD_LEARNER if request.isLearner else ChangeKind.ADD_VOTER
-            error = check_add(member, facts, target, members)
         case MemberRemoveRequest():
             kind = ChangeKind.REMOVE
             target = ClusterMember(request.ID)
-            error = check_remove(member, facts, request.ID, members)
         case MemberUpdateRequest():
             kind = ChangeKind.UPDATE
             target = ClusterMember(request.ID, peer_urls=validated_peer_urls(request))
         case _:
             raise AssertionError(f"{request} is not a membership change")
-    if error is not None:
+    if error := check_change(member, facts, kind, target, members):
         raise RpcError(error)
     return kind, target
 

@@ -233,7 +233,7 @@ class Connection:
     def reach(self, member: int, deadline: int | None) -> Steps[None]:
         """Wait until a member accepts requests, unless it is down."""
         self.member = member if member in self.world.member_ids else 0
-        yield from self.wait_for(lambda: not endpoints.is_silent(self.world, member), deadline)
+        yield from self.wait_for(lambda: not self.world.is_silent(member), deadline)
         if not self.world.alive(member):
             raise ConnectionFailedError("connection refused")
 

@@ -68,11 +68,6 @@ def lost_machine_error(world: World, member: int) -> str:
     return f"S{member}'s machine is gone. A spare one is S{free}, at {peer_url(free)}."
 
 
-def is_silent(world: World, member: int) -> bool:
-    """Whether a member accepts connections without responding: it is paused, or not ready yet."""
-    return world.alive(member) and (world.paused(member) or not world.machine(member).is_ready)
-
-
 def current_voters(world: World) -> tuple[int, ...]:
     """The voters, as the leader sees them."""
     leader = world_queries.leader_of_latest_term(world)

@@ -11,7 +11,7 @@ from learnetcd.ctl.failures import CommandEnded
 from learnetcd.ctl.v3 import line
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL, Program
-from learnetcd.prompt.cluster import etcdctl_lines, v2
+from learnetcd.prompt.cluster import etcdctl_lines, membership, v2
 from learnetcd.prompt.cluster.simulated_host import (
     VARIABLES,
     SimulatedHost,
@@ -50,7 +50,10 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     host = SimulatedHost(context, arguments)
     if "--progress-notify" in arguments:
         context.hint_once(etcdctl_lines.NO_PROGRESS)
+    takes_shortcut = _relies_on_other_endpoints(host, arguments)
     ended = yield from host.run(partial(_execute, ETCDCTL, arguments))
+    if takes_shortcut and host.connection.member and not ended.exit_code:
+        context.hint_once(etcdctl_lines.OTHER_ENDPOINT)
     if ended.exit_code:
         context.stderr.write(ended.text)
     if isinstance(context.stdout, Terminal):
@@ -59,6 +62,14 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         raise Interrupted
     _explain_outcome(host, arguments, ended)
     return ended.exit_code
+
+
+def _relies_on_other_endpoints(host: SimulatedHost, arguments: Sequence[str]) -> bool:
+    world = host.context.scheduler.world
+    if not world.setup.fidelity or not host.has_default_endpoints:
+        return False
+    verb, _ = split_verb(ETCDCTL, arguments)
+    return etcdctl_lines.needs_other_endpoint(world, verb)
 
 
 def _means_unix_watch(arguments: Sequence[str]) -> bool:
@@ -81,8 +92,11 @@ def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: Comma
             context.hint(etcdctl_lines.error_hint(world, arguments, ended.text, member))
     elif verb == "get":
         context.hint(host.connection.miss_hint)
-    elif verb == "member add" and not ended.exit_code and not world.setup.is_strict:
-        context.hint_once(etcdctl_lines.AUTO_START)
+    elif verb == "member add" and not ended.exit_code:
+        if membership.starts_added_members(context.scheduler):
+            context.hint_once(etcdctl_lines.AUTO_START)
+        elif not world.setup.takes_no_shortcuts:  # in an incident, that is for the reader to find
+            context.hint(etcdctl_lines.start_hint(world))
 
 
 def run_etcdutl(context: Context, arguments: list[str]) -> Steps[int]:

@@ -18,6 +18,7 @@ from learnetcd.prompt.cluster import endpoints
 from learnetcd.prompt.shell import pasted
 from learnetcd.prompt.shell.syntax import Script, ShellError, commands_in, literal
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.server import listings
 from learnetcd.simulator.world import World
 from learnetcd.text import text_to_bytes
 
@@ -37,6 +38,7 @@ ALL_ENDPOINTS = (
     "To get one result, type `endpoint status --endpoints=:2379`."
 )
 EVERY_MEMBER = "Here, `{command}` went to every member. A real etcdctl needs `--cluster` for that."
+ONLY_FIRST = "As in etcd, `{command}` went only to S1. For every member, add `--cluster`."
 ONE_ENDPOINT = "By default, etcdctl asks only S1. Choose another member with `--endpoints`."
 ADDRESSES = "S1 serves clients at 127.0.0.1:2379, S2 at 127.0.0.1:2381, S3 at 127.0.0.1:2383."
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
@@ -47,6 +49,13 @@ RECONFIGURATION = (
 )
 AUTO_START = "Here, an added member starts by itself. In etcd, it is down until you start it."
 NO_PROGRESS = "etcd reports a watch's progress every ten minutes. Simulated members never do."
+OTHER_ENDPOINT = (
+    "Here, etcdctl has tried the other members too. A real one asks only S1, unless you give "
+    "`--endpoints`."
+)
+SHORTCUTS = (AUTO_START, OTHER_ENDPOINT)
+"""The hints that announce a shortcut, which a program must learn of too."""
+FOR_EACH_ENDPOINT = ("defrag", "endpoint status", "endpoint health", "endpoint hashkv")
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
 ACCOUNTS = "needs a server that checks passwords and certificates"
@@ -163,17 +172,43 @@ def output_hint(world: World, arguments: Sequence[str]) -> str:
     return ""
 
 
+def asks_only_first(world: World, verb: str) -> bool:
+    """Whether a command without endpoints goes only to S1, as it does with a real etcdctl."""
+    return world.setup.takes_no_shortcuts or (world.setup.is_strict and verb in FOR_EACH_ENDPOINT)
+
+
+def needs_other_endpoint(world: World, verb: str) -> bool:
+    """Whether a command would fail if it went only to S1."""
+    if not world.alive(1) or world.is_silent(1):
+        return True
+    if verb == "move-leader":
+        return world.member(1).raft.leader != 1
+    return world_queries.can_commit(world) and not world_queries.reaches_a_quorum(world, 1)
+
+
 def default_hint(world: World, arguments: Sequence[str], error: str) -> str:
     """Advice about a command without endpoints, where their number makes a difference."""
     name, _ = split_verb(ETCDCTL, arguments)
-    if world.setup.is_strict:
+    if world.setup.takes_no_shortcuts:
         is_down = not world.alive(1) and world.alive_ids and re.search("deadline|refused", error)
         return ONE_ENDPOINT if is_down else ""
-    is_for_each = name in ("defrag", "endpoint status", "endpoint health", "endpoint hashkv")
     has_several = len(endpoints.current_voters(world)) > 1 and "--cluster" not in arguments
-    if is_for_each and has_several:
-        return EVERY_MEMBER.format(command=name)
-    return ""
+    if name not in FOR_EACH_ENDPOINT or not has_several:
+        return ""
+    template = ONLY_FIRST if asks_only_first(world, name) else EVERY_MEMBER
+    return template.format(command=name)
+
+
+def start_hint(world: World) -> str:
+    """Say how to start the member that has just been added."""
+    latest = max(world.member_ids, key=lambda member: listings.latest_addition(world, member))
+    name = member_name(latest)
+    machine = world.machine(latest)
+    first = f"`rm -r {machine.data_dir}`, then " if machine.has_data else ""
+    return (
+        f"{name} is not running yet. To start it as in etcd: {first}`export` each variable above, "
+        f"then `start {name}`. The shortcut is `start {name} empty`."
+    )
 
 
 def error_hint(world: World, arguments: Sequence[str], error: str, member: int) -> str:
@@ -250,7 +285,7 @@ def _timeout_hint(world: World, member: int, *, is_write: bool) -> str:
     if world.paused(member):
         return f"{name} is paused."
     if not world.machine(member).is_ready:
-        return f"{name} serves no clients, because it has found no leader since it started."
+        return f"{name} serves no clients, because it has reached no quorum since it started."
     cause = "got no answer from a leader in time"
     if not world_queries.reaches_a_quorum(world, member):
         cause = "cannot reach a majority"

@@ -15,7 +15,9 @@ from learnetcd.errors import UserError
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError
+from learnetcd.simulator.decisions import Cut
 from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.language.time_commands import settle_remark
 from learnetcd.simulator.world import World
 
 MEMBER_VERBS = ("crash", "restart", "pause", "resume")
@@ -54,6 +56,7 @@ def run(context: Context, words: Sequence[str]) -> Steps[int]:
     except UserError as error:
         context.stderr.write(f"{words[0]}: {error}\n")
         return 1
+    context.hint(_replacement_note(line, context.scheduler.world))
     for decision in decisions:
         yield Wait(decision=decision)
     return 0
@@ -95,13 +98,31 @@ def is_scene_command(line: str) -> bool:
     return names_member and words[0] in SCENE_ONLY_VERBS
 
 
-def ambiguity_note(line: str) -> str:
+def note_on(line: str, world: World) -> str:
+    """What may surprise an operator in a scene command that is about to run."""
+    return _ambiguity_note(line) or _replacement_note(line, world) or settle_remark(line, world)
+
+
+def _ambiguity_note(line: str) -> str:
     """How a scene command was read, if an operator may have meant something else."""
     found = re.match(r"\s*(put|get|watch) +(S\d) ", line)
     if found is None:
         return ""
     verb, member = found.groups()
     return f"Sent to member {member}. If {member} is a key, type `etcdctl {verb} {member} ...`."
+
+
+def _replacement_note(line: str, world: World) -> str:
+    """Say so if a `cut` or `partition` is about to heal links that an earlier one has cut."""
+    verb, *_ = line.split() or [""]
+    if verb not in ("cut", "partition") or not world.cuts:
+        return ""
+    decisions = scene_commands.parse(line).plan(world)
+    kept = {link for cut in decisions if isinstance(cut, Cut) for link in cut.links}
+    healed = " ".join(f"{sender}>{receiver}" for sender, receiver in sorted(world.cuts - kept))
+    if not healed:
+        return ""
+    return f"This replaces the earlier cuts, so it heals {healed}. One `cut` can list several."
 
 
 def _is_valid(line: str) -> bool:

@@ -160,12 +160,7 @@ def current_flags(world: World, member: int) -> dict[str, str]:
 
 def typed_flags(world: World, member: int) -> dict[str, str]:
     """The flags that the operator has given to a member."""
-    flags = {}
-    if member in world.member_ids:
-        for word in shlex.split(world.machine(member).flags):
-            name, _, value = word.removeprefix("--").partition("=")
-            flags[name] = value
-    return flags
+    return world.machine(member).typed_flags() if member in world.member_ids else {}
 
 
 def default_flags(world: World, member: int) -> dict[str, str]:

@@ -1,13 +1,12 @@
 """The member commands on a simulated cluster, which the server's own rules check.
 
-Outside incidents, `member add` also starts the new member. In the profile `paper` and in most
-scenes, a change may endanger the quorum.
+In the profile `paper` and in most scenes, a change may endanger the quorum, and `member add` also
+starts the new member. It does that for `Cluster.etcdctl` too, except in an incident.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
-from math import inf
 from typing import TYPE_CHECKING
 
 from learnetcd.core.member.api_v3.v3_clients import header
@@ -20,15 +19,14 @@ from learnetcd.core.wire.rpcpb import cluster, errors
 from learnetcd.core.wire.rpcpb.errors import RpcError, Status
 from learnetcd.core.wire.rpcpb.maintenance import MoveLeaderRequest, MoveLeaderResponse
 from learnetcd.etcd.api.member_changes import build_change_request, check_promote
-from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.etcd.v3 import membership, state
-from learnetcd.prompt.cluster import endpoints, processes, roster, startup
-from learnetcd.prompt.shell.scheduler import Steps, Wait
+from learnetcd.prompt.cluster import endpoints, processes, roster
+from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Configure, StartMember, Transfer
+from learnetcd.simulator.server import listings, reconfiguration
 from learnetcd.simulator.setup import are_valid_ids
-from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
     from learnetcd.prompt.cluster.connection import Connection
@@ -42,7 +40,7 @@ REQUESTS = (
     MoveLeaderRequest,
 )
 CATCH_UP_MS = 200
-"""Outside incidents, `member add` also starts a learner, which needs a moment to catch up."""
+"""A learner that `member add` has started needs a moment to catch up."""
 
 
 def handle(
@@ -64,7 +62,7 @@ def handle(
         yield from _prepare_addition(connection, member, target, deadline)
     members = roster.members(scheduler, member)
     if kind is ChangeKind.UPDATE:
-        old = roster.listing(connection.world.member(member), target.id)
+        old = listings.listing(connection.world.member(member), target.id)
         update = old._replace(peer_urls=target.peer_urls).request(target.id)
         yield from _submit(connection, member, update, deadline)
     else:
@@ -88,12 +86,12 @@ def _check(
         leader = yield from connection.find_leader(member, deadline)
         yield from _check_promotion(connection, leader, target.id, members)
     else:
-        facts = _server_info(world, member)
+        facts = reconfiguration.server_info(world, member)
         kind, target = membership.parse_change(world.member(member), facts, request, members)
     is_addition = isinstance(request, cluster.MemberAddRequest)
     is_promotion = isinstance(request, cluster.MemberPromoteRequest)
     if is_addition:
-        target = replace(target, id=_new_id(world, target, members))
+        target = replace(target, id=_new_id(connection.scheduler, target, members))
     change = build_change_request(kind, target, is_promotion=is_promotion).change
     reason = validate_against(members, frozenset(), change)
     if reason or is_addition:
@@ -111,37 +109,28 @@ def _check_promotion(
             return errors.LEARNER_NOT_READY
         return check_promote(connection.world.member(leader), learner, members)
 
-    if not connection.world.setup.is_strict and obstacle() == errors.LEARNER_NOT_READY:
+    if starts_added_members(connection.scheduler) and obstacle() == errors.LEARNER_NOT_READY:
         deadline = connection.world.now + CATCH_UP_MS
         yield Wait(lambda: obstacle() != errors.LEARNER_NOT_READY, deadline)
     if status := obstacle():
         raise RpcError(status)
 
 
-def _new_id(world: World, new: ClusterMember, members: tuple[ClusterMember, ...]) -> int:
-    """Choose the machine for a new member: by its peer URL in an incident, or else the next one."""
+def starts_added_members(scheduler: Scheduler) -> bool:
+    """Whether `member add` takes the shortcut of starting the member."""
+    setup = scheduler.world.setup
+    if scheduler.is_run_by_program:
+        return not setup.takes_no_shortcuts
+    return not setup.is_strict
+
+
+def _new_id(scheduler: Scheduler, new: ClusterMember, members: tuple[ClusterMember, ...]) -> int:
+    """Choose the machine for a new member: by its peer URL, or else the next one."""
     number = endpoints.peer_at(new.peer_urls[0])
-    if world.setup.is_strict and number and all(listed.id != number for listed in members):
+    is_free = all(listed.id != number for listed in members)
+    if number and is_free and not starts_added_members(scheduler):
         return number
-    return max(world.member_ids) + 1
-
-
-def _server_info(world: World, member: int) -> ServerInfo:
-    """Return what etcd's check of a change needs: whether it is on, and who is connected."""
-    flag = startup.typed_flags(world, member).get("strict-reconfig-check", "true")
-    is_checked = world.setup.rejects_unsafe_changes and flag.lower() in ("true", "t", "1")
-
-    def connected_for_s(peer: int) -> float:
-        if peer not in world_queries.reachable_voters(world, member):
-            return 0
-        # A connection is as old as its younger end. A member that began with the run counts as old.
-        ends = [world.member(member), world.member(peer)]
-        uptimes = (world.clock(end.id) - end.started_at + 1 for end in ends if end.started_at)
-        return min(uptimes, default=inf) / 1000
-
-    return ServerInfo(
-        name="", cluster_id=0, strict_changes=is_checked, connected_for_s=connected_for_s
-    )
+    return max(scheduler.world.member_ids) + 1
 
 
 def confirm_quorum(connection: Connection, member: int, deadline: int | None) -> Steps[None]:
@@ -159,7 +148,7 @@ def _prepare_addition(
     connection: Connection, member: int, new: ClusterMember, deadline: int | None
 ) -> Steps[None]:
     """Provide the new member's machine, and record its peer URLs."""
-    is_strict = connection.world.setup.is_strict
+    is_strict = not starts_added_members(connection.scheduler)
     number = new.id
     if not are_valid_ids([number]):
         raise UnsupportedError("an eighth machine", "Only S1 to S7 are simulated.")
@@ -167,7 +156,7 @@ def _prepare_addition(
         added_at = 0
         if is_strict:
             added_at = connection.world.member(member).applied_index + 1
-        listing = roster.Listing(added_at, new.peer_urls)
+        listing = listings.Listing(added_at, new.peer_urls)
         yield from _submit(connection, member, listing.request(number), deadline)
     if is_strict:
         if number not in connection.world.member_ids:

@@ -1,27 +1,19 @@
 """The member list of a simulated member: who has which peer URLs, and who has been removed.
 
-A simulated member's ID is the number of its machine. etcd gives a new ID to a member that is
-removed and added again. Here, the log index at which it was added tells the two apart. That index
-and the peer URLs are replicated through the v2 store, as in etcd, so each member knows only as much
-as it has applied.
-
 Where a function takes both, `member` is the one whose list is read, and `number` is the one listed.
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from learnetcd.core.member import identity, standalone
 from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.namespace import CLUSTER
-from learnetcd.core.member.request import ClusterRequest
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
-from learnetcd.core.store.tree import find, node_of
-from learnetcd.core.tracing import member_name
 from learnetcd.prompt.cluster import endpoints
 from learnetcd.simulator.disks import files
+from learnetcd.simulator.server.listings import has_served, listed_name, listing
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
@@ -31,40 +23,15 @@ TOKEN = "learnetcd"
 """The token of the cluster with which a run starts."""
 
 
-class Listing(NamedTuple):
-    """What `member add` and `member update` record about a member."""
-
-    added_at: int
-    """0 for a member that founded the cluster."""
-    peer_urls: tuple[str, ...]
-
-    def request(self, number: int) -> ClusterRequest:
-        """The request that records this."""
-        value = " ".join((str(self.added_at), *self.peer_urls))
-        return ClusterRequest(f"{CLUSTER}/listings/{number}", value)
-
-
-def listing(server: Member, number: int) -> Listing:
-    """What one member has recorded about another; a listing without URLs if it has no record."""
-    item = find(server.store.root, f"{CLUSTER}/listings/{number}")
-    if item is None:
-        return Listing(0, ())
-    added_at, *urls = (node_of(item).value or "0").split()
-    return Listing(int(added_at), tuple(urls))
-
-
 def members(scheduler: Scheduler, member: int) -> tuple[ClusterMember, ...]:
     """A running member's list. Only a member that has served clients has client URLs."""
     world = scheduler.world
     server = world.member(member)
-    origin = world.machine(member).origin
 
     def describe(number: int) -> ClusterMember:
-        added_at, urls = listing(server, number)
-        has_served = (number, added_at) in origin.published or not world.setup.is_strict
-        is_founder = not added_at and not origin.is_restored
-        name = member_name(number) if has_served or is_founder else ""
-        client_urls = (endpoints.client_url(number),) if has_served else ()
+        urls = listing(server, number).peer_urls
+        name = listed_name(world, member, number)
+        client_urls = (endpoints.client_url(number),) if has_served(world, member, number) else ()
         _, first_url = _founding(scheduler, member, number)
         is_learner = number in server.raft.configuration.learners
         return ClusterMember(number, name, urls or (first_url,), client_urls, is_learner)

@@ -77,8 +77,9 @@ class SimulatedHost(Host):
         }
         has_flag = any(re.match(r"(--?(endpoints?|peers)|-C)(=|$)", word) for word in arguments)
         self.has_endpoints = has_flag or bool(self._environment["ETCDCTL_ENDPOINTS"])
-        self.has_default_endpoints = not (self.has_endpoints or scheduler.world.setup.is_strict)
-        """Whether all voters are endpoints. An incident has etcdctl's own default, which is S1."""
+        asks_only_first = etcdctl_lines.asks_only_first(scheduler.world, self._verb)
+        self.has_default_endpoints = not (self.has_endpoints or asks_only_first)
+        """Whether all voters are endpoints, instead of etcdctl's own default, which is S1."""
         if self.has_default_endpoints:
             urls = map(endpoints.client_url, endpoints.current_voters(scheduler.world))
             self._environment["ETCDCTL_ENDPOINTS"] = ",".join(urls)

@@ -39,6 +39,7 @@ from learnetcd.prompt.shell.scheduler import Scheduler, Steps
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.simulator.decisions import CreateData, CreateDatabase, ForceNewCluster
 from learnetcd.simulator.disks import files
+from learnetcd.simulator.server import listings
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
@@ -265,7 +266,7 @@ def _join_cluster(scheduler: Scheduler, member: int, settings: Settings, url: st
     if own_id != member:
         advice = f"Use `member remove {own_id}` and `member add`, for a new ID."
         raise NotSimulatedError(f"starting S{member} with the ID of S{own_id}", advice)
-    added_at = roster.listing(scheduler.world.member(peer), own_id).added_at
+    added_at = listings.listing(scheduler.world.member(peer), own_id).added_at
     return CreateData(own_id, peer, added_at=added_at)
 
 

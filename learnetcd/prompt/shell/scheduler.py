@@ -114,6 +114,8 @@ class Scheduler:
         """The kubeadm node, in a run that has one."""
         self.compactors: dict[int, Task] = {}
         """The task of each member that has been started with auto-compaction."""
+        self.is_run_by_program = False
+        """Whether the latest line came from a program, which expects a shortcut (`RunLine`)."""
         self.job_count = 0
         self._instant = 0
         self._command_count = 0
@@ -154,7 +156,8 @@ class Scheduler:
 
         def is_moot() -> bool:
             is_open = self.world.clients[request.request_id].is_open
-            return not (is_open and calls.is_up(self.world, request.member))
+            can_cancel = self.world.setup.fidelity or calls.is_up(self.world, request.member)
+            return not (is_open and can_cancel)
 
         yield Wait(is_moot, decision=calls.cancel(self.world, request.request_id))
         return 0

@@ -21,8 +21,7 @@ from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript
 from learnetcd.prompt.shell.syntax import IncompleteInputError, Script, ShellError
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Decision, Note, TypeLine
-from learnetcd.simulator.language.time_commands import settle_remark
+from learnetcd.simulator.decisions import Decision, Note, RunLine, TypeLine
 from learnetcd.simulator.world import World
 
 PS1 = "$ "
@@ -122,6 +121,7 @@ class Shell:
         self.scheduler.world = world
         if isinstance(decision, TypeLine):
             self._create_node_if_needed(world)
+            self.scheduler.is_run_by_program = isinstance(decision, RunLine)
             self._accept(decision.line)
         elif isinstance(decision, Note) and decision.typed_command:
             self._print_scene_command(decision, world)
@@ -145,10 +145,8 @@ class Shell:
         self.transcript.add("command", note.typed_command, PS1)
         if note.outcome:
             self.transcript.add("error", note.outcome)
-        elif hint := faults.ambiguity_note(note.typed_command):
+        elif hint := faults.note_on(note.typed_command, world):
             self.transcript.add("hint", hint)
-        elif remark := settle_remark(note.typed_command, world):
-            self.transcript.add("hint", remark)
 
     def _update_line(self, decision: Decision, world: World, *, was_busy: bool) -> None:
         """Count this step toward the latest line, until that line has had its whole effect."""

@@ -12,6 +12,7 @@ from learnetcd.session.methods.state import SessionState
 from learnetcd.simulator import calls, decisions, world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.language import limits
+from learnetcd.simulator.server import reconfiguration
 from learnetcd.simulator.setup import V2
 
 
@@ -116,6 +117,7 @@ class RequestMethods(SessionState):
             raise UserError("There is no leader, and only a leader can change the membership.")
         starts = [] if kind is ChangeKind.REMOVE else self._plan_start(member)
         change = ConfigChange((Change(kind, member),))
+        reconfiguration.require_allowed(self._world, leader, change)
         return self._submit(leader, MembershipRequest(change), *starts)
 
     def _plan_start(self, member: int) -> list[Decision]:

@@ -42,9 +42,11 @@ class Submit(Decision):
 class Cancel(Decision):
     """A client disconnects before receiving a response, or cancels its watch."""
 
-    form = "cancel S{member} c{request_id}"
+    form = "cancel S{member} c{request_id}[ deadline {is_at_deadline}]"
     member: int
     request_id: int
+    is_at_deadline: bool = False
+    """Whether it gives up by itself, because its member is silent."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -206,6 +208,13 @@ class TypeLine(Decision):
         except ValueError:
             return self.quoted
         return line if isinstance(line, str) else self.quoted
+
+
+@fast_dataclass(frozen=True, slots=True)
+class RunLine(TypeLine):
+    """A program runs a line at the prompt, where `member add` then also starts the member."""
+
+    form = "run-line {quoted}"
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -1,7 +1,9 @@
 """The size of a simulated member's database file. The file itself does not exist.
 
 A file is as large as its records have ever been since the last defragmentation, because bbolt
-reuses free pages but never returns them.
+reuses free pages but never returns them. It also copies each page that it changes, with the
+neighboring records on it. A file can therefore grow by more than a write's estimate, and pass its
+quota. That needs `Setup.fidelity`.
 """
 
 from __future__ import annotations
@@ -12,10 +14,13 @@ from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.raft.config import Config
+from learnetcd.core.raft.seeded_random import draw
 from learnetcd.fast_dataclass import fast_dataclass
 
 EMPTY_BYTES = 100
 """The size of a database without keys."""
+COPIES = 800
+"""The stream of random numbers for how many records a write copies."""
 DEFAULT_QUOTA = Config().quota_bytes
 
 
@@ -32,13 +37,15 @@ class DatabaseFile:
     consistent_index: int = 0
     """The last log entry that the file held when its member last went down."""
 
-    def measured(self, member: Member) -> DatabaseFile:
+    def measured(self, member: Member, seed: int, wastes_pages: bool) -> DatabaseFile:
         """Measure the file again. Unless records were removed, only the new ones are read."""
         keys = member.v3.store.keys
         added = list(keys.changes(self.revision + 1))
         has_only_grown = len(keys.records) == self.records + len(added)
         in_use = self.in_use + _size(added) if has_only_grown else estimate_bytes_in_use(member)
         size = max(self.size, in_use)
+        if wastes_pages and in_use > self.size:
+            size += draw(seed, COPIES, keys.revision, 3) * _size(added[-1:])
         return DatabaseFile(size, in_use, keys.revision, len(keys.records), self.consistent_index)
 
 

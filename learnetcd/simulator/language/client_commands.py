@@ -26,6 +26,7 @@ from learnetcd.simulator.language.form import (
 )
 from learnetcd.simulator.language.free_text import OPTION, parse_value
 from learnetcd.simulator.request_syntax import parse_option, parse_watch
+from learnetcd.simulator.server import reconfiguration
 from learnetcd.simulator.world import World
 
 KEY = r"(?P<key>[^ =]+)"
@@ -120,7 +121,14 @@ def _path(match: re.Match[str]) -> str:
 
 
 def _parse_change_command(match: re.Match[str]) -> Plan:
-    return _plan_submit(match, MembershipRequest(parse_change(match["changes"])))
+    change = parse_change(match["changes"])
+    submit = _plan_submit(match, MembershipRequest(change))
+
+    def plan(world: World) -> list[Decision]:
+        reconfiguration.require_allowed(world, matched_member(match), change)
+        return submit(world)
+
+    return plan
 
 
 def parse_change(text: str) -> ConfigChange:

@@ -27,6 +27,7 @@ from learnetcd.simulator.decisions import (
     ResumeClient,
     StartClient,
 )
+from learnetcd.simulator.server import silence
 from learnetcd.text import printable
 
 if TYPE_CHECKING:
@@ -42,7 +43,7 @@ def decide(world: World, decision: ClientDecision) -> None:
     if isinstance(decision, CrashClient):
         for request_id in clients.open_ids():
             if clients[request_id].client == decision.client:
-                clients.abandon(request_id, world.now, world.step)
+                silence.abandon(world, request_id)
     withheld = clients.withheld
     clients.withheld = ()
     for delivery in withheld:

@@ -1,14 +1,15 @@
 """Routing: the path of every request, whichever client sends it.
 
     the member is down, or was removed     the connection is refused
-    it is paused, or has yet to join       the request waits
+    it is silent, or has yet to join       the request waits
     it is a learner                        all but serializable reads are rejected
     a lease's renewal or remaining time    goes to the leader, and again if the leader changes
     anything else                          the member handles it, and checks its quota
 
 A request that waits is *queued*. Its `Dispatch` is due as soon as a member can take it, and
 otherwise its `Expire` is due after the request timeout. Both are steps of the run, so a client only
-needs to submit its request and read the response (see `calls`).
+needs to submit its request and read the response (see `calls`). A member that is paused or not
+ready times nothing out (see `silence`).
 
 Source: etcd 3.4 etcdserver/api/v3rpc/interceptor.go; etcdserver/v3_server.go (LeaseRenew).
 
@@ -24,7 +25,7 @@ from learnetcd.core.member import proposals
 from learnetcd.core.member.api_v3.v3_clients import build_response
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.effects import Reply
-from learnetcd.core.member.inputs import RequestSubmitted
+from learnetcd.core.member.inputs import RequestCancelled, RequestSubmitted
 from learnetcd.core.member.request import MemberResponse, Outcome, Request, V3MemberResponse
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
@@ -34,10 +35,16 @@ from learnetcd.core.wire.rpcpb.errors import NOT_FOR_LEARNERS, NOT_LEADER, RpcEr
 from learnetcd.etcd.peer.leases import LeaseRequest
 from learnetcd.etcd.v3 import state
 from learnetcd.simulator.clients import ClientRecord, RequestQueued
-from learnetcd.simulator.decisions import Decision, Dispatch, Expire, ImpossibleDecisionError
+from learnetcd.simulator.decisions import (
+    Cancel,
+    Decision,
+    Dispatch,
+    Expire,
+    ImpossibleDecisionError,
+)
 from learnetcd.simulator.machine import SERVER, DueKey
 from learnetcd.simulator.programs import client_faults
-from learnetcd.simulator.server import removals
+from learnetcd.simulator.server import removals, silence
 
 if TYPE_CHECKING:
     from learnetcd.simulator.world import World
@@ -94,6 +101,8 @@ def wait_reason(world: World, record: ClientRecord) -> str:
     member = record.member
     if world.paused(member):
         return "is paused"
+    if _is_starting(world, member):
+        return "is not ready yet"
     if _handler(world, record) == member:
         return "is about to handle it"
     if not _has_joined(world, member):
@@ -111,7 +120,7 @@ def wait_reason(world: World, record: ClientRecord) -> str:
 def _handler(world: World, record: ClientRecord) -> int:
     """The member that can serve or reject a request now, if there is one."""
     member = record.member
-    if world.paused(member):
+    if world.paused(member) or _is_starting(world, member):
         return NO_MEMBER
     if _lacks_vote(world, member, record.request):
         # Until it has joined, it does not know whether it will be a learner.
@@ -119,6 +128,16 @@ def _handler(world: World, record: ClientRecord) -> int:
     if needs_lease_clock(record.request):
         return lease_leader(world, member)
     return member
+
+
+def _is_silent(world: World, member: int) -> bool:
+    return world.setup.fidelity > 0 and (world.paused(member) or _is_starting(world, member))
+
+
+def _is_starting(world: World, member: int) -> bool:
+    """Whether a member is not ready. Tables of logs, which turn no-ops off, need it to append."""
+    machine = world.machine(member)
+    return not machine.is_ready and world.setup.fidelity > 0 and machine.config.empty_entry
 
 
 def _lacks_vote(world: World, member: int, request: Request) -> bool:
@@ -157,9 +176,17 @@ def _feed(world: World, member: int, record: ClientRecord) -> None:
 
 def due_decisions(world: World) -> Iterator[tuple[DueKey, Decision, int]]:
     """Yield what happens next to each queued request, with the step that sent the request."""
+    for request_id, record in world.clients.unread.items():
+        if not _is_silent(world, record.member):
+            decision = Dispatch(record.member, request_id)
+            yield (world.now, SERVER, request_id), decision, record.asked_in
     for request_id, record in world.clients.queued.items():
         handler = _handler(world, record)
-        if handler and request_id not in world.member(handler).waiting:
+        if _is_silent(world, record.member):
+            if deadline := silence.client_deadline(world, record):
+                cancel = Cancel(record.member, request_id, is_at_deadline=True)
+                yield (deadline, SERVER, request_id), cancel, record.asked_in
+        elif handler and request_id not in world.member(handler).waiting:
             yield (world.now, SERVER, request_id), Dispatch(handler, request_id), record.asked_in
         elif request_id not in world.member(record.member).waiting:  # or else it has a timer
             deadline = record.asked_at + world.config(record.member).request_timeout_ms
@@ -169,7 +196,28 @@ def due_decisions(world: World) -> Iterator[tuple[DueKey, Decision, int]]:
 def dispatch(world: World, decision: Dispatch) -> None:
     """Pass a queued request to the member that can handle it."""
     record = _begin_step(world, decision)
-    _handle(world, decision.member, record)
+    if record.request_id in world.clients.unread:
+        _handle_abandoned(world, record)
+    else:
+        _handle(world, decision.member, record)
+
+
+def _handle_abandoned(world: World, record: ClientRecord) -> None:
+    """Let a member read a request, and then find that its client has disconnected."""
+    unread = world.clients.unread
+    world.clients.unread = {key: unread[key] for key in unread if key != record.request_id}
+    if _lacks_vote(world, record.member, record.request):
+        return
+    _feed(world, record.member, record)
+    if world.alive(record.member):  # the write may have met a disk fault
+        machine = world.writable_machine(record.member)
+        world.feed(machine, RequestCancelled(machine.clock(world.now), record.request_id))
+
+
+def give_up(world: World, decision: Cancel) -> None:
+    """Let the client of a silent member reach its deadline."""
+    record = _begin_step(world, decision)
+    silence.abandon(world, record.request_id)
 
 
 def expire(world: World, decision: Expire) -> None:
@@ -181,11 +229,12 @@ def expire(world: World, decision: Expire) -> None:
     _record_response(world, record, MemberResponse(Outcome.UNKNOWN, error=error))
 
 
-def _begin_step(world: World, decision: Dispatch | Expire) -> ClientRecord:
+def _begin_step(world: World, decision: Dispatch | Expire | Cancel) -> ClientRecord:
     for (at, _, _), due, cause in due_decisions(world):
         if due == decision:
             world.begin_step(at, cause)
-            return world.clients[decision.request_id]
+            clients = world.clients
+            return clients.unread.get(decision.request_id) or clients[decision.request_id]
     raise ImpossibleDecisionError(
         f"Request c{decision.request_id} is not waiting for {member_name(decision.member)}."
     )

@@ -1,0 +1,141 @@
+"""What a new cluster with an etcd profile does not forgive. See also `tests/truth/`."""
+
+from contextlib import suppress
+
+import pytest
+import trio
+
+from learnetcd import Cluster, OutcomeUnknownError, RequestError, UserError
+from learnetcd.prompt.prompt import Prompt
+from learnetcd.stage import Stage
+
+
+def ready_cluster(size=3, **settings):
+    cluster = Cluster(size, profile="etcd-3.5", **settings)
+    cluster.put("x", "old")
+    cluster.run(ms=300)
+    return cluster
+
+
+def enter(cluster, *lines):
+    """Type lines as a user does, and return what the last one prints."""
+    prompt = Prompt(cluster._runner.session)
+    for line in lines:
+        known = len(prompt.lines())
+        prompt.enter(line)
+    return "\n".join(printed.text for printed in prompt.lines()[known + 1 :])
+
+
+def test_a_programs_abandoned_write_may_land_after_a_later_one():
+    async def main(cluster):
+        follower = cluster.followers[0]
+        ann = cluster.client("Ann", follower)
+        await ann.get("x")
+        follower.pause()
+        with trio.move_on_after(1):
+            await ann.put("x", "Ann")
+        await cluster.client("Bob", cluster.leader).put("x", "Bob")
+        follower.resume()
+        await trio.sleep(1)
+
+    values = set()
+    for seed in range(8):
+        cluster = ready_cluster(seed=seed)
+        cluster.run_program(main, cluster)
+        values.add(cluster.get("x"))
+        assert cluster.is_linearizable()
+        assert Stage(cluster._runner.session).beats()
+    assert values == {"Ann", "Bob"}
+
+
+def test_a_client_gives_up_on_a_member_that_is_paused_during_its_request():
+    cluster = ready_cluster()
+    request = cluster.put("x", "new", wait=False)
+    request.member.pause()
+    with pytest.raises(OutcomeUnknownError, match="without a response"):
+        request.result()
+    assert request.latency_ms == 8000
+
+
+def test_a_member_becomes_ready_under_a_steady_load():
+    cluster = ready_cluster(latency_ms=40)
+    follower = cluster.followers[0]
+    follower.crash()
+    cluster.act("load 100")
+    cluster.run(ms=500)
+    follower.restart()
+    assert follower.get("x", serializable=True) == "old"
+
+
+SECOND_LEARNER = {
+    "Python": lambda cluster: cluster.add_member(learner=True),
+    "scene": lambda cluster: cluster.act("change S1 +S5 learner"),
+    "menu": lambda cluster: cluster._runner.session.add_learner(5),
+    "etcdctl": lambda cluster: cluster.etcdctl("member add S5 --learner --peer-urls=http://s5:1"),
+}
+
+
+@pytest.mark.parametrize("front_end", SECOND_LEARNER)
+def test_every_front_end_rejects_a_second_learner(front_end):
+    cluster = ready_cluster()
+    cluster.add_member(learner=True)
+    with pytest.raises((RequestError, UserError), match="too many learner members"):
+        SECOND_LEARNER[front_end](cluster)
+    assert len(cluster) == 4
+
+
+@pytest.mark.parametrize(("is_checked", "voters"), [(True, 3), (False, 4)])
+def test_an_explicit_setting_turns_the_check_off(is_checked, voters):
+    cluster = ready_cluster(reject_unsafe_changes=is_checked)
+    cluster.followers[0].crash()
+    with suppress(RequestError):
+        cluster.add_member(start=False)
+    assert len(cluster.leader.voters) == voters
+
+
+def test_a_mistyped_addition_costs_a_sole_member_its_quorum():
+    cluster = ready_cluster(1)
+    assert "start S2" in enter(cluster, "member add typo --peer-urls=http://127.0.0.1:9999")
+    assert "deadline exceeded" in enter(cluster, "put x new")
+
+
+def test_the_shortcut_starts_a_member_that_the_prompt_has_added():
+    cluster = ready_cluster()
+    add = "member add S4 --peer-urls=http://127.0.0.1:2386"
+    assert "4, unstarted" in enter(cluster, add, "member list")
+    assert "4, started" in enter(cluster, "start S4 empty", "sleep 1", "restart S4", "member list")
+    assert cluster["S4"].store == {"x": "old"}
+
+
+def test_a_program_is_told_of_the_shortcuts_that_it_takes(capsys, tmp_path):
+    cluster = ready_cluster()
+    cluster.etcdctl("get x")
+    assert capsys.readouterr().err == ""
+    cluster.etcdctl("member add S4 --peer-urls=http://s4:2380")
+    assert "starts by itself" in capsys.readouterr().err
+    cluster["S1"].crash()
+    cluster.run(seconds=5)
+    cluster.etcdctl("get x")
+    assert "asks only S1" in capsys.readouterr().err
+    cluster.save(tmp_path / "run.recording")
+    loaded = Cluster.load(tmp_path / "run.recording")
+    assert Prompt(loaded._runner.session).lines() == Prompt(cluster._runner.session).lines()
+
+
+@pytest.mark.parametrize(("line", "members"), [("defrag", 1), ("defrag --cluster", 3)])
+def test_defrag_goes_only_to_its_endpoints(line, members):
+    assert ready_cluster().etcdctl(line).count("Finished defragmenting") == members
+
+
+@pytest.mark.parametrize("line", ["cut 2>3", "cut 2>3; true", "partition 2|13"])
+def test_the_prompt_says_which_links_a_cut_heals(line):
+    cluster = Cluster(3)
+    assert enter(cluster, "cut 1>3", "cut 1>3 3>1") == ""
+    assert "heals 1>3 3>1" in enter(cluster, line)
+
+
+@pytest.mark.parametrize("profile", ["etcd-3.3", "etcd-3.5"])
+def test_a_table_of_logs_can_still_lose_an_entry(profile):
+    cluster = Cluster.from_logs("1 2 / 1 2 / 1 2 / 1 / 1 3", profile=profile)
+    cluster.lose_entry("S1", 2)
+    assert cluster["S1"].entry(2).term == 3
