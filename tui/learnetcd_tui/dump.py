@@ -14,37 +14,39 @@ fields share one line.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, zip_longest
 
 from learnetcd.etcd.api.trace_json import REDACTED
 from learnetcd.session.views import PieceView
-from learnetcd_tui.canvas import Line, Target, fit
+from learnetcd_tui.canvas import Line, fit, wrap
 
+BYTES_PER_ROW = 8
+BYTES_WIDTH = 27
+NAME_WIDTH = 18
+MIN_TEXT_WIDTH = 12
 MAX_ROWS = 3
 """The maximum rows per field; a longer field is a value, which its annotation shows."""
 MAX_UNMERGED_FIELDS = 2
 """Up to this many consecutive default-valued fields each get their own line."""
 
 
-def hex_dump(pieces: Sequence[PieceView], width: int, target: Target | None = None) -> list[Line]:
+def hex_dump(pieces: Sequence[PieceView], width: int) -> list[Line]:
     """Draw one line per piece, or several for a long piece."""
-    bytes_per_row = 16 if width >= 130 else 8
+    text_width = max(MIN_TEXT_WIDTH, width - BYTES_WIDTH - NAME_WIDTH)
     lines = []
     for data, name, text, is_default in hex_dump_rows(pieces):
         visible = b"" if text == REDACTED else data
-        offsets = range(0, len(visible), bytes_per_row)
-        rows = [visible[offset : offset + bytes_per_row] for offset in offsets] or [b""]
+        offsets = range(0, len(visible), BYTES_PER_ROW)
+        rows = [visible[offset : offset + BYTES_PER_ROW].hex(" ") for offset in offsets[:MAX_ROWS]]
+        if len(offsets) > MAX_ROWS:
+            rows[-1] = f"… {len(data)} bytes in all"
         name_style = "dim" if is_default else "strong"
         text_style = "dim" if is_default else ""
-        more = f" … {len(data)} bytes" if len(rows) > MAX_ROWS else ""
-        for number, row in enumerate(rows[:MAX_ROWS]):
-            line = Line("   ", "", target).cell(row.hex(" "), 3 * bytes_per_row, "durable", target)
-            if number == 0:
-                line.cell(name + " ", 18, name_style, target)
-                line.add(fit(text, width - line.width), text_style, target)
-            elif number == MAX_ROWS - 1:
-                line.add(more, "dim", target)
-            lines.append(line)
+        text_rows = wrap(fit(text, MAX_ROWS * text_width), text_width)
+        for row, label, words in zip_longest(rows, [name], text_rows, fillvalue=""):
+            line = Line().cell(f"  {row}", BYTES_WIDTH, "durable")
+            line.cell(label, NAME_WIDTH - 1, name_style).add(" ")
+            lines.append(line.add(words, text_style))
     return lines
 
 

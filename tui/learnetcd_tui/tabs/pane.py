@@ -24,6 +24,7 @@ from learnetcd_tui.tabs.subject import Subject
 
 MARGINS = 2
 """The columns to the left of a page, and of its scroll bar."""
+ROOMY_HEIGHT = 20
 ABOUT_A_MEMBER = ("why", "store", "disk", "log", "tasks")
 NEWEST_LAST = ("disk", "events", "clients", "log")
 
@@ -37,9 +38,10 @@ class DetailsPane(Widget):
         border-subtitle-color: $foreground 70%;
         &:focus-within { border: round $primary; }
         Tabs { height: 1; }
+        &.-roomy Tabs { margin-bottom: 1; }
         Underline { display: none; }
         Tab { color: $foreground 70%; }
-        Tab.-active { color: $foreground; text-style: bold reverse; }
+        Tab.-active { color: $foreground; background: $panel; text-style: bold underline; }
         #heading { padding-left: 1; text-style: bold; max-height: 2; }
         TextBody, ListBody, ListBody:focus {
             height: 1fr;
@@ -203,22 +205,23 @@ class DetailsPane(Widget):
 
     def _show_keys(self) -> None:
         """Say in the border which keys work here."""
-        section = SECTIONS[self.section]
-        if not self._body.has_focus:
-            keys = ["j: select a row" if self._list.display else "j: scroll"]
-        elif self._list.display:
-            keys = ["↑↓", f"Enter: {section.enter}"]
-        else:
-            keys = ["↑↓: scroll"]
-        if not self._body.has_focus and self.section in ABOUT_A_MEMBER:
-            keys.insert(0, "1 2 3: member")
+        keys = []
         if self._body.has_focus:
-            keys.append("Esc: back" if self.section != self.current else "j: leave")
+            enter = SECTIONS[self.section].enter
+            keys.append(f"↑↓  Enter: {enter}" if self._list.display else "↑↓ Shift+←→: scroll")
+            if self.section != self.current:
+                keys.append("Esc: back")
+        else:
+            if self.section in ABOUT_A_MEMBER:
+                keys.append("1 2 3: member")
+            if self._list.display:
+                keys.append("j: select a row")
         if self.border_subtitle != (text := "  ".join(keys)):
             self.border_subtitle = Text(text)
 
     def on_resize(self) -> None:
         """Wrap for the new width."""
+        self.set_class(self.size.height >= ROOMY_HEIGHT, "-roomy")
         self._place = None
         self._redraw()
 
