@@ -1,4 +1,4 @@
-"""Lets the tests of this folder import the pages beside them: `sample_views`, `screen_helpers`."""
+"""Lets the tests of this folder import the pages beside them: `screen_helpers`."""
 
 import sys
 from pathlib import Path

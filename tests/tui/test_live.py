@@ -17,9 +17,10 @@ from learnetcd.controller.controller import Controller
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
-from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.session.live import Curl, choose_ports, ready_session, step_until
-from tests.tui.screen_helpers import play, screen_text
+from tests.tui.tabs_host import page_text, subject_of
+from tests.tui.terminal_user import use
 from tests.tui.test_terminal import COMMAND, PtyApplication, Tmux, is_alive
 from tests.waiting import TIMEOUT_S, eventually, wait_until
 
@@ -30,83 +31,107 @@ def folder(tmp_path):
     shutil.rmtree(tmp_path)
 
 
-async def wait_for_text(app, pilot, text):
-    async def is_shown():
-        await pilot.pause()
-        return text in screen_text(app)
+def live_app(session):
+    return Application(Controller(session), animates=False)
 
-    await eventually(is_shown, lambda: screen_text(app))
+
+async def wait_for_text(user, text):
+    async def is_shown():
+        await user.pilot.pause()
+        return text in user.screen
+
+    await eventually(is_shown, lambda: user.screen)
 
 
 def test_an_external_client_appears_and_gets_its_response_by_stepping(folder):
     with ready_session(folder) as session:
-        app = Application(Controller(session))
+        app = live_app(session)
         curl = Curl(f"{session.client_urls[0]}/v2/keys/msg", "PUT", b"value=hello")
 
-        async def watch(pilot):
-            await wait_for_text(app, pilot, "put msg=hello → S1")
-            assert "it is queued" in screen_text(app)
+        async def scenario(user):
+            app.commands.open_tab("clients")
+            await wait_for_text(user, "put msg=hello → S1")
+            assert "it is queued" in user.screen
             assert curl.is_pending
-            app.handle_key("full_stop", ".")
+            await user.type(".")
             assert curl.is_pending, "its entry is in one log at the most"
             for _ in range(25):
-                app.handle_key("full_stop", ".")
-                await pilot.pause()
+                await user.type(".")
                 if not curl.is_pending:
                     break
             assert curl.outcome() == 201
+            await wait_for_text(user, "✓ done")
+            await user.type("h")
+            assert "> PUT /v2/keys/msg HTTP/1.1" in user.screen
+            await user.type("i")
+            assert "keep_syncing" in user.screen
 
-        screen = play(app, then=watch)
-        assert "✓ done" in screen
+        use(app, scenario)
+
+
+def test_the_disk_shows_a_real_entry_before_and_after_its_fsync(folder):
+    with ready_session(folder) as session:
+        controller = Controller(session)
+        Curl(f"{session.client_urls[0]}/v2/keys/msg", "PUT", b"value=hello")
+        wait_until(session.waiting_requests)
+        seen = []
+        for _ in range(12):
+            controller.do("effect")
+            for member in session.view().members:
+                controller.member = member.id
+                seen.append(page_text("disk", subject_of(controller)))
+        assert any("msg=hello written, not synced" in text for text in seen)
+        assert any("msg=hello" in text.partition("fsync")[0] for text in seen)
 
 
 def test_a_proxy_can_be_selected_and_explained_like_a_member(folder):
     with ready_session(folder, proxy=True) as session:
-        app = Application(Controller(session))
+        app = live_app(session)
         curl = Curl(f"{session.proxy_url}/v2/keys/msg", "PUT", b"value=hello")
 
-        async def watch(pilot):
-            await wait_for_text(app, pilot, "│ PUT /v2/keys/msg → S")
-            for key in ("j", "m", "down", "down", "down"):
-                app.handle_key(key, key if len(key) == 1 else None)
-            app.handle_key("question_mark", "?")
-            await wait_for_text(app, pilot, "Why the proxy forwards to S")
-            assert "/v2/keys/msg is waiting" in screen_text(app)
+        async def scenario(user):
+            await user.type("I")
+            await user.click("Proxy")
+            await wait_for_text(user, "PUT /v2/keys/msg → S")
+            assert f"Proxy at {session.proxy_url}" in user.screen
+            await user.click("tries S")
+            await user.type("enter")
+            assert "Why the proxy forwards to S" in user.screen
+            assert "/v2/keys/msg is waiting" in user.screen
             assert curl.is_pending
-            app.handle_key("v", "v")
-            assert "proxy :" not in screen_text(app), "its past has no proxy"
-            app.handle_key("v", "v")
+            await user.type("v", "I")
+            assert "Branches" in user.screen
+            assert "Proxy" not in user.screen, "its past has no proxy"
+            await user.type("v")
+            assert "Proxy" in user.screen
 
-        assert f"proxy :{session.proxy_url.rpartition(':')[2]} tries S" in play(app, then=watch)
+        use(app, scenario)
 
 
 def test_run_until_shows_live_progress_and_space_stops_it(folder):
     with ready_session(folder) as session:
-        app = Application(Controller(session))
+        app = live_app(session)
+        controller = app.controller
 
-        async def watch(pilot):
-            app.controller.do("until", "nonsense")
-            assert not app.controller.running
-            app.controller.do("until", "S1 applied q=1")
-            await wait_for_text(app, pilot, "RUNNING")
-            assert "Running until S1 applied q=1. Press space to stop." in screen_text(app)
-            app.handle_key("space", " ")
-            step = session.view().step
-            app.on_frame()
-            await pilot.pause()
-            assert (session.view().step, app.controller.goal) == (step, "")
-            app.controller.do("until", "S1 applied q=1")
+        async def scenario(user):
+            controller.do("until", "nonsense")
+            assert not controller.running
+            controller.do("until", "S1 applied q=1")
+            await wait_for_text(user, "Running until S1 applied q=1. Press space to stop.")
+            await user.type("space")
+            assert (controller.running, controller.goal) == (False, "")
+            controller.do("until", "S1 applied q=1")
             curl = Curl(f"{session.client_urls[0]}/v2/keys/q", "PUT", b"value=1")
-            await wait_for_text(app, pilot, "S1 applied q=1: true at")
-            assert not app.controller.running
+            await wait_for_text(user, "S1 applied q=1: true at")
+            assert not controller.running
             assert curl.outcome() == 201
-            app.controller.do("until", "S1 applied q=1")
-            assert "true at" in app.controller.notice, "it holds already"
-            app.controller.do("until", "term 99")
-            app.controller.goal_left_ms = 1
-            await wait_for_text(app, pilot, "term 99: not true at")
+            controller.do("until", "S1 applied q=1")
+            assert "true at" in controller.notice, "it holds already"
+            controller.do("until", "term 99")
+            controller.goal_left_ms = 1
+            await wait_for_text(user, "term 99: not true at")
 
-        play(app, then=watch)
+        use(app, scenario)
 
 
 def test_one_key_toggles_between_the_live_cluster_and_its_past(folder):
@@ -134,17 +159,16 @@ def test_the_past_key_in_a_simulated_run_suggests_stepping_back():
 
 def test_a_member_failure_is_shown_on_the_screen(folder):
     with ready_session(folder) as session:
-        app = Application(Controller(session))
 
-        async def fail(pilot):
-            async def failing():
-                session._cluster.slots[1].server.driver.fail(OSError("the disk is full"))
+        async def failing():
+            session._cluster.slots[1].server.driver.fail(OSError("the disk is full"))
 
+        async def scenario(user):
             session._thread.call(failing)
-            await wait_for_text(app, pilot, "S1 has stopped: the disk is full")
-            await wait_for_text(app, pilot, "✕ down")
+            await wait_for_text(user, "S1 has stopped: the disk is full")
+            await wait_for_text(user, "crashed")
 
-        play(app, "space", then=fail)
+        use(live_app(session), scenario)
 
 
 @pytest.mark.parametrize("ending", [signal.SIGTERM, signal.SIGKILL, "the terminal is closed"])
@@ -159,9 +183,9 @@ def test_no_port_child_or_lock_remains_after_any_exit(folder, tmp_path, ending):
         arguments=("--live", "--data-dir", str(folder)),
     )
     try:
-        terminal.wait_for("Real members at http://127.0.0.1:")
+        terminal.wait_for("real members")
         curl = Curl(f"{urls[1]}/v2/keys/msg", "PUT", b"value=hello")
-        terminal.wait_for("put msg=hello → S2")
+        terminal.wait_for("A client is waiting.")
         assert curl.is_pending
         terminal.press("Space", "+", "+", "+")
         wait_until(lambda: not curl.is_pending)
@@ -195,7 +219,7 @@ def test_the_temporary_folder_is_removed_at_exit_or_by_the_next_run(tmp_path, mo
     terminal = Tmux(tmp_path / "tmux", 80, 24, TMPDIR=str(tmp_path), arguments=("--live",))
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     try:
-        terminal.wait_for("Real members at http://127.0.0.1:")
+        terminal.wait_for("real members")
         (folder,) = tmp_path.glob("learnetcd-live-*")
         TemporaryFolder().release_and_remove()
         assert folder.exists(), "somebody has it"
@@ -214,9 +238,9 @@ def test_a_blocked_terminal_does_not_stall_the_cluster(folder, tmp_path):
     url = (folder / "addresses").read_text().split()[1]
     tui = PtyApplication(tmp_path, [*COMMAND, "--live", "--data-dir", str(folder)])
     try:
-        tui.wait_for(b"Real members")
+        tui.wait_for(b"real members")
         os.write(tui.master_fd, b" +++")
-        tui.wait_for(b"RUNNING")
+        tui.wait_for(b"pause")
         for _ in range(25):
             os.write(tui.master_fd, b"t")  # light and dark: the whole screen, and nobody reads it
             assert Curl(f"{url}/v2/keys/q", "POST", b"value=hello").outcome() == 201
@@ -256,30 +280,28 @@ def test_incompatible_options_are_rejected(capsys, monkeypatch, tmp_path, args, 
     assert expected in capsys.readouterr().err
 
 
-def test_the_header_distinguishes_live_from_past_and_the_past_warns_once(folder):
+def test_the_title_distinguishes_live_from_past_and_the_past_warns_once(folder):
     with ready_session(folder) as session:
-        app = Application(Controller(session))
+        app = live_app(session)
 
-        async def watch(pilot):
-            await wait_for_text(app, pilot, "● real members")
-            app.handle_key("v", "v")
-            await wait_for_text(app, pilot, "◌ simulated past")
-            app.handle_key("3", "3")
-            app.handle_key("K", "K")
-            await wait_for_text(app, pilot, "the real members won't be affected")
+        async def scenario(user):
+            assert "● real members" in user.screen
+            await user.type("v")
+            assert "◌ simulated past" in user.screen
+            await user.type("3K")
+            assert "the real members won't be affected" in user.screen
             assert app.controller.session.view().members[2].alive
-            app.handle_key("K", "K")
+            await user.type("K")
             assert not app.controller.session.view().members[2].alive
-            app.handle_key("P", "P")
-            assert app.ui.prompt.key is not None, "it warns once"
-            app.handle_key("escape", None)
-            app.handle_key("v", "v")
+            await user.type("P")
+            assert app.question is not None, "it warns once"
+            await user.type("escape", "v")
             assert app.controller.session.view().members[2].alive
-            app.handle_key("3", "3")
-            app.handle_key("K", "K")
+            await user.type("3K")
             assert not session.view().members[2].alive
+            assert "● real members" in user.screen
 
-        assert "● real members" in play(app, then=watch)
+        use(app, scenario)
 
 
 def test_branches_of_the_past_are_kept_between_visits(folder):
@@ -299,20 +321,19 @@ def test_branches_of_the_past_are_kept_between_visits(folder):
 
 def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
     with ready_session(folder) as session:
-        app = Application(Controller(session), stage=True, animates=False)
+        app = live_app(session)
         url = f"{session.client_urls[0]}/v2/keys/msg"
         write = Curl(url, "PUT", b"value=hello")
 
-        async def step(pilot):
-            await wait_for_text(app, pilot, "put msg=hello")
-            assert "waiting…" in screen_text(app)
+        async def step(user):
+            await wait_for_text(user, "waiting…")
             for _ in range(20):
-                app.handle_key("right", None)
+                await user.type("right")
                 if any(
                     client.outcome == "done" and client.text.startswith("put msg=hello")
                     for client in session.view().clients
                 ):
-                    tiles = app.ui.picture.stage.view.beat.board.tiles
+                    tiles = app.state.view.beat.board.tiles
                     assert [tile.text for tile in tiles] == ["hello"]
                     return
                 if not session.waiting_requests():
@@ -321,7 +342,7 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
             pytest.fail("the write was never answered")
 
         polls = []
-        play(app, then=step)
+        use(app, step)
         assert write.outcome() == 201
         assert polls
 
@@ -343,7 +364,7 @@ def waiting_put(session):
 
 def test_playing_answers_a_client_well_within_the_timeout_of_etcdctl(folder):
     with ready_session(folder) as session:
-        player = Player(Controller(session))
+        player = SessionPlayer(Controller(session))
         player.toggle_play()
         with waiting_put(session):
             for _ in range(30):  # 3 s on the player's clock
@@ -355,7 +376,7 @@ def test_playing_answers_a_client_well_within_the_timeout_of_etcdctl(folder):
 @pytest.mark.parametrize(("steps", "outcome"), [(0, "discarded"), (1, "may still commit")])
 def test_the_stage_says_that_a_client_gave_up_and_what_to_do(folder, steps, outcome):
     with ready_session(folder) as session:
-        player = Player(Controller(session))
+        player = SessionPlayer(Controller(session))
         with waiting_put(session):
             for _ in range(steps):
                 player.next()

@@ -10,8 +10,10 @@ from learnetcd.controller.controller import Controller
 from learnetcd.figures.stage.stage_still import draw_beat
 from learnetcd.session.session import Session
 from learnetcd.widgets.stage_bridge import StageBridge
-from learnetcd_tui.stage.screen import draw_film
-from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.stage.caption import draw_caption
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.session_player import SessionPlayer
+from tests.tui.tabs_host import page_text, subject_of
 
 WRITE = ("request", "write")
 REQUESTS = {
@@ -56,6 +58,13 @@ def words_of(frame: dict) -> list[str]:
     return meters + [one["status"][:12] for one in (*frame["members"], *frame["clients"][-1:])]
 
 
+def terminal_rows(controller: Controller, width: int, height: int) -> list[str]:
+    """The picture, the caption and the tab Why."""
+    state = SessionPlayer(controller, animates=False).state()
+    lines = [*draw_picture(state, width, height), *draw_caption(state)]
+    return [*(line.text for line in lines), page_text("why", subject_of(controller), width=60)]
+
+
 def one_line(texts: Iterable[str]) -> str:
     return " ".join(" ".join(texts).split()).replace("LEADER", "leader")
 
@@ -67,9 +76,9 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
     script, stage = bridge.script(), bridge.stage
     beats = script["beats"][first - script["first"] :]
     for number, beat in enumerate(beats, first):
-        state = StageState(stage.seek(number), shows_why=True)
-        terminal = one_line(line.text for line in draw_film(state, 200, 60))
-        image = html.unescape(one_line(re.findall(">([^<]+)<", draw_beat(state.view.beat, 960)[0])))
+        view = stage.seek(number)
+        terminal = one_line(terminal_rows(bridge.controller, 200, 60))
+        image = html.unescape(one_line(re.findall(">([^<]+)<", draw_beat(view.beat, 960)[0])))
         headings = [meter["heading"] for meter in beat["after"]["meters"]]
         for words in (beat["caption"], beat["why"], *headings, *words_of(beat["after"])):
             assert words in terminal
@@ -85,7 +94,7 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
 def test_a_narrow_terminal_shortens_a_read_without_calling_it_a_write(width: int):
     bridge, _ = bridge_after("get x")
     view = bridge.stage.view()
-    terminal = "\n".join(line.text for line in draw_film(StageState(view), width, 24))
+    terminal = "\n".join(terminal_rows(bridge.controller, width, 20)[:-1])
     (meter,) = view.beat.after.meters
     assert any(wording in terminal for wording in meter.wordings[:-1])
     assert not re.search("copies|: committed", terminal)

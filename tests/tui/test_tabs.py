@@ -8,9 +8,10 @@ from learnetcd.controller.controller import Controller
 from learnetcd.controller.target import Target
 from learnetcd.session.session import Session
 from learnetcd.stage.run import Film
+from learnetcd_tui.app import Application
 from learnetcd_tui.tabs import Subject, catalog
 from tests.tui.tabs_host import Host, page_text, subject_of
-from tests.tui.terminal_user import use
+from tests.tui.terminal_user import screen_after, use
 
 LOW_PANE = (80, 12)
 NARROW_PANE = (catalog.PROSE_WIDTH, 30)
@@ -287,3 +288,62 @@ def test_a_run_without_a_session_has_only_the_tabs_that_it_can_fill():
         assert app.pane.current == "tasks"
 
     use(app, scenario, NARROW_PANE)
+
+
+# --- in the application ---------------------------------------------------------------------------
+
+
+def test_enter_takes_a_step_delivers_a_message_and_explains_an_old_version():
+    controller = after_a_write()
+    session = controller.session
+    for command in ("put S1 x=2", "settle"):
+        session.act(command)
+    app = Application(controller, animates=False)
+
+    async def scenario(user):
+        await user.type("kj", "down", "down", "enter")
+        assert "Revision 2: put x=1." in user.screen
+
+        await user.type("I", "down", "enter")
+        last_choice = session.choices()[-1]
+        assert "election timer" in last_choice.text
+        await user.type("end", "enter")
+        assert "candidate" in [member.role for member in session.view().members]
+
+        await user.type("escape", "down", "down", "down", "enter", "down")
+        packet = controller.selected_packet
+        assert "term: 2" in user.screen
+        await user.type("enter")
+        assert Target.of_packet(packet) not in map(Target.of_packet, session.view().packets)
+
+    use(app, scenario, (80, 24))
+
+
+def test_every_page_is_ascii_on_request_and_has_the_same_words_in_both_themes():
+    controller = after_a_write()
+    controller.do("put", "y=2")
+    app = Application(controller, animates=False, ascii_only=True)
+
+    async def scenario(user):
+        for name in catalog.SECTIONS:
+            app.commands.open_tab(name)
+            await user.wait()
+            assert user.screen.isascii(), name
+        await user.type("d")
+        dark = user.screen
+        await user.type("t")
+        assert app.is_light
+        assert user.screen == dark
+
+    use(app, scenario, (80, 24))
+
+
+def test_a_violation_is_a_word_on_the_screen_and_leads_to_its_step():
+    controller = controller_after(scene="lost-vote", api="scene")
+    controller.do("play")
+    controller.do("last")
+    (violated, *_) = [found for found in controller.session.invariants() if found.violation]
+    controller.do("step")
+    app = Application(controller, animates=False)
+    assert "VIOLATED: " in screen_after(app, "!j", "down", "enter", size=(80, 24))
+    assert controller.session.view().step == violated.violated_at

@@ -28,8 +28,8 @@ from tests.certificates import pki
 from tests.ctl.running import run
 from tests.processes import OURS, Process, environment, free_ports, url_of
 from tests.server.monitored import samples_of
-from tests.tui.screen_helpers import play
 from tests.tui.tabs_host import page_text, subject_of
+from tests.tui.terminal_user import screen_after
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
 pytestmark = pytest.mark.outside
@@ -420,8 +420,9 @@ def test_the_stage_shows_an_attached_server(server: Process):
         assert "staged = 1" in pages["store"]
         assert "staged=1" in pages["disk"].partition("fsync")[0]
         assert "def " in pages["code"]
-        application = Application(Controller(session), stage=True)
-        text = play(application, "right", "left", "K", "down", "P", "enter", "space", "escape")
-        assert "LEADER" in text
+        application = Application(Controller(session), animates=False)
+        keys = ("right", "left", "K", "down", "P", "enter", "space", "escape")
+        text = screen_after(application, *keys)
+        assert "★ leader" in text
         assert "K crash" not in text
         assert "staged=1 ✓" in text
