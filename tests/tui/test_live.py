@@ -64,7 +64,7 @@ def test_an_external_client_appears_and_gets_its_response_by_stepping(folder):
             await user.type("h")
             assert "> PUT /v2/keys/msg HTTP/1.1" in user.screen
             await user.type("i")
-            assert "keep_syncing" in user.screen
+            assert "HttpServer.run" in user.screen
 
         use(app, scenario)
 
@@ -166,7 +166,7 @@ def test_a_member_failure_is_shown_on_the_screen(folder):
         async def scenario(user):
             session._thread.call(failing)
             await wait_for_text(user, "S1 has stopped: the disk is full")
-            await wait_for_text(user, "crashed")
+            await wait_for_text(user, "S1 crashes.")
 
         use(live_app(session), scenario)
 

@@ -39,7 +39,7 @@ def hex_dump(pieces: Sequence[PieceView], width: int) -> list[Line]:
         offsets = range(0, len(visible), BYTES_PER_ROW)
         rows = [visible[offset : offset + BYTES_PER_ROW].hex(" ") for offset in offsets[:MAX_ROWS]]
         if len(offsets) > MAX_ROWS:
-            rows[-1] = f"… {len(data)} bytes in all"
+            rows.append(f"… {len(data)} bytes in all")
         name_style = "dim" if is_default else "strong"
         text_style = "dim" if is_default else ""
         text_rows = wrap(fit(text, MAX_ROWS * text_width), text_width)
