@@ -20,8 +20,6 @@ from learnetcd.etcd.api.trace_json import REDACTED
 from learnetcd.session.views import PieceView
 from learnetcd_tui.canvas import Line, fit, wrap
 
-BYTES_PER_ROW = 8
-BYTES_WIDTH = 27
 NAME_WIDTH = 18
 MIN_TEXT_WIDTH = 12
 MAX_ROWS = 3
@@ -32,19 +30,21 @@ MAX_UNMERGED_FIELDS = 2
 
 def hex_dump(pieces: Sequence[PieceView], width: int) -> list[Line]:
     """Draw one line per piece, or several for a long piece."""
-    text_width = max(MIN_TEXT_WIDTH, width - BYTES_WIDTH - NAME_WIDTH)
+    bytes_per_row = 16 if width >= 130 else 8
+    bytes_width = len("   ") + len("ff ") * bytes_per_row
+    text_width = max(MIN_TEXT_WIDTH, width - bytes_width - NAME_WIDTH)
     lines = []
     for data, name, text, is_default in hex_dump_rows(pieces):
         visible = b"" if text == REDACTED else data
-        offsets = range(0, len(visible), BYTES_PER_ROW)
-        rows = [visible[offset : offset + BYTES_PER_ROW].hex(" ") for offset in offsets[:MAX_ROWS]]
+        offsets = range(0, len(visible), bytes_per_row)
+        rows = [visible[offset : offset + bytes_per_row].hex(" ") for offset in offsets[:MAX_ROWS]]
         if len(offsets) > MAX_ROWS:
             rows.append(f"… {len(data)} bytes in all")
         name_style = "dim" if is_default else "strong"
         text_style = "dim" if is_default else ""
         text_rows = wrap(fit(text, MAX_ROWS * text_width), text_width)
         for row, label, words in zip_longest(rows, [name], text_rows, fillvalue=""):
-            line = Line().cell(f"  {row}", BYTES_WIDTH, "durable")
+            line = Line().cell(f"  {row}", bytes_width, "durable")
             line.cell(label, NAME_WIDTH - 1, name_style).add(" ")
             lines.append(line.add(words, text_style))
     return lines
