@@ -141,7 +141,10 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
             index=entry.index,
             group=group,
         )
-        yield _with_words(meter, leader.name, "copies", text, result)
+        wordings = [text, result]
+        if len(counted) < needed:  # with two leaders, the entry is what tells their meters apart
+            wordings = [text, f"{name}: {shortfall(len(counted), needed)}"]
+        yield _with_words(meter, leader.name, "copies", *wordings)
 
 
 def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:

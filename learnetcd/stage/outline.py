@@ -11,7 +11,7 @@ groups the same parts, so the learner can switch pictures without moving in the 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 
 from learnetcd.old_names.scenes import current_scene_name
@@ -370,7 +370,7 @@ class Outline:
             before=before,
             steps=steps,
             earlier=tuple(passage.situation.world for passage in earlier[-REMEMBERED_BEATS:]),
-            client_names={**names, **self.storyboard.client_names},
+            client_names={**names, **self._scripted_names()},
             member=self._member,
             decision_at=self.history.timeline.decision,
             background_until=self._background_until,
@@ -393,6 +393,12 @@ class Outline:
             gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
             shows_terms=self.storyboard.shows_terms,
         )
+
+    def _scripted_names(self) -> Mapping[int, str]:
+        """The script's names for requests, including those to come while the run follows it."""
+        if len(self.storyboard.decisions) == self._length:
+            return self.history.storyboard.client_names
+        return self.storyboard.client_names
 
     @property
     def _member(self) -> int:

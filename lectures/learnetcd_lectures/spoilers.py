@@ -8,6 +8,7 @@ always shows the facts, but it withholds these comments:
     warnings, such as a red card                        until the next vote has closed
     all meters, the caption, a violated invariant       while the class votes
     labels, and a board's note on a failed request      while the class votes
+    the mark on an outdated leader                      while the class votes
     the scene's title                                   always
 
 They are removed from the data, so the projector, the phones and the terminal all agree. A
@@ -77,6 +78,8 @@ class Spoilers:
             members = tuple(map(_member_without_conflicts, members))
         if self.is_voting or self.conflicts or self.meters:
             members = tuple(replace(member, notes=()) for member in members)
+        if self.is_voting:
+            members = tuple(replace(member, outdated=False) for member in members)
         meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
         violation = "" if self.is_voting else frame.violation
         if self.warnings:

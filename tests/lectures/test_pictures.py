@@ -15,7 +15,7 @@ from learnetcd_lectures.lecturer.projector import preview_next_stage
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.room import Room
-from tests.lectures.helpers import published_script
+from tests.lectures.helpers import published_script, start_presentation
 
 SCENE = "claim: Writes are stored.\nstart: elect S1\n"
 
@@ -61,7 +61,7 @@ def test_each_key_press_plays_one_scripted_beat(tmp_path: Path):
     assert lecture.parts[1].speaker_note == "Ann is first. It commits."
     assert preview_next_stage(lecture)["beats"][-1]["caption"] == "Ann writes 1."
     lecture.go_forward()
-    assert shown(lecture) == ("Ann writes 1.", ["Ann"])
+    assert shown(lecture) == ("Ann writes 1.", ["Ann", "Bob"])
     assert len(published_script(lecture)["beats"]) == 1
     lecture.go_forward()
     assert preview_next_stage(lecture)["beats"][-1]["caption"] == "Bob writes 2."
@@ -89,7 +89,7 @@ def test_one_key_switches_every_screen_to_raft_and_back(tmp_path: Path):
     lecture.switch_picture()  # to the logs
     lecture.switch_picture()
     lecture.publish()
-    assert shown(lecture) == ("Ann writes 1.", ["Ann"])
+    assert shown(lecture) == ("Ann writes 1.", ["Ann", "Bob"])
 
 
 def test_a_chapters_lecture_keeps_the_picture_names_and_captions_of_a_scene(tmp_path: Path):
@@ -143,3 +143,11 @@ def test_captions_split_a_command_into_beats_before_and_after_a_question(tmp_pat
 def test_a_mistake_is_reported_with_its_line(tmp_path: Path, lines: str, error: str):
     with pytest.raises(InvalidLectureError, match=error):
         present(tmp_path, f"title: Mine\nscene: mine.txt\n{lines}\n")
+
+
+def test_the_clients_of_an_opening_caption_are_in_its_picture():
+    lecture = start_presentation("locks")
+    lecture.go_forward()
+    (beat,) = published_script(lecture)["beats"]
+    assert beat["caption"].startswith("Ann and Bob")
+    assert {"Ann", "Bob"} <= {row["label"] for row in beat["board"]["rows"]}

@@ -22,6 +22,7 @@ def comments(script: dict[str, Any]) -> set[str]:
     present = {
         "votes": "votes" in script["layers"],  # this layer draws an empty meter
         "cross": any(tile["conflicts"] for tile in tiles),
+        "outdated": any(member["outdated"] for frame in frames for member in frame["members"]),
         "violation": any(frame["violation"] for frame in frames),
         "red": any('"tone": "bad"' in json.dumps(beat["board"]) for beat in script["beats"]),
         "caption": any(beat["caption"] for beat in script["beats"]),

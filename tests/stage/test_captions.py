@@ -152,3 +152,54 @@ def test_a_committed_entry_that_is_lost_leaves_a_trace():
     session.advance(500)
     (tile,) = stage.view().beat.after.members[2].log
     assert (tile.text, tile.was) == ("x=2", "x=1")
+
+
+def test_a_first_election_is_not_called_another_try():
+    stage = play("elect S2; settle; partition 1|23; run 3 s; crash S2; timer S3 50")
+    captions = [stage.next().beat.caption for _ in range(16)]
+    first, second, *_ = [caption for caption in captions if caption.startswith("S3 ")]
+    assert "cannot win a majority" in first
+    assert "again" not in first
+    assert "again" in second
+
+
+def test_timing_out_a_leader_says_why_nothing_happens():
+    beat = play("elect S1; settle; time out S1").view().beat
+    assert beat.caption == "S1 is the leader, so it has no election timer to run out."
+
+
+@pytest.mark.parametrize(
+    ("action", "words"), [("align_timers", "together"), ("spread_timers", "one after another")]
+)
+def test_setting_the_timers_says_what_was_done(action, words):
+    session = Session.open(api="v3")
+    getattr(session, action)()
+    caption = Stage(session).view().beat.caption
+    assert caption == f"The election timers of S1, S2 and S3 are set to run out {words}."
+
+
+def test_a_split_vote_names_its_term_and_credits_etcd_for_giving_up():
+    session = Session.open(api="v3")
+    session.align_timers()
+    stage = Stage(session)
+    timeout, _, defeat = (stage.next().beat for _ in range(3))
+    assert timeout.caption.endswith("in term 1.")
+    assert (defeat.kind, defeat.citation) == ("defeat", "etcd/raft stepCandidate")
+
+
+def test_an_even_split_has_no_majority_to_speak_of():
+    session = Session.open(members=4, api="v3")
+    for line in ("elect S1", "settle", "partition 12|34", "put S1 x=1", "run 4 s"):
+        session.act(line)
+    lines = [sentence for _, sentence, _ in session.why(Subject.client(1)).lines]
+    assert "there is no majority to elect a new leader, and only a leader can commit" in lines
+
+
+def test_a_promotion_is_not_shown_as_an_addition():
+    stage = play("elect S1; change S1 +S4 learner; start S4; run 500 ms; change S1 +S4; settle")
+    beats = stage.beats()
+    for member in beats[-1].after.members:
+        assert [tile.text for tile in member.log] == ["add S4 learner", "promote S4"]
+    labels = {flight.message.label for beat in beats for flight in beat.flights}
+    assert "promote S4" in labels
+    assert "add S4" not in labels

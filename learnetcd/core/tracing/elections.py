@@ -143,7 +143,7 @@ class ElectionLost(TraceEvent):
     """A candidate received too many rejections to win."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:count_vote"
-    citation: ClassVar[str] = "Raft §5.2"
+    citation: ClassVar[str] = "etcd/raft stepCandidate"
     term: int
     pre_vote: bool
 

@@ -41,7 +41,7 @@ class ConfigurationChanged(TraceEvent):
     """A membership change was applied."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:handle_change_applied"
-    citation: ClassVar[str] = "Raft §6; Thesis §4.3"
+    citation: ClassVar[str] = "etcd/raft applyConfChange"
     old: str
     new: str
     landmark: ClassVar[bool] = True

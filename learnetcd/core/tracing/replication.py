@@ -40,7 +40,7 @@ class ProposalForwarded(TraceEvent):
     """A follower forwarded a proposal to its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:propose"
-    citation: ClassVar[str] = "etcd/raft stepFollower; Raft §8"
+    citation: ClassVar[str] = "etcd/raft stepFollower; Thesis §6.2"
     leader: int
     count: int
 

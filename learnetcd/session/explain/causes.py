@@ -312,4 +312,6 @@ def _explain_v2_read(read: ReadKind, name: str, etcd_index: int) -> list[Line]:
             text = "a quorum confirmed the leader, and the read index has been applied"
             return [("+", text, "Thesis §6.4")]
         case ReadKind.QUORUM:
-            return [("+", "it went through the log like a write", "Raft §8")]
+            return [
+                ("+", "it went through the log like a write", "etcd 3.4 etcdserver/v2_server.go")
+            ]

@@ -289,9 +289,11 @@ def _not_committed(truth: GroundTruth) -> str:
 def _no_leader(truth: GroundTruth) -> str:
     if truth.world.setup.others_outside:
         return "this recording does not include a leader"
-    if world_queries.has_leader(truth.world):
-        return "the majority has no leader"
-    return "there is no leader"
+    if not world_queries.has_leader(truth.world):
+        return "there is no leader"
+    if not truth.has_quorum:
+        return "there is no majority to elect a new leader"
+    return "the majority has no leader"
 
 
 def _describe_needed_acks(members: tuple[int, ...], count: int) -> str:

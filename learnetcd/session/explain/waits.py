@@ -124,7 +124,7 @@ def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
         return Wait(Awaited.MESSAGE, [(" ", "its entry has not arrived from the leader", "")])
     lost = "no log has it, and a member never retries a write, so the request will time out"
     leadership = _leader_problems(outcomes.truth, record.member)
-    return Wait(Awaited.TIMEOUT, [("-", lost, "Raft §8"), *leadership])
+    return Wait(Awaited.TIMEOUT, [("-", lost, "etcd 3.4 etcdserver/v3_server.go"), *leadership])
 
 
 def _wait_for_append(truth: GroundTruth, record: ClientRecord) -> Wait | None:
@@ -143,7 +143,7 @@ def _wait_for_append(truth: GroundTruth, record: ClientRecord) -> Wait | None:
         name = member_name(member.id)
         if member.unsaved and member.raft.leader:
             return Wait(Awaited.DISK, [("-", f"{name} holds it until its fsync completes", "")])
-        holding = ("-", f"{name} holds it until a leader can accept it", "Raft §8")
+        holding = ("-", f"{name} holds it until a leader can accept it", "etcd/raft node.go")
         return Wait(Awaited.LEADER, [holding, *_leader_problems(truth, member.id)])
     return None
 
@@ -253,4 +253,4 @@ def _describe_flight(world: World, packet: Packet) -> Line:
         return ("-", f"{message} is in flight, but {receiver} is down", "")
     if world.paused(packet.receiver):
         return ("-", f"{message} is in flight, but {receiver} is paused", "")
-    return (" ", f"{message} is in flight", "Raft §8")
+    return (" ", f"{message} is in flight", "")

@@ -12,6 +12,7 @@ from learnetcd.core.raft.messages import (
     RequestVote,
     RequestVoteReply,
 )
+from learnetcd.core.raft.roles import Candidate
 from learnetcd.core.tracing import elections, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
@@ -56,7 +57,9 @@ def _describe_rest(span: Span) -> Caption:
     world = span.after
     cause = span.causes[0].cause if span.causes else None
     if cause and cause.kind == "timeout":
-        template = "{who} tries again, but cannot win a majority."
+        template = "{who} starts an election, but cannot win a majority."
+        if _has_campaigned(span.before, cause.member):
+            template = "{who} tries again, but cannot win a majority."
         reason = faults.STALLED.given(_describe_defeats(world, cause.member))
         return say(template, reason, who=CaptionSubject(cause.member))
     if not GroundTruth(world).has_quorum:
@@ -72,6 +75,12 @@ def _describe_rest(span: Span) -> Caption:
         template = "{leader} leads the majority, and nothing more will change."
         return say(template, faults.IDLE.given(deposed), leader=leader)
     return say("Nothing more will happen, except heartbeats.", faults.IDLE.given(deposed))
+
+
+def _has_campaigned(world: World, member: int) -> bool:
+    """Whether a member is a candidate, or has lost its own election in its current term."""
+    raft = world.member(member).raft
+    return isinstance(raft.role, Candidate) or (raft.vote == member and not raft.leader)
 
 
 def _describe_deposed_leader(world: World) -> str:

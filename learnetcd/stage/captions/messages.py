@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
+
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
 from learnetcd.core.tracing import member_name, replication
@@ -11,7 +13,7 @@ from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
-from learnetcd.stage.frames import message_from_packet
+from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
 from learnetcd.stage.sentence import Noun
@@ -33,8 +35,8 @@ MESSAGE_NOUNS = {
 
 def idle_caption(span: Span) -> Caption:
     """The caption of a beat without a cause."""
-    if refusal := _refused_campaign(span):
-        return refusal
+    if command := _refused_campaign(span) or _timers_set(span):
+        return command
     if span.after.now - span.before.now >= LONG_COUNTDOWN_MS and awaits_expiry(span.after):
         return Caption("Time passes, and nothing has expired yet.", leases.countdown(span.after))
     if heartbeats := _describe_heartbeats(span):
@@ -84,13 +86,37 @@ def loss_caption(span: Span) -> Caption:
 def _refused_campaign(span: Span) -> Caption | None:
     """The caption for a member that is told to time out, but may not start an election."""
     for step in span.steps:
-        for member, event in step.events:
-            if isinstance(event, ElectionNotStarted) and isinstance(
-                step.decision, decisions.Campaign
-            ):
+        if not isinstance(step.decision, decisions.Campaign):
+            continue
+        who = CaptionSubject(step.decision.member)
+        if world_queries.role_name(span.after, step.decision.member) == "leader":
+            template = "{who} is the leader, so it has no election timer to run out."
+            return say(template, elections.NO_TIMER, who=who)
+        for _, event in step.events:
+            if isinstance(event, ElectionNotStarted):
                 reason = Reason("no-election", f"It cannot be a candidate, because {event.reason}.")
-                return say("{who} does not start an election.", reason, who=CaptionSubject(member))
+                return say("{who} does not start an election.", reason, who=who)
     return None
+
+
+def _timers_set(span: Span) -> Caption | None:
+    """The caption of a beat that ends with commands that set election timers."""
+    steps = takewhile(lambda step: isinstance(step.decision, decisions.SetTimer), span.steps[::-1])
+    named = {world_queries.member_of(step.decision) for step in steps}
+    members = frame_from_world(span.after).members if named else ()
+    timers = {one.id: one.timer_ms for one in members if one.id in named and one.timer_ms}
+    if not timers:
+        return None
+    who = CaptionSubject(*timers)
+    if not who.is_plural:
+        template = "{who:'s} election timer is set to run out in {ms} ms."
+        return say(template, elections.SET_TIMERS, who=who, ms=f"{min(timers.values()):,}")
+    template = "The election timers of {who} are set to run out one after another."
+    if len(set(timers.values())) < len(timers):
+        template = "The election timers of {who} are changed."
+    if len(set(timers.values())) == 1:
+        template = "The election timers of {who} are set to run out together."
+    return say(template, elections.SET_TIMERS, who=who)
 
 
 def _describe_loss(packet: Packet, world: World) -> str:

@@ -23,20 +23,19 @@ UNSYNCED = Reason(
     "crash",
     "A write stays in the operating system's cache until fsync returns, so a power failure before "
     "then can lose it.",
-    "Raft Figure 2",
 )
 TORN = Reason(
     "crash",
     "A power failure can interrupt a write between two sectors. The torn record fails its "
     "checksum at the next start, and is removed.",
-    "etcd 3.4 wal/repair.go",
+    "etcd 3.4 wal/decoder.go, wal/repair.go",
     states=("torn-tail",),
 )
 RECOVERY = Reason(
     "restart",
     "A member that starts has only its disk. It loads its latest snapshot, if there is one, and "
     "takes its term, its vote and the later entries from the WAL.",
-    "Raft §5.5, §7",
+    "Thesis §3.8",
 )
 EMPTY_DISK = Reason(
     "restart",
@@ -48,7 +47,7 @@ SPEED = Reason(
     "disk-fault",
     "Votes and acknowledgments wait for fsync, so elections and commits are only as fast as the "
     "disks of a majority.",
-    "Raft §5.6",
+    "Raft §5.3, §5.6",
     states=("sync-before-reply",),
 )
 DATA_LOST = Reason(

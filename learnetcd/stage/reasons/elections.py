@@ -13,7 +13,7 @@ START = Reason(
     "start",
     "Every member starts as a follower with a random election timeout. The first one to time out "
     "starts an election, which begins a new term: a numbered period with at most one leader.",
-    "Raft §5.2",
+    "Raft §5.1, §5.2",
 )
 LEADERLESS = Reason(
     "leaderless",
@@ -25,7 +25,7 @@ HEARTBEAT = Reason(
     "heartbeat",
     "The leader sends heartbeats much more often than the election timeout. Each one resets a "
     "follower's timer, so no election starts while the leader is reachable.",
-    "Raft §5.2",
+    "Raft §5.2, §5.6",
 )
 TIMEOUT = Reason(
     "timeout",
@@ -37,6 +37,18 @@ FORCED_TIMEOUT = Reason(
     "timeout",
     "A command has made the election timer expire early, as if no heartbeat had arrived in time. "
     "The member becomes a candidate in the next term and sends RequestVote to the others.",
+    "Raft §5.2",
+)
+NO_TIMER = Reason(
+    "no-election",
+    "Only followers and candidates wait for an election timeout. To get a new election, crash the "
+    "leader, cut it off, or time out a follower.",
+    "Raft §5.2",
+)
+SET_TIMERS = Reason(
+    "timers",
+    "Timeouts are normally random, so that one member usually starts first and wins. Members that "
+    "start together each vote for themselves, which can split the vote.",
     "Raft §5.2",
 )
 RETRY = Reason(
@@ -61,7 +73,7 @@ VOTE = Reason(
     "vote",
     "A member votes at most once per term, and only for a candidate whose log is at least as up to "
     "date as its own.",
-    "Raft §5.2, §5.4.1",
+    "Raft §5.2, §5.4.1; Figure 2",
     states=("vote-memory",),
     guarantee="It writes the vote to disk first, so a crash cannot make it vote twice.",
 )
@@ -86,7 +98,7 @@ VOTE_IGNORED = Reason(
     "vote-ignored",
     "With CheckQuorum, a leader and the members that have recently heard from it ignore vote "
     "requests. This keeps a member with a bad connection from disrupting a healthy cluster.",
-    "Raft §6",
+    "Raft §6; etcd/raft Step",
 )
 MAJORITY = Reason(
     "vote-counted",
@@ -97,7 +109,10 @@ MAJORITY = Reason(
 )
 ELECTED = MAJORITY._replace(topic="elected")
 DEFEAT = Reason(
-    "defeat", "A candidate gives up once too few voters are left to form a majority.", "Raft §5.2"
+    "defeat",
+    "A candidate gives up once too few voters are left to form a majority. That rule is etcd's: in "
+    "the paper, it remains a candidate until a leader appears or its timer runs out.",
+    "etcd/raft stepCandidate",
 )
 TWO_LEADERS = Reason(
     "two-leaders",
@@ -157,7 +172,7 @@ def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:
     if facts.leader:
         leader = member_name(facts.leader)
         text = f"{name} already follows {leader} in term {facts.current_term}."
-        return Reason("vote-denied", "That term's election is over.", "Raft §5.2").given(text)
+        return Reason("vote-denied", "That term's election is over.", "etcd/raft Step").given(text)
     return Reason("vote-denied")  # by a student's rule
 
 

@@ -14,13 +14,13 @@ CRASH = Reason(
     "crash",
     "A member that stops loses its memory, and keeps the term, vote and log that it has synced to "
     "disk. The others notice only that its messages stop.",
-    "Raft §5.5",
+    "Raft §5.5; Thesis §3.8",
     guarantee="A committed entry stays committed.",
 )
 RESTART = Reason(
     "restart",
     "A member's role is not stored, so it never restarts as the leader.",
-    "Raft §5.5",
+    "Raft §5.2, §5.5",
     guarantee="Once a leader reaches it, it receives whatever it missed.",
 )
 PAUSE = Reason(
@@ -47,7 +47,7 @@ SKEW = Reason(
     "clock",
     "Each member measures time by its own clock. That decides when its election timer fires and, "
     "while it leads, when it sends heartbeats and expires leases.",
-    "Raft §5.6",
+    "etcd/raft tickElection; etcd 3.4 lease/lessor.go",
 )
 GATE = Reason(
     "gate",
@@ -70,34 +70,34 @@ LOST = Reason(
     "lost",
     "The sender does not learn of a lost message. Raft recovers by retrying: a leader keeps "
     "sending, and a candidate times out and starts another election.",
-    "Raft §5.1, §5.5",
+    "Raft §5.2, §5.3",
 )
 LOST_LATER = Reason(
-    "lost", "A network may lose any message, without telling its sender.", "Raft §5.1"
+    "lost", "A network may lose any message, without telling its sender.", "Thesis §3.3"
 )
 LOST_COPY = Reason(
     "lost-copy",
     "The leader does not learn of a lost message, but it counts only the copies that are "
     "acknowledged. It sends the entry again when the follower next responds.",
-    "Raft §5.3, §5.5",
+    "Raft §5.3; etcd/raft stepLeader",
 )
 LOST_PROPOSAL = Reason(
     "lost",
     "A follower forwards a write only once, and does not learn that the message is lost. It is up "
     "to the client to retry.",
-    "Raft §8",
+    "etcd/raft stepFollower",
 )
 RESCUED = Reason(
     "delayed",
     "A message is lost only if its link is still down when it is due. A real network can also "
     "deliver a message late, even after its sender has crashed.",
-    "Raft §5.1",
+    "Thesis §2.1",
 )
 UNRELIABLE = Reason(
     "network",
     "A network may delay, reorder or duplicate any message. Votes and entries carry terms and "
     "indexes, by which the receiver recognizes those that are outdated.",
-    "Raft §5.1, §5.5",
+    "Thesis §2.1; Raft §5.1, §5.5",
 )
 NO_QUORUM = Reason(
     "no-quorum",
@@ -114,7 +114,7 @@ UNANSWERED = Reason(
     "heartbeat",
     "A follower that hears the leader starts no election, even if its replies never arrive. The "
     "leader cannot count that follower's copies.",
-    "Thesis §6.2",
+    "Raft §5.2, §5.3",
 )
 IDLE = Reason(
     "idle",

@@ -12,7 +12,7 @@ from learnetcd.session.explain.v3_causes import LESSOR
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import lease_label
-from learnetcd.stage.reasons.reason import NO_REASON, Reason
+from learnetcd.stage.reasons.reason import NO_REASON, V3_SERVER, Reason
 from learnetcd.stage.steps import Step
 
 _KEY_DELETION = "When a lease expires or is revoked, the store deletes its keys."
@@ -49,7 +49,9 @@ def granted(lease: int, ttl: int) -> Reason:
 def ended_since_grant(lease: int) -> Reason:
     """Why a client gets a lease that no longer exists."""
     facts = f"The grant succeeded, but a later entry has already ended lease {lease_label(lease)}."
-    return Reason("lease", "A response reports only its own entry's result.", LESSOR).given(facts)
+    return Reason("lease", "A response reports only its own entry's result.", V3_SERVER).given(
+        facts
+    )
 
 
 def renewed(lease: int, ttl: int) -> Reason:
@@ -66,7 +68,8 @@ def attached(key: str, lease: int) -> Reason:
 def detached(key: str, lease: int) -> Reason:
     """What a put without a lease does to a key that had one."""
     facts = f"The put names no lease, so it detaches {key} from lease {lease_label(lease)}."
-    return Reason("write", "The key now stays when that lease ends.", LESSOR).given(facts)
+    rule = "The key now stays when that lease ends."
+    return Reason("write", rule, "etcd 3.4 mvcc/kvstore_txn.go, put").given(facts)
 
 
 def missing(lease: int) -> Reason:
@@ -82,7 +85,7 @@ def expired(lease: int) -> Reason:
         "Each new leader counts that time from the start. The revocation goes through the log, "
         "so that all members delete the same keys."
     )
-    return Reason("expire", rule, LESSOR).given(facts)
+    return Reason("expire", rule, f"{LESSOR}, etcdserver/server.go").given(facts)
 
 
 def revoked(lease: int) -> Reason:

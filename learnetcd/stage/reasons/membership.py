@@ -14,14 +14,14 @@ from learnetcd.stage.reasons.reason import Reason
 CHANGE = Reason(
     "membership",
     "A membership change is a log entry, which takes effect on each member when that member "
-    "applies it.",
-    "Raft §6",
+    "applies it. That rule is etcd's: in the paper, appending it is enough.",
+    "etcd/raft doc.go",
 )
 EXIT = Reason(
     "membership",
     "A removed member gets no heartbeats, so it would keep starting elections. In etcd, it exits "
     "as soon as its own log or a peer tells it of its removal.",
-    "Raft §6",
+    "Raft §6; etcd 3.4 etcdserver/server.go",
 )
 LEADER_REMOVED = Reason(
     "step-down",

@@ -2,7 +2,7 @@
 
 facts        S1 and S2 have acknowledged entry 2, and 2 of the 3 voters are a majority.
 rule         An entry is committed once the leader knows that a majority has it on disk.
-guarantee    Every future leader needs a vote from one of them, so it can never be lost.
+guarantee    It can never be lost: every future leader needs a vote from that majority, and ...
 """
 
 from __future__ import annotations
@@ -14,6 +14,8 @@ from learnetcd.core.tracing import join_member_names
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 
+V3_SERVER = "etcd 3.4 etcdserver/v3_server.go"
+
 
 class Reason(NamedTuple):
     """Why something happened. Any part may be empty."""
@@ -22,6 +24,7 @@ class Reason(NamedTuple):
     """What it explains, such as "commit" or "two-leaders"."""
     rule: str = ""
     citation: str = ""
+    """A source that says this: the paper (`Raft`) or the thesis if they do, and otherwise etcd."""
     states: tuple[str, ...] = ()
     """The safety rules that `rule` describes. If one is off, the text says that instead."""
     guarantee: str = ""

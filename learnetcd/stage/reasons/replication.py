@@ -8,6 +8,7 @@ from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
+from learnetcd.stage.meters import shortfall
 from learnetcd.stage.reasons.disks import describe_slow_disks, is_saved, lying_disk
 from learnetcd.stage.reasons.reason import Reason
 
@@ -15,33 +16,34 @@ APPEND = Reason(
     "append",
     "The leader decides the order of all entries. An entry is not committed until a majority has "
     "it on disk, so it can still be lost.",
-    "Raft §5.3",
+    "Raft §5.3; Thesis §3.8",
 )
 STORED = Reason(
     "stored",
     "A follower acknowledges an entry only after syncing it to disk. The leader counts the copy "
     "when the acknowledgment arrives, not before.",
-    "Raft §5.3",
+    "Raft §5.3; Figure 2",
     states=("sync-before-reply",),
 )
 RECEIVED = Reason(
     "received",
     "An entry in memory is lost in a crash, so a follower acknowledges it only after the sync.",
-    "Raft §5.3",
+    "Raft Figure 2",
     states=("sync-before-reply",),
 )
 TOO_FEW_COPIES = Reason(
     "ack",
     "An entry is committed only when the leader knows that a majority of the voters has it on "
     "disk.",
-    "Raft §5.3",
+    "Raft §5.3; Thesis §3.8",
 )
 COMMIT = Reason(
     "commit",
     "An entry is committed once the leader knows that a majority has it on disk.",
-    "Raft §5.3, §5.4",
+    "Raft §5.3, §5.4.1",
     states=("sync-before-counting", "sync-before-reply"),
-    guarantee="Every future leader needs a vote from that majority, so it can never be lost.",
+    guarantee="It can never be lost: every future leader needs a vote from that majority, and a "
+    "voter rejects a log that is behind its own.",
 )
 HELD_BACK = Reason(
     "held-back",
@@ -97,13 +99,13 @@ REPLAY = Reason(
     "apply",
     "After a start, a member builds its store by applying the committed entries in order. That "
     "repeats old changes, including the end of a lease or a change of membership.",
-    "Raft §5.3",
+    "Thesis §3.8",
 )
 APPLY = Reason(
     "apply",
     "A member applies an entry only once it knows that the entry is committed, and always in the "
     "order of the log.",
-    "Raft §5.3",
+    "Raft §5.3, §5.4.3",
     guarantee="That is why all members' stores go through the same states.",
 )
 
@@ -137,4 +139,7 @@ def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:
 def describe_count(facts: CommitFacts) -> str:
     """Say whose copies of an entry a leader has counted."""
     holders = join_member_names(facts.copies) or "no voter"
-    return f"The leader has counted {holders} for entry {facts.index}, and needs {facts.needed}."
+    counted = f"The leader has counted {holders} for entry {facts.index}"
+    if len(facts.copies) >= facts.needed:
+        return f"{counted}, which is enough."
+    return f"{counted}, and {shortfall(len(facts.copies), facts.needed)}."

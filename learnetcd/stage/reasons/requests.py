@@ -37,13 +37,13 @@ WRITE = Reason(
     "request",
     "Only the leader appends to the log, so followers forward writes to it. The client gets no "
     "response to a write until it is committed.",
-    "Raft §5.3, §8",
+    "Raft §5.3; etcd/raft stepFollower",
 )
 READ = Reason(
     "read",
     "A linearizable read adds no log entry. The leader first checks that a majority still follows "
     "it, and the member responds once it has applied what was committed by then.",
-    "Raft §8",
+    "Raft §8; Thesis §6.4",
     states=("read-quorum", "own-entry-before-read"),
 )
 READ_INDEX = Reason(
@@ -63,12 +63,12 @@ LOCAL_READ = Reason(
     "local-read",
     "A member serves a local (serializable) read from its own store, without asking the others. "
     "That works without a leader, but the value may be stale.",
-    "Raft §8",
+    "etcd 3.4 etcdserver/v3_server.go, v2_server.go",
 )
 QUORUM_READ = Reason(
     "quorum-read",
     "A v2 quorum read goes through the log like a write, so it sees all earlier writes.",
-    "Raft §8",
+    "etcd 3.4 etcdserver/v2_server.go",
 )
 WATCH = Reason(
     "watch",
@@ -87,7 +87,7 @@ UNACKNOWLEDGED = Reason(
 LATE_WRITE = Reason(
     "commit",
     "The entry stayed in a log after its client stopped waiting, and is now committed.",
-    "Raft §8",
+    "Raft §5.3, §5.4.2",
 )
 UNKNOWN_READ = Reason("unknown", "The request changes no key, so it is safe to send again.")
 

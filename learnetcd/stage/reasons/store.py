@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.mvcc.errors import RuleViolationError
-from learnetcd.core.mvcc.rules import COMPACT, COMPARE, GRANT, LeaseFacts, format_bytes
+from learnetcd.core.mvcc.rules import COMPACT, GRANT, LeaseFacts, format_bytes
 from learnetcd.core.store import errors as v2_errors
 from learnetcd.core.tracing.clients import RequestAnswered
 from learnetcd.core.tracing.v3 import BranchTaken
@@ -17,7 +17,7 @@ from learnetcd.session.explain.v3_causes import EARLY_REJECTION_REASONS, is_miss
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons import leases
-from learnetcd.stage.reasons.reason import Reason
+from learnetcd.stage.reasons.reason import V3_SERVER, Reason
 from learnetcd.stage.steps import Step
 from learnetcd.text import printable, shorten
 
@@ -26,13 +26,13 @@ MAX_CAUSE_LENGTH = 60
 WRITE = Reason(
     "write",
     "A member responds to a write only after it has applied the committed entry to its store.",
-    "Raft §5.3, §8",
+    f"Raft §5.3; {V3_SERVER}",
 )
 TRANSACTION = Reason(
     "transaction",
     "A transaction compares and then runs one branch as a single step, so no other write can come "
     "in between.",
-    COMPARE.citation,
+    "etcd 3.4 etcdserver/apply.go, Txn",
 )
 UNCHANGED = Reason("unchanged", "Only a committed write or an expiry changes a key.")
 LOST_UPDATE = Reason(

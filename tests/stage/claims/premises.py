@@ -86,6 +86,11 @@ def knows_no_leader(now, member):
     return now.raft(member) and not now.raft(member).leader
 
 
+@premise("<member> is the leader, so")
+def leads(now, member):
+    return any(leader.id == member for leader in now.leaders())
+
+
 @premise("Without a leader there are no heartbeats")
 def has_no_leader(now):
     return not now.leaders()
@@ -160,15 +165,16 @@ def checks_quorum(now):
 # -- the log and the disks ------------------------------------------------------------------------
 
 
-@premise("has counted <members> for entry <number>, and needs <number>")
-def has_counted(now, members, index, needed):
+@premise("has counted <members> for entry <number>, and needs <number> more")
+@premise("has counted <members> for entry <number>, which is enough")
+def has_counted(now, members, index, missing=0):
     for leader in now.leaders():
         configuration = leader.configuration
         progress = leader.role.progress
         voters = filter(configuration.is_voter, sorted(progress))
         counted = [voter for voter in voters if progress[voter].match_index >= index]
         size = max(len(configuration.voters), len(configuration.outgoing))
-        if counted == members and needed == size // 2 + 1:
+        if counted == members and missing == max(0, size // 2 + 1 - len(counted)):
             return True
     return False
 
