@@ -21,6 +21,7 @@ MAX_CALLERS = 2
 MAX_ARGUMENTS_WIDTH = 72
 CLAUSE_INDENT = 8
 """How far a rule's clauses are indented from the statement that evaluates it."""
+FOLDED_EXERCISE = "if exercise: ...  # a student's version"
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +99,7 @@ def _short_path(path: str) -> str:
 
 
 def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
-    """The function without its docstring, and with each comment joined into one line."""
+    """The function without its docstring. A comment or an unused exercise takes one line."""
     definition = call.definition
     values = _chosen_values(call, deciding)
     ran = _lines_taken(call)
@@ -109,12 +110,17 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
     emphasized = range(0)
     if decisive and not clauses.get(_last_line(decisive)):  # or else its clauses are emphasized
         emphasized = own_lines(decisive)
-    omitted = own_lines(definition.body[0]) if ast.get_docstring(definition) else range(0)
+    omitted = set(own_lines(definition.body[0]) if ast.get_docstring(definition) else ())
+    folds = _unused_exercises(call)
+    omitted.update(number for fold in folds.values() for number in fold)
     indent = call.source.lines[definition.lineno - 1][: definition.col_offset]
     lines: list[CodeLine] = []
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
         text = call.source.lines[number - 1].removeprefix(indent)
-        if lines and _is_comment(text) and _is_comment(lines[-1].text):
+        if number in folds:
+            margin, _, _ = text.partition("if ")
+            lines.append(CodeLine(number, margin + FOLDED_EXERCISE))
+        elif lines and _is_comment(text) and _is_comment(lines[-1].text):
             comment = lines[-1].text + text.strip().removeprefix("#")  # a pane wraps it
             lines[-1] = replace(lines[-1], text=comment)
         elif number not in omitted:
@@ -125,6 +131,17 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
             lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive))
             lines += clauses.get(number, ())
     return tuple(lines)
+
+
+def _unused_exercises(call: Call) -> dict[int, range]:
+    """By their first line: the lines of each `if exercise := ...` branch that did not run."""
+    folds = {}
+    for node in ast.walk(call.definition):
+        match node:
+            case ast.If(test=ast.NamedExpr(target=ast.Name(id="exercise")), body=body):
+                if body[0] not in call.ran:
+                    folds[node.lineno] = range(node.lineno, (body[-1].end_lineno or 0) + 1)
+    return folds
 
 
 def _last_line(statement: ast.AST) -> int:

@@ -359,7 +359,7 @@ class Beat:
     code: CodeView | None = None
     """The code that ran, if it was recorded in advance. Views then show it next to the picture."""
     subjects: tuple[str, ...] = ()
-    """The elements that the caption is about (see `sentence`). If any, all others recede."""
+    """The elements that the caption is about (see `sentence`). They stand out from the rest."""
     topic: str = ""
     """What the computed caption reports: the kind, or else something like "two-leaders"."""
     waypoints: tuple[Waypoint, ...] = ()

@@ -4,7 +4,8 @@
 ('#1a7f37', '#dfebde')
 
 An element that is not a subject of the beat recedes: it is filled with the receded form of its
-color, and its text is `dim`, which is readable on those fills.
+color, and its text is `dim`, which is readable on those fills. Members never recede: their color
+shows their role and their health, and a subject among them gets a ring.
 """
 
 from __future__ import annotations

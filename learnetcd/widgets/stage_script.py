@@ -34,6 +34,7 @@ def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
         layers.add("logs")
     return {
         "title": heading(view.title),
+        "rules": view.rules,
         "layers": sorted(layers),
         "stops": to_json(view.stops),
         "number": view.number,

@@ -3,6 +3,7 @@
 import pytest
 
 from learnetcd import compiled
+from learnetcd.code_view.view import FOLDED_EXERCISE
 from learnetcd.controller.controller import Controller
 from learnetcd.stage import Stage
 from learnetcd.widgets.browser_bridge import BrowserBridge
@@ -89,3 +90,11 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
     assert has_code({"code": True}) == (True, True)
     assert has_code({"stage": {"do": "code", "words": "close"}}) == (False, True)
     assert has_code({"code": False}) == (False, False)
+
+
+def test_an_exercise_that_did_not_run_is_folded():
+    view = code_of_first(Stage.open("one-write", api="scene"), "stored")
+    assert view.function == "append_entries"
+    (folded,) = [line for line in view.lines if "exercise" in line.text]
+    assert (folded.text.strip(), folded.ran, folded.value) == (FOLDED_EXERCISE, False, "")
+    assert "return" not in view.lines[view.lines.index(folded) + 1].text

@@ -82,14 +82,26 @@ def test_the_stage_is_small_readable_and_steady(
     assert PAGE_ERRORS == []
 
 
+def test_a_leader_keeps_its_color_and_is_marked_once_it_is_outdated(still_page: Page):
+    session = Session.open(api="v3")
+    for line in ("elect S1", "partition 1|23", "elect S2", "settle", "crash S3"):
+        session.act(line)
+    view = StagePage(still_page, session)
+    expect(view.stage.locator(".member[data-subject] .name")).to_have_text(["S3"])
+    discs = view.stage.locator(".leader .disc")
+    expect(discs).to_have_count(2)
+    for disc in discs.all():
+        expect(disc).to_have_css("fill", "rgb(242, 177, 52)")
+    expect(view.stage.locator(".member:has(.outdated) .name")).to_have_text(["S1"])
+    expect(view.stage.locator(".rules")).to_have_text("Rules: Raft paper")
+
+
 def test_a_noun_and_its_object_highlight_each_other(browser: Browser):
     with browser.new_page(has_touch=True, reduced_motion="reduce") as page:
         view = StagePage(page, scene("first-leader"))
         view.press("Next")
         noun, pointed = view.caption.locator(".noun").first, page.locator(".member[data-pointed]")
-        expect(page.locator(".member:not([data-receded]) .name")).to_have_text(["S2"])
-        receded = [".member[data-receded] .name", "fill"], [".member[data-receded] .disc", "fill"]
-        assert page.evaluate(CONTRAST, receded) >= 4.5
+        expect(page.locator(".member[data-subject] .name")).to_have_text(["S2"])
         for point in (noun.hover, noun.tap, lambda: view.button("Why?").press("Shift+Tab")):
             view.stage.locator(".heading").tap()
             expect(pointed).to_have_count(0)

@@ -34,11 +34,11 @@ def reduced_motion(page):
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
-def test_receded_links_and_timers_keep_their_contrast(page, theme):
+def test_links_and_timers_keep_their_contrast(page, theme):
     page.set_viewport_size({"width": 900, "height": 560})
     StagePage(page, scene("first-leader"), theme).press("Next")
     save_screenshot(page, f"receded {theme}")
-    for selector in (".link[data-receded] line:not(.grip)", "[data-receded] .arc"):
+    for selector in (".link[data-receded] line:not(.grip)", ".member:not([data-subject]) .arc"):
         expect(page.locator(selector).first).to_have_css("stroke-opacity", "1")
         assert page.evaluate(CONTRAST, [[selector, "stroke"], [".scene", "backgroundColor"]]) >= 3
 

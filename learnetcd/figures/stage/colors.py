@@ -1,8 +1,8 @@
 """The palette as SVG attributes, which any program can display, and how a shape recedes.
 
 An image is drawn in the light colors at full strength. Shapes that the caption is not about
-*recede*: they get paler colors. Receding and the dark theme both replace one value of `fill` or
-`stroke` with another.
+*recede*: they get paler colors, unless they are members. Receding and the dark theme both replace
+one value of `fill` or `stroke` with another.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ OUTLINES = {
     if name in ("ink", "dim", "leader", "vote", "entry", "commit", "fault")
 }
 """The receded form of each color in a line, which needs more strength than an area."""
-OUTLINES[WIRE] = palette.recede(PALETTE["wire"], 0.92)  # links and timers keep a contrast of 3:1
+OUTLINES[WIRE] = palette.recede(PALETTE["wire"], 0.92)  # links keep a contrast of 3:1
 AREAS = OUTLINES | {
     LIGHT[name]: PALETTE[f"{name}-receded"] for name in LIGHT if f"{name}-receded" in LIGHT
 }

@@ -41,6 +41,7 @@ FULL_CROWN_RADIUS = 40
 TIMER_OFFSET = 6
 """From the edge of a member to the middle of its timer's ring."""
 TIMER_WIDTH = 5
+SUBJECT_RING_WIDTH = 4.5
 LINK_CLEARANCE = 13
 """From the edge of a member to the end of a link."""
 
@@ -93,7 +94,7 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
         markup = in_focus(draw_link(link, layout), f"link-{link.a}-{link.b}", subjects)
         yield Sprite(Layer.BACKDROP, markup)
     for member in frame.members:
-        markup = in_focus(draw_member(member, frame, layout), f"member-{member.id}", subjects)
+        markup = draw_member(member, frame, layout, is_subject=f"member-{member.id}" in subjects)
         yield Sprite(Layer.MEMBER, markup, layout.positions[member.id], member.id)
     for owner, (box, rows) in layout.notes(frame).items():
         yield Sprite(Layer.NOTE, draw_notes(rows, box), box, owner)
@@ -147,8 +148,8 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 
-def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
-    """A member in the color of its role. A small disc has room for only one line."""
+def draw_member(member: Member, frame: Frame, layout: Layout, *, is_subject: bool) -> Markup:
+    """A member in the color of its role. A subject has a heavy ring, and never another color."""
     radius = layout.radius
     role = member.role if member.up and not member.paused else ""
     is_crashed = not (member.up or member.membership)
@@ -165,7 +166,11 @@ def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
     if role in ROLE_COLORS:
         fill, ink = ROLE_COLORS[role]
 
-    parts = [element("circle", r=radius, fill=fill, stroke=outline, stroke_dasharray=dashes)]
+    ring = SUBJECT_RING_WIDTH if is_subject else None
+    disc = element(
+        "circle", r=radius, fill=fill, stroke=outline, stroke_width=ring, stroke_dasharray=dashes
+    )
+    parts = [disc]
     if member.timer is not None:
         parts.append(draw_timer_track(radius))
     parts += _draw_member_text(member, frame, radius, ink)
@@ -173,13 +178,15 @@ def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
         parts.append(_draw_crown(radius, GROUND, dashes="3 3"))
     elif role == "leader":
         parts.append(_draw_crown(radius, fill))
+    if member.outdated:
+        parts.append(_draw_outdated_tag(radius))
     if is_crashed:
         parts.append(cross(Box(radius * 0.8, -radius * 0.8), size=7))
     return Markup("".join(parts))
 
 
 def _draw_member_text(member: Member, frame: Frame, radius: float, ink: str) -> Iterator[Markup]:
-    """Its name, above its status and its term."""
+    """Its name, above its status and its term. A small disc has room for only one of those."""
     rows = [member.status]
     if frame.shows_terms and member.has_started:
         old_term = f"{struck(str(member.was_term))} " if member.was_term else ""
@@ -200,6 +207,12 @@ def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
     scale = min(1, radius / FULL_CROWN_RADIUS)
     above = f"translate(0 {overlap - radius}) scale({scale:g})"
     return element("path", d=CROWN, transform=above, stroke=INK, fill=fill, stroke_dasharray=dashes)
+
+
+def _draw_outdated_tag(radius: float) -> Markup:
+    tag = Box(0, radius + 3, width=66, height=ROW_HEIGHT)
+    border = draw_rectangle(tag, ROW_HEIGHT / 2, WHITE, FAULT, at=tag)
+    return Markup(border + text(tag.x, tag.y, "outdated", FAULT, font_weight=BOLD))
 
 
 def draw_notes(rows: list[str], box: Box) -> Markup:
@@ -296,7 +309,7 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
     indexes = frame.columns(layout.columns)
     yield from _index_sprites(indexes, layout.first_tile)
     for member in frame.members:
-        yield _empty_log_sprite(member, layout, subjects)
+        yield _empty_log_sprite(member, layout)
         entries = {entry.index: entry for entry in member.log}
         boxes = _slots_of(member, layout)
         for index, box in zip(indexes, boxes, strict=True):
@@ -322,13 +335,13 @@ def _index_sprites(indexes: Sequence[int], cell: Box) -> Iterator[Sprite]:
             yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), Box(gap_x, y))
 
 
-def _empty_log_sprite(member: Member, layout: Layout, subjects: Collection[str]) -> Sprite:
+def _empty_log_sprite(member: Member, layout: Layout) -> Sprite:
     """A member's name, followed by the outlines of its slots."""
     cell = layout.first_tile
     name_width = 30
     name_x = -cell.width / 2 - (name_width + SLOT_GAP) / 2
     name = text(name_x, 0, shorten_to_width(member.name, name_width), font_weight=BOLD)
-    parts = [in_focus(name, f"member-{member.id}", subjects)]
+    parts = [name]
     slots = _slots_of(member, layout)
     for slot in slots:
         parts.append(draw_rectangle(cell, CORNER_RADIUS, "none", RULE, at=Box(slot.x - cell.x, 0)))

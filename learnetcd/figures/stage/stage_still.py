@@ -154,7 +154,7 @@ def kind_rank(kind: str) -> int:
 
 
 def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
-    """Draw a frame, dimming the elements whose IDs are not among `subjects`, if there are any."""
+    """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
     resting = layout.resting_positions(frame)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
@@ -170,7 +170,6 @@ def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     for member, left in timers(frame, longest_timeout([frame])).items():
         if left:
             arc = sprites.draw_timer_arc(layout.radius, left)
-            arc = in_focus(arc, f"member-{member}", subjects)
             shapes.append(Sprite(Layer.TIMER, arc, layout.positions[member]))
     return assemble(shapes)
 

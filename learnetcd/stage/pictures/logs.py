@@ -86,7 +86,10 @@ def _note(member: Member, frame: Frame) -> str:
     """The one thing that matters most about a member, apart from its log and its status."""
     if member.notes:
         return " ".join(member.notes)
-    if (member.id,) in frame.groups:
+    is_cut_off = (member.id,) in frame.groups
+    if member.outdated:
+        return "outdated, cut off" if is_cut_off else "outdated"
+    if is_cut_off:
         return "cut off"
     for message in frame.messages:
         if text := _describe_message(message, member, frame):

@@ -63,6 +63,7 @@ function disc(moment, member) {
         cross({ x: 0, y: 0 }, 5),
       ]),
     trace !== "" && tag("was leader", radius + 8, "former"),
+    member.outdated === true && tag("outdated", radius + 8, "outdated"),
     showsVote
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : milliseconds !== false && tag(milliseconds, radius + 8, "milliseconds"),

@@ -30,6 +30,9 @@ const WIDE_HEIGHT_PER_MEMBER = 15;
 /** What the cluster needs with the logs or the meters beside it. */
 const WIDTH_WITH_PANEL = 460;
 
+/** These never recede. A member's color shows its role and its health, whatever the caption is about. */
+const STEADY = ".member, .owner, .flying, .lost, .log-grid *";
+
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 /** @typedef {Schedule & {gridAt?: (time: number) => LogGrid}} Plan */
@@ -211,7 +214,7 @@ export class Picture {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));
       const isSubject = element.toggleAttribute("data-subject", subjects.includes(id));
-      const isLoud = isSubject || isPointed || element.matches(".flying, .lost, .log-grid *");
+      const isLoud = isSubject || isPointed || element.matches(STEADY);
       element.toggleAttribute("data-receded", subjects.length > 0 && !isLoud);
     }
   }

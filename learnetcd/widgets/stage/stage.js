@@ -72,6 +72,7 @@ export class Stage {
   #promptOffer = button("Type etcdctl", () => this.#openPrompt(), "plain");
   #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
   #title = html("strong", { className: "heading" });
+  #rules = span("rules");
   #hint = span("hint");
   #caption = new Caption();
   #reason = html("p", { className: "reason", ariaLive: "polite" });
@@ -99,7 +100,7 @@ export class Stage {
     },
     "plain",
   );
-  #header = div("top", this.#title, this.#hint, this.#promptOffer, this.#undo, this.#startOver);
+  #header = div("top", this.#title, this.#rules, this.#hint, this.#promptOffer, this.#undo, this.#startOver);
   element = html(
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
@@ -157,6 +158,7 @@ export class Stage {
     this.script = script;
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
     this.#title.classList.toggle("long", script.title.length > 45);
+    this.#rules.textContent = script.rules ? `Rules: ${script.rules}` : "";
     const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
     this.#hint.textContent = script.interactive && !beat.board ? hint : "";
     if (!isSameRun) this.#goals.show(script.goals ?? []);

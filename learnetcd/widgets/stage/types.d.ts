@@ -34,6 +34,7 @@ interface Member {
   term: number;
   was_term?: number;
   was_leader?: boolean;
+  outdated?: boolean;
   up: boolean;
   paused: boolean;
   voted_for: number;
@@ -255,6 +256,8 @@ interface Poster {
 /** What `learnetcd/widgets/stage_script.py` sends: a run, or the part of it around one beat. */
 interface Script {
   title: string;
+  /** Whose rules the members follow: `Raft paper`, `etcd 3.5`. */
+  rules?: string;
   layers: string[];
   stops: { step: number; label: string }[];
   /** The current beat, as an index into `stops`. */

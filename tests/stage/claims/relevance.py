@@ -36,7 +36,9 @@ CONCERNS = [
     ),
     Concern("one vote per term", "already voted", "VoteRefused"),
     Concern("election is over", "a leader", "VoteRefused"),
-    Concern("A voter rejects a log that is behind", "is behind|gives? up", "VoteRefused ElectionLost"),
+    Concern(
+        "A voter rejects a log that is behind", "is behind|gives? up", "VoteRefused ElectionLost"
+    ),
     Concern("never waits for the rest", "already decided", "VoteGranted"),
     Concern("ignore vote requests", "ignore", "CandidateIgnored"),
     Concern("needs votes from a majority", "majority", "VoteCounted"),
