@@ -69,6 +69,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         self._last_frame = monotonic()
         self._is_outdated = False
         """Whether a redraw is overdue, because the terminal was not accepting output."""
+        self._next_theme = self.theme
+        """A new theme repaints everything, so it too waits until the terminal accepts output."""
         self._collection: Timer | None = None
         self._restore_garbage_collection: Callable[[], None] = lambda: None
 
@@ -120,6 +122,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         parts = self.screen_parts()
         self._is_outdated = is_output_blocked(is_web=self.is_web)
         if not self._is_outdated or parts != self.main_screen.parts:
+            self.theme = self._next_theme
             if parts.pane:
                 parts.pane.show(self.pane_subject(state))
             self.main_screen.show(state, parts)
@@ -220,7 +223,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def toggle_theme(self) -> None:
         """Switch between the light and the dark colors."""
-        self.theme = "dark" if self.is_light else "light"
+        self._next_theme = "dark" if self._next_theme == "light" else "light"
 
     def on_drawing_clicked(self, event: Drawing.Clicked) -> None:
         """Act on a click in the title, the picture or the timeline."""
