@@ -73,6 +73,8 @@ def test_pages_are_beside_the_cluster_and_scroll_through_every_line_before_they_
         assert all(words in user.screen for words in ("Second [b]", "The end.", "2 of 2"))
         await user.type("(")
         assert "Line 0." in user.screen
+        await user.type("pagedown", "pageup")
+        assert "Line 0." in user.screen
         if size == (80, 24):  # the pane takes the page's place
             await user.type("k")
             assert "Line 0." not in user.screen

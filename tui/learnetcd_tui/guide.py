@@ -31,7 +31,7 @@ PREVIOUS_PAGE = Key(
     label="(",
     action="page_before",
     group="open",
-    help="go to the previous page",
+    help="scroll up, then go to the previous page",
 )
 ANSWER = Key(
     keys="a",

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
+from contextlib import suppress
 
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
@@ -15,6 +17,8 @@ from textual.widgets.markdown import MarkdownFence
 from learnetcd.text import printable, printable_lines
 from learnetcd.transcript_format import COMMAND
 from learnetcd_tui.guide import Guide, Page
+
+MAX_LAYOUT_S = 3
 
 OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
 """Matches the start of an answer option."""
@@ -90,17 +94,25 @@ class LessonPage(Vertical):
         self._number.update(f"{number} of {count}")
         await self._markdown.update(to_markdown(page))
         self._text_scroll.scroll_home(animate=False, immediate=True)
-        await self.screen.wait_for_refresh()
+        with suppress(TimeoutError):  # an application that is exiting refreshes no more
+            await asyncio.wait_for(self.screen.wait_for_refresh(), MAX_LAYOUT_S)
 
     def page_down(self) -> bool:
         """Scroll by a screenful. Return False if the end was already visible."""
-        scroll = self._verdict_scroll if self._guide.verdict else self._text_scroll
-        if scroll.scroll_y >= scroll.max_scroll_y:
-            scroll = self._text_scroll
-        if scroll.scroll_y >= scroll.max_scroll_y or not scroll.size.height:
-            return False
-        scroll.scroll_relative(y=max(1, scroll.size.height - 1), animate=False, immediate=True)
-        return True
+        return _scroll(self._verdict_scroll, +1) or _scroll(self._text_scroll, +1)
+
+    def page_up(self) -> bool:
+        """Scroll back by a screenful. Return False if the start was already visible."""
+        return _scroll(self._text_scroll, -1) or _scroll(self._verdict_scroll, -1)
+
+
+def _scroll(text: VerticalScroll, screenfuls: int) -> bool:
+    """Scroll with one row of overlap, and return whether anything has moved."""
+    if not (text.display and text.size.height):
+        return False
+    before = text.scroll_y
+    text.scroll_relative(y=screenfuls * max(1, text.size.height - 1), animate=False, immediate=True)
+    return text.scroll_y != before
 
 
 class CodeBlock(MarkdownFence):

@@ -161,9 +161,10 @@ class Application(StageApp[SessionPlayer]):
         self._lesson_page.show(self.guide)
         return self._lesson_page
 
-    def scroll_page(self) -> bool:
-        """Scroll a lesson's page down. Return False if its end was already visible."""
-        return self._lesson_page is not None and self._lesson_page.page_down()
+    def scroll_page(self, by: int) -> bool:
+        """Scroll a lesson's page down or up. Return False if that end was already visible."""
+        page = self._lesson_page
+        return page is not None and (page.page_down() if by > 0 else page.page_up())
 
     @property
     def is_page_visible(self) -> bool:

@@ -229,10 +229,10 @@ class Commands:
         elif not app.is_page_visible:
             app.shows_page = True
             app.close_pane()
-        elif key is not NEXT_PAGE:
-            self._switch_run(guide.turn_page(-1))
-        elif not app.scroll_page():
-            self._switch_run(guide.turn_page(+1))
+        else:
+            by = +1 if key is NEXT_PAGE else -1
+            if not app.scroll_page(by):
+                self._switch_run(guide.turn_page(by))
 
     def _switch_run(self, session: Session | None) -> None:
         if session is not None:
