@@ -104,6 +104,15 @@ def test_a_long_wait_counts_the_heartbeats_that_it_leaves_out():
     assert int(count) in (rounds, rounds + 1)
 
 
+def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
+    stage = played(7, "cut 2|13", "put S2 x=9", 7, "heal")
+    while stage.view().beat.kind != "overwrite":
+        stage.next()
+    text = "\n".join(rows_of(stage))
+    assert "discards x=9" in text
+    assert "entry 2 was x=9" in text
+
+
 def test_a_wall_stops_messages_and_a_bridge_passes_it():
     rows = rows_of(played(7, "cut 2|13", 1))
     walls = [x for x, glyph in enumerate(rows[1]) if glyph == "╏"]

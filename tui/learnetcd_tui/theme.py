@@ -57,7 +57,6 @@ STYLES = {
     "leader-line": "leader-text",
     "on-disk": "entry on entry-receded",
     "is-committed": "commit on commit-receded",
-    "ink-fill": "bold ground on ink",
     "key": "bold leader-text",
     "leader": "bold leader-text",
     "vote": "bold vote",

@@ -24,7 +24,7 @@ from textual.widgets import Static
 
 from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.key_footer import KeyFooter
-from learnetcd_tui.canvas import Line, paragraph
+from learnetcd_tui.canvas import Line, paragraph, wrap
 from learnetcd_tui.drawing import Drawing, to_text
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.keys import fit_keys
@@ -141,7 +141,12 @@ class MainScreen(Screen[None]):
             self.picture.show(partial(draw_picture, state))
 
     def _show_caption(self, state: StageState) -> None:
-        text = to_text(draw_caption(state), light=not self.app.current_theme.dark)
+        lines = draw_caption(state)
+        rows = sum(len(wrap(line.text, self.app.size.width - 2)) for line in lines)
+        has_spare_row = rows <= 2 and not self.caption.has_class("-brief")
+        if has_spare_row and self.app.size.height < TALL_HEIGHT:
+            lines.insert(0, Line())  # it sets the caption apart from the meter
+        text = to_text(lines, light=not self.app.current_theme.dark)
         if text != self.caption.content:
             self.caption.update(text)
 

@@ -45,6 +45,8 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
             else:
                 line.add(" " * cell_width)
             line.add("╎" if _is_before_gap(index, indexes) else " ", "dim")
+        if replaced := [tile for tile in member.log if tile.was]:
+            line.add(f" entry {replaced[0].index} was {replaced[0].was}", "cut")
         lines.append(line)
     return lines
 

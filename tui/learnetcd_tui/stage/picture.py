@@ -78,7 +78,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     else:
         diagram = draw_rows(state, lanes, diagram_rows)
 
-    subjects = state.evidence if state.hops_played is None else ()
+    subjects = beat.subjects if state.hops_played is None else ()
     logs = fill(draw_logs(frame, subjects, width), log_rows) if log_rows else []
     meters = [draw_meter(meter, frame, subjects, width) for meter in meters_of(frame)]
     return [*cards, *diagram, *logs, *gap, *meters[:meter_rows]][:height]

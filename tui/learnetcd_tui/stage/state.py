@@ -64,11 +64,6 @@ class StageState:
         return self.selected.name if self.selected and self.selected.kind == "flight" else ""
 
     @cached_property
-    def evidence(self) -> tuple[str, ...]:
-        """The elements that are filled, because the caption is about them."""
-        return self.view.beat.subjects
-
-    @cached_property
     def hops_played(self) -> float | None:
         """How far the animation is: 1.5 in the middle of the second hop, None after the last."""
         if self.elapsed_s is None:

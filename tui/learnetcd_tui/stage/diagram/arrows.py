@@ -33,7 +33,8 @@ FILLS = {
     "committed": "commit-fill",
     "leader": "leader-fill",
     "wall": "bad",
-    "strong": "ink-fill",
+    "cut": "bad",
+    "strong": "here",
     "past": "here",
 }
 """The filled form of each style, for what the caption is about."""
@@ -44,7 +45,7 @@ HEADS = {"arrives": "◀▶", "travels": "◁▷", "held": "‖‖", "lost": "�
 UNDER_WAY = ("travels", "held", "doomed")
 
 
-class Look(NamedTuple):
+class Styles(NamedTuple):
     """The styles of an arrow's line and of its label."""
 
     line: str
@@ -70,13 +71,13 @@ def draw_line(
 
 
 def draw_head_and_label(
-    grid: Grid, arrow: Arrow, lanes: Lanes, backdrop: Backdrop, look: Look, progress: float
+    grid: Grid, arrow: Arrow, lanes: Lanes, backdrop: Backdrop, styles: Styles, progress: float
 ) -> None:
     """Draw an arrow's head, and its label near the sender."""
     start, tip = _span(arrow, lanes, backdrop, progress)
     target = _target(arrow)
     ending = arrow.ending if progress >= 1 else "arrives"
-    grid.put(tip, 0, HEADS[ending][tip > start], look.line, target)
+    grid.put(tip, 0, HEADS[ending][tip > start], styles.line, target)
     room = abs(tip - start) - 1
     label = f" {arrow.label} "
     if width_of(label) + 1 > room:
@@ -87,7 +88,7 @@ def draw_head_and_label(
     stretch = min(room, max(lanes.pitch - 2, width_of(label) + 2))
     gap = (stretch - width_of(label)) // 2
     x = start + 1 + gap if tip > start else start - gap - width_of(label)
-    grid.put(x, 0, label, look.label, target)
+    grid.put(x, 0, label, styles.label, target)
 
 
 def _target(arrow: Arrow) -> Target | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import NamedTuple
 
+from learnetcd.stage.sentence import Look
 from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.stage.diagram import arrows
 from learnetcd_tui.stage.diagram.history import Age
@@ -27,11 +28,20 @@ class Emphasis(NamedTuple):
     """How a row is drawn."""
 
     age: Age
-    subjects: tuple[str, ...] = ()
+    evidence: tuple[tuple[str, Look | None], ...] = ()
     selected: str = ""
     """The ID of the selected message."""
     progress: float = 1.0
     """How far its arrows have grown."""
+
+    def fill(self, element: str, style: str) -> str:
+        """An element's style, filled if the caption is about it."""
+        looks = dict(self.evidence)
+        if element not in looks:
+            return style
+        if (look := looks[element]) in ("vote", "entry", "committed"):
+            return arrows.FILLS[look]
+        return arrows.FILLS[style]
 
 
 def draw_rows(state: StageState, lanes: Lanes, height: int) -> list[Line]:
@@ -78,7 +88,7 @@ def _draw_current_row(row: Row, state: StageState, lanes: Lanes) -> Line:
     if not is_due:
         return _draw_blank_row(state, lanes)
     selected = state.selected_message if state.selected_message in _ids(row) else ""
-    return _draw_row(row, lanes, Emphasis("now", state.evidence, selected, progress))
+    return _draw_row(row, lanes, Emphasis("now", state.history.evidence, selected, progress))
 
 
 def _draw_blank_row(state: StageState, lanes: Lanes) -> Line:
@@ -121,38 +131,36 @@ def _draw_divider(grid: Grid, row: Row, lanes: Lanes, age: Age) -> None:
 
 
 def _draw_arrows(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
-    looks = {arrow: _look(arrow, emphasis) for arrow in row.arrows}
-    for arrow, look in looks.items():
-        arrows.draw_line(grid, arrow, lanes, row.backdrop, look.line, emphasis.progress)
-    for arrow, look in looks.items():
+    styled = {arrow: _arrow_styles(arrow, emphasis) for arrow in row.arrows}
+    for arrow, styles in styled.items():
+        arrows.draw_line(grid, arrow, lanes, row.backdrop, styles.line, emphasis.progress)
+    for arrow, styles in styled.items():
         label = arrow.label
         if row.repeats > 1:
             label = f"{label} ×{row.repeats}"
         if arrow.id == emphasis.selected:
             label = f"▸{label}◂"
         labeled = arrow._replace(label=label)
-        arrows.draw_head_and_label(grid, labeled, lanes, row.backdrop, look, emphasis.progress)
+        arrows.draw_head_and_label(grid, labeled, lanes, row.backdrop, styles, emphasis.progress)
 
 
-def _look(arrow: Arrow, emphasis: Emphasis) -> arrows.Look:
+def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> arrows.Styles:
     if emphasis.age != "now":
-        return arrows.Look(emphasis.age, emphasis.age)
+        return arrows.Styles(emphasis.age, emphasis.age)
     style = arrows.COLORS.get(arrow.kind, "strong")
     if arrow.ending in ("lost", "doomed"):
         style = "cut" if style == "past" else "wall"
     if arrow.id == emphasis.selected:
-        return arrows.Look("title", "focus")
-    if f"message-{arrow.id}" in emphasis.subjects:
-        return arrows.Look(style, arrows.FILLS.get(style, "bad"))
-    return arrows.Look(style, style)
+        return arrows.Styles("title", "focus")
+    return arrows.Styles(style, emphasis.fill(f"message-{arrow.id}", style))
 
 
 def _draw_notes(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
     room = lanes.pitch - 1 if len(row.notes) > 1 else 2 * lanes.pitch - 3
     for note in row.notes:
         style = note.style if emphasis.age == "now" else emphasis.age
-        if note.element in emphasis.subjects:
-            style = arrows.FILLS[note.style]
+        if note.is_first:
+            style = emphasis.fill(note.element, style)
         text = f" {note.text} "
         if width_of(text) > room:
             text = note.text

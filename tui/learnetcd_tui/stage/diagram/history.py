@@ -8,6 +8,7 @@ from typing import Literal
 
 from learnetcd.stage import Beat, Client, Frame, StageView
 from learnetcd.stage.run import Beats
+from learnetcd.stage.sentence import Look, Noun
 from learnetcd_tui.stage.diagram.model import Row
 from learnetcd_tui.stage.diagram.rows import beat_rows, pending_rows
 
@@ -40,6 +41,22 @@ class History:
     def pending(self) -> list[Row]:
         """The rows of the messages that are under way."""
         return pending_rows(self._beat)
+
+    @cached_property
+    def evidence(self) -> tuple[tuple[str, Look | None], ...]:
+        """What to fill, each with the color of the caption's noun for it, if that has one.
+
+        If a caption is about requests and their responses, only the responses are filled.
+        """
+        beat = self._beat
+        nouns = (part for part in beat.sentence if isinstance(part, Noun))
+        looks = {element: noun.look for noun in nouns for element in noun.elements}
+        pending = {f"message-{message.id}" for message in beat.after.messages}
+        subjects = beat.subjects
+        if pending & set(subjects):
+            delivered = {f"message-{flight.message.id}" for flight in beat.flights} - pending
+            subjects = tuple(id_ for id_ in subjects if id_ not in delivered or id_ in looks)
+        return tuple((element, looks.get(element)) for element in subjects)
 
     @cached_property
     def clients(self) -> list[Client]:

@@ -65,6 +65,8 @@ class Note(NamedTuple):
     style: str
     element: str
     """What a caption calls its object (see `learnetcd.stage.sentence`)."""
+    is_first: bool = True
+    """Of several notes about one object at one moment, only the first can be filled."""
 
 
 @dataclass(frozen=True, slots=True)

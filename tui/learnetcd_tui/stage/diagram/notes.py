@@ -13,10 +13,14 @@ def note_rows(before: Frame, after: Frame) -> Iterator[tuple[Note, ...]]:
     """A row for each kind of change that any member has made, in the order of cause and effect."""
     old_members = {member.id: member for member in before.members}
     pairs = [(old_members.get(new.id, Member(new.id, new.name)), new) for new in after.members]
+    mentioned: set[str] = set()
     for describe in (_process_note, _role_note, _discard_note, _log_note, _commit_note):
-        notes = (describe(old, new) for old, new in pairs if old != new)
-        if row := tuple(note for note in notes if note):
-            yield row
+        row = []
+        for note in filter(None, (describe(old, new) for old, new in pairs if old != new)):
+            row.append(note._replace(is_first=note.element not in mentioned))
+            mentioned.add(note.element)
+        if row:
+            yield tuple(row)
 
 
 def _member_note(member: Member, text: str, style: str) -> Note:

@@ -17,7 +17,7 @@ LABELS = {
     "heartbeat": "♥",
     "heartbeat-reply": "♥ ack",
     "ballot": "✓ vote",
-    "crossed-ballot": "✗ no vote",
+    "crossed-ballot": "✗ reject",
     "reject": "✗ reject",
 }
 """The kinds of message whose own label would repeat the arrow, or say nothing."""
