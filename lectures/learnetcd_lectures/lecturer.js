@@ -57,7 +57,7 @@ export function shrinkToFit(box) {
 }
 
 /** @param {string} message */
-function trouble(message) {
+export function trouble(message) {
   find("trouble").textContent = message;
 }
 
@@ -110,10 +110,16 @@ let isAfterDigit = false;
 /** Some clickers send ↑ and ↓, so these select within the picture only if Tab led there. */
 let isTabbing = false;
 
+const blurFocus = () => /** @type {HTMLElement | null} */ (document.activeElement)?.blur();
+
 /** @param {KeyboardEvent} event */
 function onKey(event) {
   const { key, target } = event;
-  if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector("dialog[open]")) return;
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (document.querySelector("dialog[open]")) {
+    isAfterDigit = false; // the counts went into their field
+    return;
+  }
   const menu = target instanceof Element && target.closest(".popup");
   if (menu && !key.startsWith("Page") && (target.matches("input") || MENU_KEYS.includes(key))) return;
   isTabbing ||= key === "Tab";
@@ -126,5 +132,7 @@ function onKey(event) {
   if (!Object.hasOwn(KEYS, key)) return;
   event.preventDefault();
   event.stopPropagation();
+  // A member that was clicked would keep its focus ring for the rest of the lecture.
+  if (!isTabbing && target instanceof Element && target.closest(".le-stage")) blurFocus();
   if (!event.repeat && !isBetweenCounts) press(KEYS[key]);
 }

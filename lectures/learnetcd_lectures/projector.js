@@ -1,7 +1,7 @@
 // The projector page: the stage, with a question beside it. A clicker drives the lecture from here.
 
 import { clickableStage, drawDetour } from "./detour.js";
-import { element, find, lead, shrinkToFit } from "./lecturer.js";
+import { element, find, lead, shrinkToFit, trouble } from "./lecturer.js";
 
 /** @typedef {{text: string, options: string[]}} Question */
 /** @typedef {{counts: number[], right: number, why: string}} Result */
@@ -76,7 +76,7 @@ function drawQuestion({ text, options }, result) {
       ? "Scan to vote"
       : "Raise your hand";
   find("hands").hidden = !isOpen || total > 0 || !screen.hands_example;
-  find("hands").replaceChildren("Show of hands: type the counts, as in ", element("kbd", "", screen.hands_example ?? ""));
+  find("hands").replaceChildren("Type the counts, as in ", element("kbd", "", screen.hands_example ?? ""));
   shrinkToFit(find("panel"));
 }
 
@@ -101,5 +101,8 @@ addEventListener("resize", draw);
 // The new window inherits the secret.
 addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (document.querySelector("dialog[open]")) return;
-  if (key === "p" && !(ctrlKey || metaKey || altKey)) open("presenter", "presenter", "width=1280,height=720");
+  if (key !== "p" || ctrlKey || metaKey || altKey) return;
+  const isAsking = isOpen && ["question", "quiz"].includes(screen.kind);
+  if (isAsking) trouble("The presenter page shows the answer. Press b to blank this page, and then p.");
+  else open("presenter", "presenter", "width=1280,height=720");
 });

@@ -81,6 +81,8 @@ class Spoilers:
         if self.is_voting:
             members = tuple(replace(member, outdated=False) for member in members)
         meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
+        if "votes" in self.meters:
+            frame = replace(frame, empty_meter=None)
         violation = "" if self.is_voting else frame.violation
         if self.warnings:
             frame = replace(frame, clients=tuple(map(_client_without_warning, frame.clients)))

@@ -146,6 +146,10 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
         page.keyboard.press("PageDown")
     expect(page.locator("#options li")).to_have_text(["AS1", "BS2", "CS3"])
     expect(page.locator(".meter")).to_have_count(0)
+    expect(page.locator("#hands")).to_contain_text("4 19 2")
+    assert room.projectors.is_connected
+    page.keyboard.press("p")
+    expect(page.locator("#trouble")).to_contain_text("shows the answer")
     phone.goto(lecture.presenter.address)
     phone.get_by_role("button", name="S3").click()
     expect(page.locator("#answers")).to_have_text("1 answer")
@@ -171,6 +175,8 @@ def test_a_clicker_controls_a_lecture_on_the_projector(
     save_screenshot(page, "projector answer")
     page.keyboard.press("PageDown")
     expect(page.locator("#panel")).to_be_hidden()
+    page.close()
+    wait_until(lambda: not room.projectors.is_connected)
     assert PAGE_ERRORS == []
 
 
@@ -285,6 +291,9 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(projector.locator("#answers")).to_be_visible()
     expect(projector.locator("#answers")).to_have_text("25 answers")
     expect(projector.locator(".candidate .name")).to_have_text("S2")
+    expect(page.locator("#now [data-target]:focus")).to_have_count(0)
+    page.keyboard.type("1 2 3\n.")  # some clickers send a period
+    expect(projector.locator(".leader .name")).to_have_text("S2")
     assert PAGE_ERRORS == []
 
 

@@ -83,14 +83,26 @@ def test_a_vote_stays_open_and_takes_counts_while_its_question_is_set_aside():
     give(scenario, position=QUESTION)
 
 
+def test_counts_that_are_typed_too_early_do_not_advance():
+    async def scenario(user, lecture):
+        await user.type("3 19, 2", "enter")
+        assert "No vote is open" in user.screen
+        assert lecture.position == QUESTION - 1
+        await user.type("space", "4 19 2", "enter", "space")
+        assert "The vote is open" in user.screen
+
+    give(scenario, position=QUESTION - 1)
+
+
 def test_no_stray_key_reveals_an_answer_or_ends_the_lecture():
     async def scenario(user, lecture):
-        revealing = ("space", "enter", "end", "?nNemrY]!Ijv")
-        await user.type(*revealing, "KTUPsz$/", "q", "x", "q", "escape", *revealing)
+        revealing = ("space", "end", "?nNemrY]!Iv")
+        await user.type("enter", *revealing, "KTUPsz$/", "q", "x", "q", "escape", *revealing)
+        assert "[vote open]" in user.screen
+        await user.type("enter")
         assert (lecture.position, lecture.is_on_script) == (QUESTION, True)
         assert lecture.room.is_open
         assert "why" not in lecture.room.screen
-        assert "vote open" in user.screen
         assert user.app.return_value is None
         await user.type("qq")
         assert user.app.return_value == 0

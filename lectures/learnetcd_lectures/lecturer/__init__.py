@@ -4,5 +4,5 @@
     a key or a click on a page -------->     +--------> Publisher ---> the record and the pages
 
 Modules, in reading order: `presenter` `keys` `publisher` `projector` `cues` `projector_window`
-`resuming`.
+`notes_mode` `resuming`.
 """

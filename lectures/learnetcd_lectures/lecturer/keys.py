@@ -44,6 +44,9 @@ SLIDE_KEYS: dict[str, Action] = {
 }
 """The keys of a slide and of the notes. Some clickers send arrows or a period."""
 
+COUNT_SEPARATORS = ("space", "comma", "enter")
+"""After a digit, these belong to a show of hands, even if it is typed too early or too late."""
+
 STEP_KEYS = ("full_stop", "space", "n", "N", "e", "m")
 """The TUI's keys that advance the cluster. They stop at the lecture's questions."""
 

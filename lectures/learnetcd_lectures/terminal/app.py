@@ -16,6 +16,7 @@ from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
 from learnetcd_lectures.lecturer import keys
 from learnetcd_lectures.lecturer.cues import hands_example
+from learnetcd_lectures.lecturer.notes_mode import NotesMode
 from learnetcd_lectures.lecturer.presenter import VOTING_NOTICE, Presenter
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
@@ -30,9 +31,7 @@ POLL_S = 1.0
 
 QUIT_NOTICE = "Press q again to end the lecture."
 STRAY_NOTICE = "That key does nothing here. F1 lists the keys."
-OPENING_NOTICE = "Opening the projector page. Once it is open, v shows your notes here."
-NO_BROWSER_NOTICE = "No browser has opened the projector page, so the lecture runs here."
-NO_NOTES_NOTICE = "The class would see your notes. Press J first, to open the projector page."
+NO_VOTE_NOTICE = "No vote is open, so there is nothing to count."
 
 
 class _Seen(NamedTuple):
@@ -69,12 +68,11 @@ class LectureApp(Application):
         self.presentation = presenter.presentation
         self.presentation.show = self._show_effect_of_key
         self.window = window
-        self.view = LectureView(presenter, window, shows_notes=shows_notes)
+        self.notes = NotesMode(window, self.controller, is_on=shows_notes)
+        self.view = LectureView(presenter, self.notes)
         self._ascii_only = ascii_only
         self._seen: _Seen | None = None
-        self._window_state = "unused"
-        self._wants_notes = shows_notes
-        """Whether to return to the notes if a slow browser connects after all."""
+        self._is_after_digit = False
         self._counts_field: Widget | None = None
 
     def on_mount(self) -> None:
@@ -111,7 +109,8 @@ class LectureApp(Application):
 
     def screen_state(self) -> StageState:
         """The picture as the class may see it."""
-        return self.view.adapt(super().screen_state(), is_typing=self.is_console_open)
+        state = super().screen_state()
+        return state if self.incident else self.view.adapt(state, is_typing=self.is_console_open)
 
     def screen_parts(self) -> Parts:
         """The TUI's parts, unless a slide or the notes hide them."""
@@ -139,16 +138,20 @@ class LectureApp(Application):
         was_warned = self.controller.notice == QUIT_NOTICE
         if self.view.shown != "picture" or was_warned:
             self.controller.notice = ""
-        if name == "q":
+        is_between_counts = self._is_after_digit and name in keys.COUNT_SEPARATORS
+        self._is_after_digit = name.isdecimal() or (is_between_counts and name != "enter")
+        if is_between_counts and self.presentation.is_on_script:
+            self.controller.notice = NO_VOTE_NOTICE  # these keys would advance
+        elif name == "q":
             self._quit_if_meant(was_warned=was_warned)
         elif name == "f1":
             self._show_help()
         elif name == "t":
             self.toggle_theme()
         elif name == "J":
-            self._open_projector_page()
+            self.notes.open_page()
         elif name == "v":
-            self._switch_view()
+            self.notes.toggle()
         elif name == "escape" and self._escape_moves_slide:
             self.view.is_slide_aside = not self.view.is_slide_aside
         elif name == "enter" and self.player.has_selected_message:
@@ -165,6 +168,7 @@ class LectureApp(Application):
         elif self.view.is_covered:
             self.act("close")
         elif meaning == "counts":
+            self._is_after_digit = False
             self._ask_for_counts(name)
         else:
             self.controller.notice = VOTING_NOTICE if self.presentation.is_voting else STRAY_NOTICE
@@ -262,34 +266,16 @@ class LectureApp(Application):
     def _follow_presenter(self) -> None:
         if self.presenter.shows_why:
             self.show_explanation()
+        if self.presentation.is_on_script:  # a detour may have opened a lesson, or predictions
+            self.guide = None
+            self.controller.predictions_enabled = False
+            self.controller.card = None
         self._seen = self._observe(self.presenter.shows_why)
         self.redraw()
 
     def poll(self) -> None:
         """Show new votes, the time, and what has become of the projector page."""
-        state = self.window.state
-        is_new = state != self._window_state
-        self._window_state = state
-        if is_new and state == "failed":
-            self.view.shows_notes = False
-            self.controller.notice = NO_BROWSER_NOTICE
-        elif is_new and state == "connected" and self._wants_notes:
-            self.view.shows_notes = True
-            if self.controller.notice == NO_BROWSER_NOTICE:
-                self.controller.notice = ""
-        has_news = self.presenter.poll() or self.presentation.room.server_failure
-        if has_news or is_new or self.view.shows_notes:
+        has_news = self.notes.follow_page()
+        has_news |= self.presenter.poll()
+        if has_news or self.notes.is_on or self.presentation.room.server_failure:
             self.redraw()
-
-    def _open_projector_page(self) -> None:
-        self.window.open()
-        self._window_state = "opening"
-        if not self.view.shows_notes:
-            self.controller.notice = OPENING_NOTICE
-
-    def _switch_view(self) -> None:
-        if self.view.shows_notes or self.window.state == "connected":
-            self.view.shows_notes = not self.view.shows_notes
-            self._wants_notes = self.view.shows_notes
-        else:
-            self.controller.notice = NO_NOTES_NOTICE

@@ -9,8 +9,8 @@ from functools import partial
 from learnetcd.text import count
 from learnetcd_lectures.lecturer.cues import NO_PHONES_ADVICE, NO_PHONES_TITLE, hands_example
 from learnetcd_lectures.lecturer.keys import Shown
+from learnetcd_lectures.lecturer.notes_mode import NotesMode
 from learnetcd_lectures.lecturer.presenter import Presenter
-from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
@@ -44,15 +44,20 @@ FIRST_NOTE = "Move the browser's window to the projector, and press f there for 
 class LectureView:
     """Chooses the widgets and the words for the state of a lecture."""
 
-    def __init__(self, presenter: Presenter, window: ProjectorWindow, *, shows_notes: bool) -> None:
+    def __init__(self, presenter: Presenter, notes_mode: NotesMode) -> None:
         self._presenter = presenter
         self._presentation = presenter.presentation
-        self._window = window
-        self.shows_notes = shows_notes
+        self._notes_mode = notes_mode
+        self._window = notes_mode.window
         self.is_slide_aside = False
         """Whether the lecturer has set the slide aside, to see or change the cluster."""
         self._full_page = Page()
         self._side_page = Page(classes="-brief")
+
+    @property
+    def shows_notes(self) -> bool:
+        """Whether the class is watching the projector page instead."""
+        return self._notes_mode.is_on
 
     @property
     def has_slide(self) -> bool:
@@ -86,6 +91,8 @@ class LectureView:
         presentation = self._presentation
         view = presentation.spoilers.remove_from_view(state.view)
         view = replace(view, stops=view.stops[: view.number + 1])
+        if self.shown == "slide":  # an answer's explanation replaces the caption
+            view = replace(view, beat=replace(view.beat, caption=""))
         history = History(presentation.controller.stage, view)
         state = replace(state, view=view, history=history, hides_future=False)
         if not is_typing:
@@ -98,7 +105,7 @@ class LectureView:
     def _mark(self) -> str:
         if self._presentation.record.is_away:
             return "detour"
-        return "vote open" if self._presentation.is_voting else ""
+        return "vote open" if self._presentation.is_voting and self.is_slide_aside else ""
 
     def _notice(self) -> str:
         return self._presenter.controller.notice or self._presentation.room.server_failure
