@@ -116,7 +116,8 @@ def draw_segment(segment: Segment, column: int, row: int) -> list[str]:
     """
     style = segment.style
     assert style is not None
-    colour, background = hex_of(style.color), hex_of(style.bgcolor)
+    colour = hex_of(style.color or style.bgcolor)  # padding has no color of its own
+    background = hex_of(style.bgcolor)
     if style.reverse:
         colour, background = background, colour
     x, y = MARGIN + column * CELL_WIDTH, MARGIN + row * CELL_HEIGHT

@@ -39,14 +39,14 @@ ENTRIES = 1_000
 """The number of entries in each of the five members' logs."""
 
 SCRIPT = """
-n N , . . , , e m z y z down up 2 K . U z z 1 ? ? ! ! tab tab shift+tab j m left up right j n
-2 T j f down L L D X , home end [ [ ] , , z z + - - - - - - - - space space
+right left right n N , . . , , e m z y z down up escape 2 K . U z z tab shift+tab tab p
+2 T up L L D X enter , home end [ [ ] , , z z + - space space
 P x = 1 enter G x enter C 1 | 2 3 enter H Z p a u s e enter t t
 S c u t backspace down pagedown end escape O v o t e escape F down escape B down enter down escape
-f1 pagedown escape ctrl+p k i l l escape u l e a d e r enter w escape o escape
-d up down b down h down k i i p p V W E S 1 enter A escape A s down s g t e r m enter
-R x enter M escape < > $ p u t space x space 1 enter escape I
-/ escape 0 escape J escape Q Y
+f1 escape ctrl+p k i l l escape u l e a d e r enter w escape o escape l escape f escape x escape
+? ? right ? ! d j up down j b h k i I I V W E S 1 enter A escape A s down escape g t e r m escape
+R x enter escape M escape < > $ p u t space x space 1 enter escape
+/ escape 0 escape J escape Q Y escape c escape v
 S c u t - l e a d enter r
 """
 """A lecture that uses every key. The last key plays a whole scene and is reported separately."""
@@ -128,20 +128,22 @@ def build_long_run() -> Session:
 
 async def press_all_keys(session: Session) -> list[KeyLatency]:
     """Press all keys of the script."""
-    application = Application(Controller(session))
+    application = Application(Controller(session), animates=False)
     application.driver_class = TimingDriver
     async with application.run_test(size=SIZE, headless=False) as pilot:
         await pilot.pause()
-        return [await press(pilot, key) for key in SCRIPT.split()]
+        return [await press(application, pilot, key) for key in SCRIPT.split()]
 
 
-async def press(pilot: Pilot[int], key: str) -> KeyLatency:
+async def press(application: Application, pilot: Pilot[int], key: str) -> KeyLatency:
     """Press a key and wait until the application is idle."""
-    terminal = pilot.app._driver
+    terminal = application._driver
     assert isinstance(terminal, TimingDriver)
     began = perf_counter()
     cpu_began = process_time()
     terminal.send_message(key_event(key))
+    await pilot.pause()
+    await application.type_ahead.wait_until_handled()
     await pilot.pause()
     seconds = max(terminal.drawn_at, began) - began  # zero if the key drew nothing
     cpu_seconds = process_time() - cpu_began

@@ -9,8 +9,8 @@ from __future__ import annotations
 import io
 import sys
 from argparse import Namespace
-from contextlib import redirect_stdout
 from collections.abc import Sequence
+from contextlib import redirect_stdout
 from pathlib import Path
 from typing import TYPE_CHECKING
 
