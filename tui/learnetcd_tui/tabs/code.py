@@ -38,8 +38,9 @@ def draw(subject: Subject, width: int) -> Page:
     important = [line for line in code.lines if line.is_decisive]
     important = important or [line for line in code.lines if line.ran]
     anchor = 0
+    is_traced = bool(important)
     for line in code.lines:
-        lines += _draw_line(line, width)
+        lines += _draw_line(line, width, is_dim=is_traced and not (line.ran or line.is_decisive))
         if line in important:
             anchor = len(lines) - 1
     return Page(_heading(code, width), lines, anchor)
@@ -68,7 +69,7 @@ def _heading(code: CodeView, width: int) -> str:
     return member + callers + place
 
 
-def _draw_line(line: CodeLine, width: int) -> list[Line]:
+def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
     """A line of code with its value, which moves below it if it does not fit."""
     accent = "key" if line.is_decisive else "durable"
     mark = "┃" if line.ran else " "
@@ -79,12 +80,12 @@ def _draw_line(line: CodeLine, width: int) -> list[Line]:
     if line.text.lstrip().startswith("#"):  # the lines of a comment have been joined
         text = line.text.lstrip().removeprefix("#")
         return item(f"{' ' * GUTTER}{indent}# ", text, width, "comment")
-    if line.ran or line.is_decisive:
+    if is_dim:
+        row.add(line.text, "dim")
+    else:
         emphasis = " subject" if line.is_decisive else ""
         for text, style in _highlight(line.text):
             row.add(text, style + emphasis)
-    else:
-        row.add(line.text, "dim")
     if not line.value:
         return [row]
     style = "key" if line.is_decisive else "warn"

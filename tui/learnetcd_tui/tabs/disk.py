@@ -16,13 +16,13 @@ from learnetcd.figures.symbols import after_crash_text
 from learnetcd.session.views import MemberView, RecordView
 from learnetcd.stage.model import Frame
 from learnetcd.text import count
-from learnetcd_tui.canvas import Line, Target
+from learnetcd_tui.canvas import Line, Target, fit
 from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.tabs.page import Page, item, prose, shortened, subheading, with_note
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_RECORDS = 100
-MAX_LINES = 3
+MAX_OUTCOME_LINES = 4
 SMALL_STEPS = "To stop between a write and its fsync, step with e."
 ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
 SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
@@ -39,10 +39,11 @@ def draw(subject: Subject, width: int) -> Page:
             note = news.get(_entry_id(record), "")
             style = "strong" if note else ""
             text = _in_words(record)
-            row = item("✓ ", text, width, style, _target(member, record), label_style="good")
-            lines += with_note(
-                shortened(row, MAX_LINES, subject.selected), note, width, "committed"
-            )
+            target = _target(member, record)
+            if target not in (None, subject.selected):  # selecting a long record shows all of it
+                text = fit(text, width - len("✓ "))
+            row = item("✓ ", text, width, style, target, label_style="good")
+            lines += with_note(row, note, width, "committed")
     if not lines:
         lines.append(Line("  nothing is synced yet", "dim"))
     lines.append(Line("── fsync: a crash keeps what is above ".ljust(width, "─"), "durable"))
@@ -55,7 +56,7 @@ def draw(subject: Subject, width: int) -> Page:
     anchor = len(lines) - 1
     lines.append(Line())
     outcome = after_crash_text(member)
-    lines += shortened(prose(f"{outcome[0].upper()}{outcome[1:]}.", width), MAX_LINES + 1)
+    lines += shortened(prose(f"{outcome[0].upper()}{outcome[1:]}.", width), MAX_OUTCOME_LINES)
     if not subject.cluster.is_part:
         lines += prose(SMALL_STEPS, width, "dim")
     if files := member.files():

@@ -212,8 +212,9 @@ class DetailsPane(Widget):
             if self.section != self.current:
                 keys.append("Esc: back")
         else:
-            if self.section in ABOUT_A_MEMBER:
-                keys.append("1 2 3: member")
+            members = self._subject.view.beat.after.members if self._subject else ()
+            if self.section in ABOUT_A_MEMBER and len(members) > 1:
+                keys.append(f"1-{len(members)}: member")
             if self._list.display:
                 keys.append("j: select a row")
         if self.border_subtitle != (text := "  ".join(keys)):

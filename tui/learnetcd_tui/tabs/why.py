@@ -93,6 +93,8 @@ def _parts(subject: Subject, width: int) -> list[Line]:
 def _http(subject: Subject, member: Member) -> str:
     if not member.up:
         return "not listening"
+    if subject.controller is not None and subject.cluster.is_part:
+        return "see Clients, under More"  # the frame does not say which member each one asked
     clients = [client for client in subject.view.beat.after.clients if client.member == member.id]
     if not clients:
         return "no requests"
