@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import KEYS
+from learnetcd.controller.keys import HIDDEN, KEYS
 from learnetcd.session.session import Session
 from learnetcd_tui.narrate import narrate
 from tests.waiting import TIMEOUT_S
@@ -51,7 +51,7 @@ def test_an_unknown_key_is_reported():
 def test_help_lists_all_keys_in_narration_mode():
     output = "\n".join(narration_output("F1"))
     for key in KEYS:
-        assert f"{key.label}: " in output
+        assert (f"  {key.label}: " in output) == (key.group != HIDDEN), key.label
 
 
 def test_a_truncated_recording_is_reported_and_not_overwritten(tmp_path: Path):
