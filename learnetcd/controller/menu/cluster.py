@@ -9,11 +9,13 @@ from itertools import islice
 
 from learnetcd.controller.acts.membership import TWO_AT_ONCE
 from learnetcd.controller.menu.item import Group, MenuItem, member_phrase
+from learnetcd.core.raft.configuration import Change, ChangeKind
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.session import demonstrations
 from learnetcd.session.views import RuleView
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.server import reconfiguration
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
@@ -130,24 +132,30 @@ def _membership_items(world: World, leader: int) -> Iterator[MenuItem]:
             yield item("run 500 ms", text, MEMBERSHIP_WORDS, detail=detail)
         return
     configuration = raft.configuration
-    for name in map(member_name, configuration.learners):
-        yield item(f"promote {name}", f"promote the learner {name} to a voter", "learner")
+
+    def allows(kind: ChangeKind, member: int) -> bool:
+        return reconfiguration.rejection(world, leader, Change(kind, member)) is None
+
+    for learner in configuration.learners:
+        if allows(ChangeKind.ADD_VOTER, learner):
+            name = member_name(learner)
+            yield item(f"promote {name}", f"promote the learner {name} to a voter", "learner")
     outside = [member for member in MEMBER_IDS if member not in configuration.members]
     if outside:
-        name = member_name(min(outside, key=lambda member: member in world.removed_ids))
+        new = min(outside, key=lambda member: member in world.removed_ids)
+        name = member_name(new)
         add = partial(item, needs_simulation=True)
-        yield add(
-            f"add {name}",
-            f"add {name} as a voter",
-            "new fourth fifth join grow membership follower",
-        )
-        text = f"add {name} as a learner, to promote it later"
-        yield add(f"learner {name}", text, "learner new join non-voting membership")
+        if allows(ChangeKind.ADD_VOTER, new):
+            keywords = "new fourth fifth join grow membership follower"
+            yield add(f"add {name}", f"add {name} as a voter", keywords)
+        if allows(ChangeKind.ADD_LEARNER, new):
+            text = f"add {name} as a learner, to promote it later"
+            yield add(f"learner {name}", text, "learner new join non-voting membership")
     for member in configuration.members:
         name = member_name(member)
         if member in MEMBER_IDS and member not in world.member_ids:
             yield item(f"start {name}", f"start {name}, which has never run", needs_simulation=True)
-        if configuration.voters != (member,):
+        if configuration.voters != (member,) and allows(ChangeKind.REMOVE, member):
             text = f"remove {member_phrase(world, member)}"
             yield item(f"remove {name}", text, "delete shrink evict membership")
 

@@ -36,6 +36,7 @@ class Poller:
         self._is_in_round = False
         """A *round* is one wakeup's callbacks, or one action of `in_batch`."""
         self._afterwards: list[Callable[[], None]] = []
+        self._is_silent = False
 
     def add(self, reader: socket.socket, readable: Callable[[], None]) -> None:
         """Call `readable` whenever there is something to read, until `remove`."""
@@ -48,7 +49,7 @@ class Poller:
 
     def call_after_round(self, action: Callable[[], None]) -> None:
         """Run an action at the end of the current round, or immediately if there is none."""
-        if self._is_in_round:
+        if self._is_in_round or self._is_silent:
             self._afterwards.append(action)
         else:
             action()
@@ -62,8 +63,16 @@ class Poller:
         action()
         self._end_round()
 
+    def set_silent(self, is_silent: bool) -> None:
+        """Hold back all sending, as for a paused member of a stepped cluster, or catch up on it."""
+        self._is_silent = is_silent
+        if not self._is_in_round:
+            self._end_round()
+
     def _end_round(self) -> None:
         self._is_in_round = False
+        if self._is_silent:
+            return
         afterwards, self._afterwards = self._afterwards, []
         for action in afterwards:
             action()

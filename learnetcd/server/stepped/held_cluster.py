@@ -61,13 +61,13 @@ from learnetcd.server.clock import Clock
 from learnetcd.server.data_directory import is_first_start, open_or_create_data
 from learnetcd.server.gates import Gate, Gates, WaitingAction
 from learnetcd.server.http.capture import Capture, CapturingConnection
+from learnetcd.server.http.poller import Poller
 from learnetcd.server.observe.log_tail import LogTail
 from learnetcd.server.observe.recording import MemberStart
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.ports import open_ports
 from learnetcd.server.server import run_components
 from learnetcd.server.stepped.held_tasks import RunningTask, list_task_tree
-from learnetcd.server.stepped.pausable_poller import PausablePoller
 from learnetcd.server.v2proxy import proxy as proxies
 from learnetcd.server.v2proxy.proxy import Proxy
 from learnetcd.server.v3.capture import with_capture
@@ -148,11 +148,8 @@ class MemberSlot:
             return
         self.server.peers.cut_off = cut_off
         poller = self.server.clients_server.poller
-        assert isinstance(poller, PausablePoller), "`_build_server` has installed it"
-        if is_paused:
-            poller.sending.hold()
-        else:
-            poller.sending.release()
+        assert isinstance(poller, Poller), "real members are not stepped on Windows"
+        poller.set_silent(is_paused)
 
     @property
     def held_gates(self) -> tuple[Gate, ...]:
@@ -269,9 +266,6 @@ class HeldCluster:
             return lambda input: self.observer(slot.member_id, input)
 
         server = assemble(settings, data, ports, slot.gates, record, startup)
-        server.clients_server.poller.close()
-        server.clients_server.poller = PausablePoller()
-        server.driver.in_batch = server.clients_server.poller.in_batch
         server.clients_server.connect = partial(CapturingConnection, self.capture)
         server.v3_service.handlers = with_capture(server.v3_service.handlers, self.capture)
         return server

@@ -38,16 +38,17 @@ class UnsafeChangeError(UserError):
 
 
 def require_allowed(world: World, member: int, change: ConfigChange) -> None:
-    """Raise `UnsafeChangeError` if the setup rejects unsafe changes, and etcd rejects this one."""
-    if not world.setup.rejects_unsafe_changes or not world.alive(member):
-        return
+    """Raise `UnsafeChangeError` if a member rejects any part of a change."""
     for single in change.changes:
-        if status := _rejection(world, member, single):
+        if status := rejection(world, member, single):
             message = f"The change was rejected: {status.message}. {ADVICE.get(status, '')}"
             raise UnsafeChangeError(message.rstrip())
 
 
-def _rejection(world: World, member: int, change: Change) -> Status | None:
+def rejection(world: World, member: int, change: Change) -> Status | None:
+    """Return etcd's error for a change, provided that the setup rejects unsafe changes."""
+    if not world.setup.rejects_unsafe_changes or not world.alive(member):
+        return None
     leader = routing.reachable_leader(world, member) or member
     learners = world.member(leader).raft.configuration.learners
     is_promotion = change.kind is ChangeKind.ADD_VOTER and change.member in learners
