@@ -119,7 +119,7 @@ def test_a_wall_stops_messages_and_a_bridge_passes_it():
     assert len(walls) == 2
     assert "cut off" in rows[CARD_ROWS - 1][walls[0] : walls[1]]
     passing, doomed = (row for row in rows if "vote?" in row)
-    assert set(passing[walls[0] : walls[1] - 3]) == {"═"}
+    assert passing[walls[0] : walls[1]].strip("═") == " around S2 "
     assert doomed.index("✕") == walls[1]
 
 
@@ -142,7 +142,7 @@ def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
 
 def test_the_meter_shows_the_responses_that_are_on_their_way():
     meter = rows_of(played(2))[-1]
-    assert "majority[ ● S2 ◐ S1 ] ◐ S3" in meter
+    assert "● S2 ◐ S1 ◂ majority  ◐ S3" in meter
     assert "needs 1 more; 2 on the way" in meter
     assert "◐" not in rows_of(played(2, "cut 2|13"))[-1]
 

@@ -38,8 +38,8 @@ ASCII = str.maketrans(
 COLORS = PALETTE | {
     **{f"{name}-text": COLOURS[name] for name in ("rule", "leader")},
     "dim-text": Color(PALETTE["dim"].light, PALETTE["wire"].dark),
-    "faint": recede(PALETTE["dim"], 0.55),
-    "faint-leader": recede(PALETTE["leader"], 0.45),
+    "faint": recede(PALETTE["dim"], 0.42),
+    "faint-leader": recede(PALETTE["leader"], 0.35),
     "faint-wall": recede(PALETTE["fault"], 0.5),
     "strong": Color("#000000", "#ffffff"),
     "title": Color("#1d4f82", "#8fb8de"),
@@ -54,6 +54,7 @@ STYLES = {
     "dim": "dim-text",
     "past": "dim",
     **{name: name for name in ("faint", "faint-leader", "faint-wall")},
+    "cut-off": "on fault-receded",
     "leader-line": "leader-text",
     "on-disk": "entry on entry-receded",
     "is-committed": "commit on commit-receded",

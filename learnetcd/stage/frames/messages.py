@@ -93,6 +93,8 @@ def _message_label(message: raft.Message) -> str:
             return f"{len(message.entries)} entries"
         case raft.AppendEntriesReply(rejected=True):
             return "no"
+        case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
+            return f"term {message.term}"
         case raft.ForwardProposal() if message.payloads:
             return clip(short_text(payload_text(message.payloads[0])))
         case _:

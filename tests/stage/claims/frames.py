@@ -181,6 +181,8 @@ def is_note_true(note, before, after):
             return new.role == "leader" and old[:2] != new[:2]
         case "steps down":
             return old.role == "leader" != new.role
+        case "votes":
+            return note.text.endswith(f" {new.term}")
         case "times out" | "campaigns":
             return "candidate" in new.role
         case "✓ commits" | "✓":

@@ -96,6 +96,12 @@ class Grid:
                 row[end - 1] = BLANK
         return x + len(cells)
 
+    def tint(self, y: int, columns: range, style: str) -> None:
+        """Put a style, such as a background, beneath the styles of some cells."""
+        row = self._rows[y]
+        for x in columns:
+            row[x] = row[x]._replace(style=f"{style} {row[x].style}")
+
     def box(
         self, box: Box, border: str, edge: str, fill: str, target: Target | None = None
     ) -> None:

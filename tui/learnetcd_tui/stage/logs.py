@@ -90,7 +90,7 @@ def _draw_header(
         meanings.pop()
     if meanings:
         legend = f" {'  '.join(meanings)} "
-        grid.put(width - len(legend), 0, legend, "faint")
+        grid.put(width - len(legend), 0, legend, "dim")
     return grid.lines()[0]
 
 

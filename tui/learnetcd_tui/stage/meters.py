@@ -1,6 +1,6 @@
 """The meters, which count toward a majority.
 
-S2 counts votes  majority[ ● S2 ◐ S1 ] ◐ S3  needs 1 more; 2 on the way
+S2 counts votes  ● S2 ◐ S1 ◂ majority  ◐ S3  needs 1 more; 2 on the way
 
 A full dot has been counted. A half dot is a member whose response is still under way.
 """
@@ -83,9 +83,9 @@ def _draw_dots(
     dots += [(dot("◐", member), "past") for member in on_the_way]
     dots += [("○ ", "dim")] * (meter.slots - len(dots) - len(meter.no))
     dots += [(dot("✗", member), "") for member in meter.no]
-    line = Line("majority[ " if has_label else "[ ", "dim")
+    line = Line()
     for position, (text, style) in enumerate(dots, 1):
         line.add(text, style)
         if position == meter.needed:
-            line.add("] ", "dim")
+            line.add("◂ majority  " if has_label else "│ ", "dim")
     return line

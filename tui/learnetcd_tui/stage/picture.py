@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from learnetcd.stage import Beat
 from learnetcd_tui.canvas import Line, fill
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
@@ -54,6 +55,12 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
     return [Line(indent).append(line) for line in lines]
 
 
+def _subject_members(beat: Beat) -> list[int]:
+    """The members that act in a beat, and any outdated leader that its caption mentions."""
+    outdated = [member.id for member in beat.after.members if member.outdated]
+    return [*beat.focus, *(member for member in outdated if f"member-{member}" in beat.subjects)]
+
+
 def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     """The parts have the heights of the beat's end, so that nothing moves during its animation."""
     beat = state.view.beat
@@ -62,7 +69,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     members = {member.id for member in (*frame.members, *beat.after.members)}
     lanes = Lanes(width, names, tuple(sorted(members)))
     clients = state.history.clients_in(frame)
-    cards = draw_cards(frame, clients, lanes, beat.focus, state.selected_member)
+    cards = draw_cards(frame, clients, lanes, _subject_members(beat), state.selected_member)
 
     room = height - len(cards)
     meter_rows = max(1, len(meters_of(beat.after)))

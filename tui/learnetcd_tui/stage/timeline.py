@@ -49,4 +49,4 @@ def _draw_stops(grid: Grid, view: StageView, columns: list[int], *, hides_future
         if number > view.number:  # a bare "S1 crashes" would read as if S1 were down
             label = f"({label})"
             x = max(0, min(cells.start, width - len(cells)))
-        grid.put(x, 1, label, "faint", target)
+        grid.put(x, 1, label, "dim", target)

@@ -1,7 +1,7 @@
 """The arrow of one message. A dot marks its sender, and its head says what became of it.
 
 ●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     under way       ●╌╌ x=1 ╌╌‖   held
-●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ●──════──▶    a bridge
+●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ●─═ around S2 ═─▶
 
 A bridge takes a message past members on another side of a partition.
 """
@@ -11,10 +11,11 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import NamedTuple
 
+from learnetcd.core.tracing import member_name
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.diagram.model import Arrow, Backdrop
-from learnetcd_tui.stage.grid import Grid, clip_text
+from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
 COLORS = {
     "vote-request": "vote",
@@ -33,7 +34,6 @@ FILLS = {
     "committed": "commit-fill",
     "leader": "leader-fill",
     "wall": "bad",
-    "cut": "bad",
     "strong": "here",
     "past": "here",
 }
@@ -46,10 +46,11 @@ UNDER_WAY = ("travels", "held", "doomed")
 
 
 class Styles(NamedTuple):
-    """The styles of an arrow's line and of its label."""
+    """The styles of an arrow's parts."""
 
     line: str
     label: str
+    head: str
 
 
 def draw_line(
@@ -66,8 +67,13 @@ def draw_line(
         for (left, (_, inside)), (right, _) in pairwise(walls):
             if inside not in side and arrow.receiver in side and low < right and left < high:
                 first, last = max(left, low), min(right, high)
-                grid.put(first, 0, "═" * (last - first + 1), style, target)
+                grid.put(first, 0, _bridge(last - first + 1, inside), style, target)
     grid.put(start, 0, "●", style, target)
+
+
+def _bridge(length: int, member: int) -> str:
+    text = f" around {member_name(member)} "
+    return center_text(text if len(text) + 2 <= length else "", length, "═")
 
 
 def draw_head_and_label(
@@ -77,15 +83,16 @@ def draw_head_and_label(
     start, tip = _span(arrow, lanes, backdrop, progress)
     target = _target(arrow)
     ending = arrow.ending if progress >= 1 else "arrives"
-    grid.put(tip, 0, HEADS[ending][tip > start], styles.line, target)
+    grid.put(tip, 0, HEADS[ending][tip > start], styles.head, target)
     room = abs(tip - start) - 1
     label = f" {arrow.label} "
     if width_of(label) + 1 > room:
         label = clip_text(arrow.label, room)
     if not arrow.label or (progress < 1 and arrow.label not in label):
         return
-    # The label stays between the first two lifelines if it fits there.
-    stretch = min(room, max(lanes.pitch - 2, width_of(label) + 2))
+    # The label stays short of the next lifeline or wall, if it fits there.
+    walls = (abs(x - start) for x in lanes.walls(backdrop) if min(start, tip) < x < max(start, tip))
+    stretch = min(room, max(min([lanes.pitch, *walls]) - 2, width_of(label) + 1))
     gap = (stretch - width_of(label)) // 2
     x = start + 1 + gap if tip > start else start - gap - width_of(label)
     grid.put(x, 0, label, styles.label, target)

@@ -16,7 +16,7 @@ from math import ceil
 from learnetcd.stage import Client, Frame, Member
 from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
-from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls
+from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls, tint_cut_off_members
 from learnetcd_tui.stage.diagram.model import Backdrop
 from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 
@@ -63,6 +63,8 @@ def draw_cards(
         _draw_member(grid, box, member, frame, member.id in subjects, member.id == selected)
         for y, text in enumerate(labels[member.id], CARD_ROWS):
             grid.put(box.x, y, center_text(text, box.width), "warn")
+    for y in range(grid.height):
+        tint_cut_off_members(grid, y, lanes, Backdrop.of(frame))
     return grid.lines()
 
 
@@ -118,7 +120,7 @@ def _draw_member(
     padding = 1 if inner > 10 else 0
     room = Box(box.x + 1 + padding, 2, inner - 2 * padding, 1)
     if member.outdated:
-        grid.put(room.x, room.y, center_text("outdated", room.width), "wall", target)
+        grid.put(room.x, room.y, center_text("outdated", room.width), "bad", target)
     elif member.timer is not None:
         _draw_timer(grid, room, member, frame, target)
     _draw_foot(grid, box, member, frame, edge, is_subject)

@@ -12,12 +12,17 @@ from learnetcd.stage.sentence import Look
 from learnetcd_tui.canvas import Line, width_of
 from learnetcd_tui.stage.diagram import arrows
 from learnetcd_tui.stage.diagram.history import Age
-from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines, draw_walls
+from learnetcd_tui.stage.diagram.lanes import (
+    Lanes,
+    draw_lifelines,
+    draw_walls,
+    tint_cut_off_members,
+)
 from learnetcd_tui.stage.diagram.model import Arrow, Backdrop, Row
 from learnetcd_tui.stage.grid import Grid, clip_text
 from learnetcd_tui.stage.state import StageState
 
-PENDING = "sent, not yet delivered"
+PENDING = "↓ sent, not yet delivered"
 TIMER_LEGEND = "↑ the first timer to run out starts an election"
 
 RESERVED_ROWS = 2
@@ -28,6 +33,7 @@ class Emphasis(NamedTuple):
     """How a row is drawn."""
 
     age: Age
+    subjects: tuple[str, ...] = ()
     evidence: tuple[tuple[str, Look | None], ...] = ()
     selected: str = ""
     """The ID of the selected message."""
@@ -88,7 +94,9 @@ def _draw_current_row(row: Row, state: StageState, lanes: Lanes) -> Line:
     if not is_due:
         return _draw_blank_row(state, lanes)
     selected = state.selected_message if state.selected_message in _ids(row) else ""
-    return _draw_row(row, lanes, Emphasis("now", state.history.evidence, selected, progress))
+    subjects = state.view.beat.subjects
+    emphasis = Emphasis("now", subjects, state.history.evidence, selected, progress)
+    return _draw_row(row, lanes, emphasis)
 
 
 def _draw_blank_row(state: StageState, lanes: Lanes) -> Line:
@@ -116,6 +124,7 @@ def _draw_row(row: Row, lanes: Lanes, emphasis: Emphasis) -> Line:
     elif row.waited_ms:
         style = "past" if emphasis.age == "now" else emphasis.age
         grid.put(lanes.x(lanes.clients[0]) + 2, 0, f"+{row.waited_ms / 1000:.1f} s ", style)
+    tint_cut_off_members(grid, 0, lanes, row.backdrop)
     return grid.lines()[0]
 
 
@@ -145,14 +154,17 @@ def _draw_arrows(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None
 
 
 def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> arrows.Styles:
+    """Only a client's message, and one that the caption is about, has a color."""
     if emphasis.age != "now":
-        return arrows.Styles(emphasis.age, emphasis.age)
-    style = arrows.COLORS.get(arrow.kind, "strong")
-    if arrow.ending in ("lost", "doomed"):
-        style = "cut" if style == "past" else "wall"
+        return arrows.Styles(emphasis.age, emphasis.age, emphasis.age)
     if arrow.id == emphasis.selected:
-        return arrows.Styles("title", "focus")
-    return arrows.Styles(style, emphasis.fill(f"message-{arrow.id}", style))
+        return arrows.Styles("title", "focus", "title")
+    element = f"message-{arrow.id}"
+    is_lost = arrow.ending in ("lost", "doomed")
+    style = "past"
+    if element in emphasis.subjects or arrow.kind in ("request", "response"):
+        style = "wall" if is_lost else arrows.COLORS.get(arrow.kind, "strong")
+    return arrows.Styles(style, emphasis.fill(element, style), "wall" if is_lost else style)
 
 
 def _draw_notes(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:

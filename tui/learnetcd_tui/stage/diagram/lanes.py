@@ -81,3 +81,10 @@ def draw_walls(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop, style: str 
     """Draw one row of the walls. A click on one heals the link between its neighbors."""
     for x, link in lanes.walls(backdrop).items():
         grid.put(x, y, WALL, style, Target("link", link=link))
+
+
+def tint_cut_off_members(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop) -> None:
+    """Shade one row of the lanes on the smaller sides of a partition."""
+    for member in filter(backdrop.is_cut_off, lanes.members):
+        left = lanes.left(member) - 1
+        grid.tint(y, range(left, min(left + lanes.pitch + 1, lanes.width)), "cut-off")
