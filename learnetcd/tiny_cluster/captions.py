@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.tiny.raft import Entry
@@ -174,7 +175,7 @@ def _input(step: Step) -> Words:
             "The loop finishes with one input, including its fsync, before it takes the next.",
         )
     if step.cause == "tick" and step.effect == "timeout":
-        names = [name for name in NAMES if step.after[name].term > step.before[name].term]
+        names = [name for name in NAMES if replace(step, name=name).effect == "timeout"]
         if len(names) > 1:
             caption = f"{_listed(names)} time out together, and become candidates."
             return Words(caption, f"{REASONS['timeout']} They may split the vote.")
@@ -192,7 +193,7 @@ def _input(step: Step) -> Words:
 
 def _effect(step: Step) -> str:
     new = step.new
-    if step.sends_before_saving and step.effect in ("stored", "vote"):
+    if step.sends_before_saving:
         return f"sends {_noun(step.shown[0])} before its fsync"
     match step.effect:
         case "elected":

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from learnetcd import stage
 from learnetcd.cluster import arguments, notebook
@@ -16,12 +16,14 @@ from learnetcd.errors import (
     UserError,
     unknown_name_error,
 )
+from learnetcd.stage.run import Verb
 from learnetcd.tiny_cluster.client import Response
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.recorder import Command
 from learnetcd.tiny_cluster.run import TinyRun, title_of
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.world import Hook
 from learnetcd.verification.tiny.drawing import command_text
 
 LIMIT_MS = 20_000
@@ -29,7 +31,7 @@ MAX_STEPS = 1000
 """How long, and for how many steps, a call waits for a leader or a response."""
 MAX_PRINTED_ENTRIES = 6
 
-Function = TypeVar("Function", bound=Callable[[Any, str, Any], object])
+Function = TypeVar("Function", bound=Hook)
 
 
 class TinyCluster:
@@ -59,7 +61,9 @@ class TinyCluster:
         if not isinstance(folder, str | Path | None):
             raise UserError(f"Expected a folder, but got {folder!r}. Pass a class as `raft=`.")
         sources = read_sources(folder, raft, member)
+        seed = arguments.whole_number("seed", seed)
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
+        self._hooks: list[tuple[notebook.Cell | None, Hook]] = []
         self._report_failures()
 
     @property
@@ -90,10 +94,21 @@ class TinyCluster:
         return TinyMember(self, str(name))
 
     def on(self, hook: Function) -> Function:
-        """Call the tiny edition's trace hook, `hook(member, verb, subject)`, in every new step."""
+        """Call the tiny edition's trace hook, `hook(member, verb, subject)`, in every new step.
+
+        Running a notebook's cell again replaces the hooks that it added before.
+        """
         if isinstance(hook, type) or not callable(hook):
             raise UserError(f"Expected a function of (member, verb, subject), but got {hook!r}.")
-        self._run.hooks.append(hook)
+        cell = notebook.running_cell()
+        if cell and cell.id:
+            self._hooks = [
+                (other, earlier)
+                for other, earlier in self._hooks
+                if other == cell or not other or other.id != cell.id
+            ]
+        self._hooks.append((cell, hook))
+        self._run.hooks = [function for _, function in self._hooks]
         return hook
 
     def step(self) -> str:
@@ -139,7 +154,7 @@ class TinyCluster:
             raise UserError("Expected a key, such as 'x', but got an empty string.")
         if self.leader is None:  # let the election finish, so that its steps come first
             self._run_until(self._is_settled, "No leader was elected")
-        verb: Any = "get" if value is None else "put"
+        verb: Verb = "get" if value is None else "put"
         self._perform(Command(verb, str(self.leader), key=key, value=value))
         if wait:
             self._run_until(lambda: self._response.state != "waiting", "No response arrived")

@@ -29,8 +29,9 @@ def code_of(step: Step, machine: Machine) -> CodeView:
     if failure := step.failures.get(name):
         calls = [*machine.loop_calls, *machine.calls]
         failed = [call for call in calls if call.function == failure.function]
-        view = view_of(failed[-1], name, failure.text) if failed else NO_CODE
-        return replace(view, summary=str(failure).partition("\n")[0])
+        view = view_of(failed[-1], name) if failed else NO_CODE
+        lines = [replace(line, is_decisive=line.number == failure.line) for line in view.lines]
+        return replace(view, lines=tuple(lines), summary=str(failure).partition("\n")[0])
     for candidates, text in _landmarks(step, machine):
         if found := [call for call in candidates if call.has_run(text)]:
             return view_of(found[-1], name, text)

@@ -16,6 +16,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from inspect import CO_COROUTINE
 from pathlib import Path
+from statistics import mode
 from types import FrameType
 from typing import Any, NamedTuple
 
@@ -55,8 +56,8 @@ class Failure:
     location: str = ""
     """`raft.py, line 12`; empty if no line is to blame."""
     function: str = ""
+    line: int = 0
     text: str = ""
-    """The line itself."""
 
     def __str__(self) -> str:
         if not self.location:
@@ -76,6 +77,8 @@ class Guard:
         """The last line that has begun."""
         self.is_watching = False
         """Whether the thread is running the student's code, as opposed to the engine or a hook."""
+        self.is_abandoned = False
+        """Nobody waits for the thread any more, so no further line may run."""
         self._limit = MAX_LINES
 
     def renew(self) -> None:
@@ -103,6 +106,8 @@ class Guard:
         if path not in self._sources.texts:
             return None
         if event == "line":
+            if self.is_abandoned:
+                raise Blocked
             self.total_lines += 1
             self.place = Place(path, frame.f_lineno)
             if self.place in self._blocking and self.total_lines >= self._blocking[self.place]:
@@ -125,11 +130,14 @@ class Guard:
         frame, line = frames[-1]
         if isinstance(error, EndlessLoop):
             frame, line = self._outermost_loop(frames) or frames[-1]
+        elif isinstance(error, RecursionError):  # the last line is only where the stack ran out
+            lines = [line for _, line in frames]
+            frame, line = frames[lines.index(mode(lines))]
         path = frame.f_code.co_filename
         is_cell = not Path(path).stem.isidentifier()  # IPython names its files by number
         location = f"{'your cell' if is_cell else Path(path).name}, line {line}"
         text = self._sources.line(path, line)
-        return Failure(_problem(error), location, frame.f_code.co_name, text)
+        return Failure(_problem(error), location, frame.f_code.co_name, line, text)
 
     def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
         """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""
@@ -150,7 +158,7 @@ def _problem(error: BaseException) -> str:
         case EndlessLoop():
             return "this loop never ends."
         case Blocked():
-            return "this call blocks, and with it every task of the member."
+            return "this line blocks every task of the member."
         case NotImplementedError():
             return "this is not written yet."
         case InterfaceError():

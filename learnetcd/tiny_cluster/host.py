@@ -9,6 +9,7 @@ presses of a key, so it cannot share their thread.
 
 from __future__ import annotations
 
+import ctypes
 import sys
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
@@ -24,7 +25,7 @@ from trio.testing import MockClock
 
 from learnetcd import code_view
 from learnetcd.cluster.programs.determinism import deterministic
-from learnetcd.tiny_cluster.guard import Guard, Place
+from learnetcd.tiny_cluster.guard import Blocked, Guard, Place
 from learnetcd.tiny_cluster.machine import current_machine
 from learnetcd.tiny_cluster.sources import Sources
 from learnetcd.tiny_cluster.world import World
@@ -68,17 +69,18 @@ class Host:
             if self._thread.ident is None:
                 self._thread.start()
             self._jobs.put((function, future))
-            self._wait_for(future)
+            try:
+                self._wait_for(future)
+            finally:
+                if not future.done():  # it is blocked, or the user has pressed Ctrl+C
+                    self._guard.is_abandoned = True
+                    self._finalize()
         self.output = output.getvalue()
         return future.result()
 
     def close(self) -> None:
-        """End the thread. If it is in a call, as after a `BlockedError`, it ends afterward."""
+        """End the thread, and wait for it."""
         self._finalize()
-
-    def join(self) -> None:
-        """Close the host, and wait until the thread has ended."""
-        self.close()
         self._thread.join()
 
     def _wait_for(self, future: Future[Any]) -> None:
@@ -90,9 +92,15 @@ class Host:
             idle_polls = idle_polls + 1 if is_idle else 0
             total_lines = guard.total_lines
             if idle_polls == IDLE_POLLS:
+                self._interrupt()
                 raise BlockedError(guard.place, total_lines)
             if not self._thread.is_alive():
                 raise RuntimeError("the tiny cluster's thread has ended")
+
+    def _interrupt(self) -> None:
+        """End a loop that Python does not trace, such as `while True: pass`, or it would spin on."""
+        thread = ctypes.c_ulong(self._thread.ident or 0)
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(thread, ctypes.py_object(Blocked))
 
 
 class _Tracing(trio.abc.Instrument):

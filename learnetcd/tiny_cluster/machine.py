@@ -122,9 +122,8 @@ class Machine:
                 self.failure = Failure("`Member.run` has returned. It must loop until cancelled.")
                 self.stop()
         except BaseException as error:  # a student's code may raise anything
-            if world.nursery.cancel_scope.cancel_called:
-                raise
-            self._fail(error)
+            if not world.nursery.cancel_scope.cancel_called:  # or else the whole run is ending
+                self._fail(error)
 
     def _fail(self, error: BaseException) -> None:
         self.failure = self.world.guard.describe(error)

@@ -200,12 +200,16 @@ class Recorder:
         return any(file.data != file.durable for file in files)
 
     def _is_notable(self, step: Step) -> bool:
-        """A message that is sent again and again over a cut link is not notable."""
+        """What a leader sends again on every tick, only for it to be lost, is not notable."""
         if step.gate or step.failures or step.before != step.after:
             return True
         if step.packet and not step.packet.is_routine:
             return True
-        return any(not packet.is_routine and packet in self.world.pending for packet in step.sent)
+        return any(
+            packet in self.world.pending or step.after[packet.message.sender].role != "leader"
+            for packet in step.sent
+            if not packet.is_routine
+        )
 
     def _add_beat(self, step: Step) -> stage.Beat:
         animation = self.animation

@@ -73,8 +73,12 @@ class Step:
 
     @property
     def sends_before_saving(self) -> bool:
-        """Whether messages have left before the fsync that the same input caused."""
-        return self.is_syncing and bool(self.shown) and self.cause != "fsync"
+        """Whether a vote or an acknowledgment has left before the fsync of what it promises.
+
+        A leader may send entries before its own fsync, as etcd does.
+        """
+        is_promise = self.effect in ("stored", "vote") and self.new.role == "follower"
+        return is_promise and self.is_syncing and bool(self.shown) and self.cause == "message"
 
     @property
     def appended(self) -> list[Entry]:

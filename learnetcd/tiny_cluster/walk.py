@@ -34,7 +34,7 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
     try:
         host.call(walk)
     finally:
-        host.join()
+        host.close()
     return animation.beats
 
 

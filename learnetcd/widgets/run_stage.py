@@ -10,6 +10,8 @@ A click changes the program's cluster, and the stage catches up when a cell ends
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import redirect_stdout
+from io import StringIO
 from typing import Any, get_args
 
 import traitlets
@@ -21,17 +23,19 @@ from learnetcd.figures.svg import Markup
 from learnetcd.stage import to_json
 from learnetcd.stage.run import Action, Run, Topic
 from learnetcd.widgets.base import Widget
-from learnetcd.widgets.scripts import module, source_of
+from learnetcd.widgets.scripts import module
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS
 from learnetcd.widgets.still import HasStill, picture, sentence
 from learnetcd.widgets.styles import style_sheet
+
+MAX_PRINTED_LINES = 8
 
 
 class RunStage(HasStill, Widget):
     """A widget for a run that belongs to a program."""
 
     _esm = module("stage/run_widget.js")
-    _css = style_sheet() + source_of("stage/details.css")
+    _css = style_sheet()
     shown = traitlets.Dict().tag(sync=True)
     """The state that the browser displays; assigning to it sends a message."""
 
@@ -73,13 +77,16 @@ class RunStage(HasStill, Widget):
             self.send_state("shown")
             return
         notice = ""
+        output = StringIO()  # no cell would display it
         try:
-            self._execute(message.get("stage"))
+            with redirect_stdout(output):
+                self._execute(message.get("stage"))
         except UserError as error:
             notice = str(error)
         except Exception as error:  # it is a hook's, and no cell would display it
             notice = f"{type(error).__name__}: {error}"
-        self._show(notice, responds_to=message.get("id", ""))
+        printed = output.getvalue().splitlines()[-MAX_PRINTED_LINES:]
+        self._show(notice, responds_to=message.get("id", ""), printed="\n".join(printed))
 
     def _execute(self, command: object) -> None:
         match command:
@@ -93,11 +100,11 @@ class RunStage(HasStill, Widget):
                     raise UserError("That is not possible at this step.")
                 actions[target].perform(answer)
 
-    def _show(self, notice: str = "", responds_to: str = "") -> None:
-        self.shown = self._state(notice, responds_to)
+    def _show(self, notice: str = "", **response: str) -> None:
+        self.shown = self._state(notice) | response
         self.update_still()
 
-    def _state(self, notice: str = "", responds_to: str = "") -> dict[str, Any]:
+    def _state(self, notice: str = "") -> dict[str, Any]:
         run = self._run
         view = run.view()
         self._beat = view.beat
@@ -122,7 +129,6 @@ class RunStage(HasStill, Widget):
                 topic: [list(run.details(topic, member.id)) for member in members]
                 for topic in get_args(Topic)
             },
-            "responds_to": responds_to,
         }
 
 

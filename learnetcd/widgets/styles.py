@@ -28,7 +28,8 @@ def style_sheet() -> str:
         f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
         for name in COLOURS
     )
-    stage = stage_style_sheet("goals", "code", "prompt", "raft_editor", "client_graph", "on_call")
+    panes = ("goals", "code", "details", "prompt", "raft_editor", "client_graph", "on_call")
+    stage = stage_style_sheet(*panes)
     root = _theme_rules(".learnetcd", COLOURS) + f".learnetcd{{--font:{FONT};}}"
     return "\n".join([root, color_rules, source_of("cluster.css"), stage])
 

@@ -1,20 +1,11 @@
 """`check tiny --stage`, which films a copy of the tiny edition."""
 
-import shutil
-
 import pytest
 
 from learnetcd.cli import main
 from learnetcd.tiny_cluster import failover
 from learnetcd.tiny_cluster.sources import read_sources
-from learnetcd.verification.tiny import editions
-
-
-def edited_copy(tmp_path, old, new):
-    copy = shutil.copytree(editions.FOLDER, tmp_path / "mine")
-    source = (copy / "raft.py").read_text("utf-8")
-    (copy / "raft.py").write_text(source.replace(old, new), "utf-8")
-    return str(copy)
+from tests.tiny_cluster.copies import copy_with
 
 
 @pytest.mark.parametrize("seed", range(1, 4))
@@ -33,14 +24,14 @@ def test_a_response_before_the_fsync_ends_in_a_lost_write(tmp_path, capsys):
 
 
 def test_stage_html_reflects_the_modified_copy(tmp_path):
-    copy = edited_copy(tmp_path, "self.term + 1", "self.term + 10")
+    copy = str(copy_with(tmp_path, "raft.py", {"self.term + 1": "self.term + 10"}))
     page = tmp_path / "run.html"
     assert main(["check", "tiny", copy, "--stage", str(page)]) == 0
     assert "becomes the leader of term 10." in page.read_text("utf-8")
 
 
 def test_an_exception_ends_the_film_and_names_its_line(tmp_path, capsys):
-    copy = edited_copy(tmp_path, "self.votes.add(voter)", "self.votes.append(voter)")
+    copy = str(copy_with(tmp_path, "raft.py", {"votes.add(": "votes.append("}))
     assert main(["check", "tiny", copy, "--stage", str(tmp_path / "run.html")]) == 1
     assert "in count_vote: AttributeError" in capsys.readouterr().out
 

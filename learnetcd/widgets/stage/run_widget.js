@@ -43,7 +43,9 @@ class Details {
     ),
   );
   #columns = div("columns");
-  element = div("le-stage details", div("tabs", ...this.#tabs), this.#columns);
+  /** What the hooks or the members printed during the last click. */
+  printed = html("pre", { ariaLabel: "Printed" });
+  element = div("le-stage details", div("tabs", ...this.#tabs), this.#columns, this.printed);
 
   /** @param {Record<string, string[][]>} lines For each topic, the lines of each member. */
   show(lines, topic = this.#topic) {
@@ -87,6 +89,7 @@ function render({ model, el }) {
     awaited = "";
     stage.show(shown.stage);
     details.show(shown.details);
+    details.printed.textContent = shown.printed ?? "";
   };
   model.on("change:shown", show);
   show();

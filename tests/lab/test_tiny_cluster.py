@@ -1,0 +1,72 @@
+"""`learnetcd.TinyCluster` in JupyterLab, with a Raft that a cell defines."""
+
+import json
+
+from playwright.sync_api import expect
+
+from tests.lab.conftest import PAGE_ERRORS, jupyter_server, notebook
+from tests.lab.test_lab import IDLE, run_cell, save_screenshot
+
+CELLS = [
+    """\
+from learnetcd import TinyCluster
+from learnetcd.tiny.raft import Raft
+
+class Mine(Raft):
+    def start_election(self):
+        if self.term > 0:
+            raise ValueError("one election is enough")
+        super().start_election()""",
+    "cluster = TinyCluster(raft=Mine)\ncluster.on(print)\ncluster",
+    "cluster.put('x', '1')",
+    "cluster['S1'].role, cluster['S1'].store",
+]
+
+
+def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
+    (tmp_path / "home").mkdir()
+    (tmp_path / "home" / "run.ipynb").write_text(json.dumps(notebook(CELLS)))
+    cells = page.locator(".jp-Cell")
+    stage = page.locator(".le-stage:not(.details)")
+    details = page.locator(".le-stage.details")
+
+    def press(name):
+        stage.get_by_role("button", name=name, exact=True).click()
+
+    def choose(member, action):
+        stage.locator(f'[data-target="member {member}"]').first.click()
+        save_screenshot(page, f"the menu with {action}")
+        press(action)
+
+    with jupyter_server(tmp_path) as url:
+        page.goto(url)
+        page.wait_for_function(IDLE)
+        run_cell(page, 0)
+        run_cell(page, 1)
+        press("Next")
+        expect(stage).to_contain_text("S1 times out")
+        expect(details).to_contain_text("S1 save: await trio.to_thread.run_sync")
+        expect(details).to_contain_text("S1 becomes candidate")
+        save_screenshot(page, "the tiny edition's first step")
+
+        run_cell(page, 2)
+        expect(stage).to_contain_text("S1 responds to put x=1")
+        expect(cells.nth(2)).to_contain_text("S1 proposes")
+        choose(1, "Crash S1")
+        expect(stage).to_contain_text("S1 loses power")
+        choose(2, "Time out S2")
+        expect(stage).to_contain_text("S2 stops at your cell, line 7")
+        expect(stage.locator(".decisive")).to_contain_text("raise ValueError")
+        save_screenshot(page, "a mistake in a cell")
+
+        press("Back")
+        press("Back")
+        expect(details).to_contain_text("S1 run:")
+        choose(1, "Write to S1")
+        expect(stage).to_contain_text("A client sends put x=1")
+        details.get_by_role("button", name="Disk").click()
+        expect(details).to_contain_text("Entry 2: term 1, x=1")
+        save_screenshot(page, "the tiny edition's disks")
+        run_cell(page, 3)
+        expect(cells.nth(3)).to_contain_text("('leader', {'x': '1'})")
+    assert set(PAGE_ERRORS) <= {"[anywidget] Failed to initialize model."}
