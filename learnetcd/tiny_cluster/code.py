@@ -8,6 +8,7 @@ from dataclasses import replace
 from learnetcd.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stage.code import NO_CODE
 from learnetcd.tiny_cluster.machine import Machine
+from learnetcd.tiny_cluster.sources import file_name
 from learnetcd.tiny_cluster.step import Effect, Step
 
 NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
@@ -24,7 +25,16 @@ ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
 
 
 def code_of(step: Step, machine: Machine) -> CodeView:
-    """Choose a call of the member that a step is about."""
+    """Show a call of the member that a step is about."""
+    view = _choose_call(step, machine)
+    callers = []
+    for caller in view.callers:
+        path, _, function = caller.rpartition(": ")
+        callers.append(f"{file_name(path)}: {function}")
+    return replace(view, path=file_name(view.path), callers=tuple(callers))
+
+
+def _choose_call(step: Step, machine: Machine) -> CodeView:
     name = machine.name
     if failure := step.failures.get(name):
         calls = [*machine.loop_calls, *machine.calls]
@@ -38,6 +48,9 @@ def code_of(step: Step, machine: Machine) -> CodeView:
     if step.cause in ("crash", "drop", "idle"):
         return NO_CODE
     calls = [call for call in machine.calls if _is_in_raft(call)]
+    # A subclass's own methods matter most to its author.
+    modules = machine.world.sources.paths.values()
+    calls = [call for call in calls if call.path not in modules] or calls
     for text in ASSIGNMENTS.get(step.effect, ()):
         if found := [call for call in calls if _assigns(call, text)]:
             calls = found

@@ -15,14 +15,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from inspect import CO_COROUTINE
-from pathlib import Path
 from statistics import mode
 from types import FrameType
 from typing import Any, NamedTuple
 
 from learnetcd.code_view.tracer import TraceFunction, parse_source
 from learnetcd.errors import unwrap_exception_group
-from learnetcd.tiny_cluster.sources import Sources
+from learnetcd.tiny_cluster.sources import Sources, file_name
 
 MAX_LINES = 50_000
 """The lines that may run in one step."""
@@ -71,7 +70,7 @@ class Guard:
     def __init__(self, sources: Sources, blocking: Mapping[Place, int]) -> None:
         """`blocking` has the lines that blocked before, each with `total_lines` at that time."""
         self._sources = sources
-        self._blocking = dict.fromkeys(_blocking_calls(sources), 0) | dict(blocking)
+        self._blocking = dict.fromkeys(_blocking_lines(sources), 0) | dict(blocking)
         self.total_lines = 0
         self.place = Place("", 0)
         """The last line that has begun."""
@@ -106,16 +105,20 @@ class Guard:
         if path not in self._sources.texts:
             return None
         if event == "line":
-            if self.is_abandoned:
-                raise Blocked
-            self.total_lines += 1
-            self.place = Place(path, frame.f_lineno)
-            if self.place in self._blocking and self.total_lines >= self._blocking[self.place]:
-                raise Blocked
-            if self.total_lines > self._limit:
-                self.renew()  # for the other members
-                raise EndlessLoop
+            self._count(Place(path, frame.f_lineno))
         return self.trace
+
+    def _count(self, place: Place) -> None:
+        self.total_lines += 1
+        self.place = place
+        if place in self._blocking and self.total_lines >= self._blocking[place]:
+            raise Blocked
+        if self.total_lines <= self._limit and not self.is_abandoned:
+            return
+        # A `with` line also runs at the end of its block, where raising would skip `__exit__`.
+        if not self._sources.line(*place).startswith(("with ", "async with ")):
+            self.renew()  # for the other members
+            raise EndlessLoop
 
     def describe(self, error: BaseException) -> Failure:
         """Find the line that is to blame for an error."""
@@ -134,8 +137,7 @@ class Guard:
             lines = [line for _, line in frames]
             frame, line = frames[lines.index(mode(lines))]
         path = frame.f_code.co_filename
-        is_cell = not Path(path).stem.isidentifier()  # IPython names its files by number
-        location = f"{'your cell' if is_cell else Path(path).name}, line {line}"
+        location = f"{file_name(path)}, line {line}"
         text = self._sources.line(path, line)
         return Failure(_problem(error), location, frame.f_code.co_name, line, text)
 
@@ -167,13 +169,14 @@ def _problem(error: BaseException) -> str:
             return f"{type(error).__name__}: {error}".removesuffix(": ")
 
 
-def _blocking_calls(sources: Sources) -> Iterator[Place]:
-    """The calls that are known to wait. They would slow every step, or take the keyboard."""
+def _blocking_lines(sources: Sources) -> Iterator[Place]:
+    """The lines that are known to wait. They would slow every step, or take the keyboard."""
     for path, text in sources.texts.items():
-        for number, line in enumerate(text.split("\n"), start=1):
-            if "await " in line or not any(f"{name}(" in line for name in BLOCKING_CALLS):
-                continue
-            match parse_source(text).statements.get(number):
+        for number, statement in parse_source(text).statements.items():
+            match statement:
                 case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
                     if ast.unparse(called) in BLOCKING_CALLS:
+                        yield Place(path, number)
+                case ast.While(ast.Constant(value), [ast.Pass(lineno=line)]) if line == number:
+                    if value:  # `while True: pass`, whose iterations Python 3.11 does not trace
                         yield Place(path, number)

@@ -9,7 +9,6 @@ presses of a key, so it cannot share their thread.
 
 from __future__ import annotations
 
-import ctypes
 import sys
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
@@ -25,7 +24,7 @@ from trio.testing import MockClock
 
 from learnetcd import code_view
 from learnetcd.cluster.programs.determinism import deterministic
-from learnetcd.tiny_cluster.guard import Blocked, Guard, Place
+from learnetcd.tiny_cluster.guard import Guard, Place
 from learnetcd.tiny_cluster.machine import current_machine
 from learnetcd.tiny_cluster.sources import Sources
 from learnetcd.tiny_cluster.world import World
@@ -92,15 +91,9 @@ class Host:
             idle_polls = idle_polls + 1 if is_idle else 0
             total_lines = guard.total_lines
             if idle_polls == IDLE_POLLS:
-                self._interrupt()
                 raise BlockedError(guard.place, total_lines)
             if not self._thread.is_alive():
                 raise RuntimeError("the tiny cluster's thread has ended")
-
-    def _interrupt(self) -> None:
-        """End a loop that Python does not trace, such as `while True: pass`, or it would spin on."""
-        thread = ctypes.c_ulong(self._thread.ident or 0)
-        ctypes.pythonapi.PyThreadState_SetAsyncExc(thread, ctypes.py_object(Blocked))
 
 
 class _Tracing(trio.abc.Instrument):
@@ -141,9 +134,9 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
             nursery.cancel_scope.cancel()
             world.modules.unload()
 
-    guard.watch(guard.trace)  # `record` keeps it running
     # No beat shows the codec, and recording it would double the cost of a message.
     texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}
+    guard.watch(guard.trace)  # `record` keeps it running
     with code_view.record(texts) as calls:
         trio.run(serve, clock=clock, instruments=[_Tracing(guard, calls)])
 

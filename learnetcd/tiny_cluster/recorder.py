@@ -225,6 +225,8 @@ class Recorder:
             [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine],
         )
         words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])
+        if frame.violation != before.violation:
+            words = words._replace(why=f"{frame.violation} {words.why}", label="violation")
         animation.add(
             step.effect or step.cause,
             words.caption,

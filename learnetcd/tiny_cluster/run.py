@@ -6,6 +6,7 @@ back needs a new world, in which the earlier commands are replayed.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
@@ -161,9 +162,13 @@ class TinyRun:
         actions = [self._action("Take one step, even a heartbeat", Command("step"))]
         for member in sorted(frame.members, key=lambda one: (one.role != "leader", -one.term)):
             actions += self._member_actions(member)
+        seen: Counter[str] = Counter()
         for message in frame.messages:
             route = f"from {frame.name(message.sender)} to {frame.name(message.receiver)}"
             what = f"{message.detail.partition('(')[0]} {route}"
+            seen[what] += 1
+            if seen[what] > 1:
+                what += f" ({seen[what]})"
             actions.append(self._action(f"Deliver {what}", Command("deliver", message=message.id)))
             actions.append(self._action(f"Drop {what}", Command("drop", message=message.id)))
         if frame.groups:

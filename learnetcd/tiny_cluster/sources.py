@@ -69,6 +69,12 @@ def read_sources(
     return Sources({name: str(file) for name, file in files.items()}, texts, raft, member)
 
 
+def file_name(path: str) -> str:
+    """How to refer to a file. IPython names a cell by a number, or as `<ipython-input-1>`."""
+    stem = Path(path).stem
+    return "your cell" if stem.isdigit() or stem.startswith("<") else Path(path).name
+
+
 @lru_cache(maxsize=32)
 def _compile(text: str, path: str) -> CodeType:
     return compile(text, path, "exec", dont_inherit=True)

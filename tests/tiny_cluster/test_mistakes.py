@@ -25,10 +25,10 @@ def with_mistake_in_s1(tmp_path, statement):
         ("sys.exit(1)", "SystemExit: 1"),
         ("return self.start_election()", "RecursionError"),
         ("while self.log.term_at(0) == 0: pass", "this loop never ends"),
-        ("while True: pass", "this l"),  # "loop" or "line", by Python's version
+        ("while True: pass", "this line blocks"),
         ("time.sleep(1000)", "this line blocks"),
         ("answer = input()", "this line blocks"),
-        ("threading.Event().wait(30)", "this line blocks"),
+        ("threading.Event().wait(10)", "this line blocks"),
     ],
 )
 def test_a_mistake_stops_one_member_at_its_line(statement, problem, tmp_path):
@@ -43,6 +43,12 @@ def test_a_mistake_stops_one_member_at_its_line(statement, problem, tmp_path):
     run.back()
     act(run, "Restart S1")  # this replays the mistake
     assert not run.view().beat.after.marks
+
+
+def test_a_task_that_never_waits_stops_its_member(tmp_path):
+    edits = {"await trio.sleep(TICK_SECONDS)\n            await self.inbox.send(Tick())": "pass"}
+    run = open_run(copy_with(tmp_path, "member.py", edits))
+    assert "in run_timer: this loop never ends" in run.view().beat.why
 
 
 @pytest.mark.parametrize(

@@ -14,5 +14,5 @@ Modules, in reading order: `canvas`, `theme`, `drawing` (styled lines); `termina
 `type_ahead`, `tolerant_driver`, `terminal`, `shell_input` (Textual and the terminal); `guide`,
 `lesson_page` (lessons); `main`, `options`, `recovery`, `saved_score`, `preferences`, `narrate`
 (startup, shutdown and the text-only mode); `dump`, `export`, `screencast`, `measure`,
-`data_files_app`.
+`tiny`, `data_files_app`.
 """

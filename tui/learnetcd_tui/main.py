@@ -46,6 +46,11 @@ def run(args: argparse.Namespace) -> int:
     if not args.narrate and not has_screen():
         print(NO_TERMINAL, file=sys.stderr)
         return 2
+    if getattr(args, "tiny", None) is not None:
+        from learnetcd_tui.tiny import open_tiny  # lazy: it imports trio
+
+        tiny = open_tiny(args)
+        return show_run(tiny, light=args.light, animates=not args.no_animation) if tiny else 0
     resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files

@@ -38,6 +38,13 @@ def add_tui_options(parser: ArgumentParser) -> None:
     )
     add_show_secrets_option(parser)
     parser.add_argument(
+        "--tiny",
+        nargs="?",
+        const="",
+        metavar="FOLDER",
+        help="step through the code of the tiny edition, or of your copy of it",
+    )
+    parser.add_argument(
         "--live",
         action="store_true",
         help="step through real members that serve curl and etcdctl on real ports",
@@ -84,6 +91,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
     parser.set_defaults(search="learnetcd_lessons.terminal.menu:search")
     parser.set_defaults(exercise_picture="learnetcd_lessons.terminal.menu:exercise_picture")
+    parser.set_defaults(raft_lab="learnetcd_lessons.terminal.menu:raft_lab")
 
 
 def add_appearance_options(parser: ArgumentParser) -> None:
@@ -287,6 +295,8 @@ everything that you can do, and F1 for the keys.
   learnetcd tui --scene cut-leader           start with a scene
   learnetcd tui --members 5 --seed 3         five members and a different random seed
   learnetcd tui --profile etcd-3.5           with PreVote, as in etcd 3.5
+  learnetcd tui --tiny                       the tiny edition, with the lines that run
+  learnetcd tui --tiny mine                  your copy of it, as in the Raft lab
   learnetcd tui --narrate                    text only, for pipes and screen readers
   learnetcd tui run.recording                step through a recorded run
   learnetcd tui --recording /var/lib/etcd    step through a real member's log and keys

@@ -6,14 +6,14 @@ import gc
 from collections.abc import Iterator, MutableSequence
 from contextlib import ExitStack, contextmanager
 from random import Random
-from threading import Lock
+from threading import RLock
 from typing import Any
 
 from trio._core import _run as scheduler
 
 from learnetcd.client.simulation import seeded_random
 
-_lock = Lock()
+_lock = RLock()
 """The settings below belong to the whole process, so threads take turns to run their programs."""
 
 

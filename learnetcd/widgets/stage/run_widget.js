@@ -24,7 +24,7 @@ function isAbout({ verb, member, message }, target) {
 
 /** A button, with a field if the action asks a question. @param {Offer} offer @param {(command: Command) => void} send */
 function menuItem({ id, text, question, default: value }, send) {
-  const field = html("input", { value, ariaLabel: question, spellcheck: false });
+  const field = html("input", { value, ariaLabel: question, spellcheck: false, style: "width: 5em" });
   const act = () => send({ do: "act", target: id, words: field.value });
   if (!question) return button(text, act);
   field.onkeydown = (event) => event.key === "Enter" && !isShortcut(event) && act();

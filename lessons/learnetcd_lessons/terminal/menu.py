@@ -7,12 +7,14 @@ passes it the import paths of `lessons` and `search`.
 from __future__ import annotations
 
 from functools import partial
+from pathlib import Path
 
 from learnetcd.session.session import Session
-from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
+from learnetcd_lessons.checks.exercise import BreakIt, LabStage, MakeIt, Predict
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.unnumbered import PAGES, V2, UnnumberedPage
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
 from learnetcd_tui.guide import Guide, Lesson, SearchResult
@@ -54,6 +56,22 @@ def search(query: str) -> list[SearchResult]:
             section = Lesson(name, entry.title, text, partial(open_chapter, chapter, entry.name))
             results.append(SearchResult(f"{name} {entry.title}", text, lesson=section))
     return results
+
+
+def raft_lab() -> tuple[Path | None, bool]:
+    """The learner's copy of the tiny edition, if any, and whether its Raft has passed the lab."""
+    lessons_dir = folder.find_current()
+    if lessons_dir is None:
+        return None, False
+    ids = [
+        chapter.id_of(exercise)
+        for chapter in chapters()
+        for exercise in chapter.exercises
+        if isinstance(exercise, LabStage) and not (exercise.has_own_file or exercise.starts_servers)
+    ]
+    progress = Progress.read(lessons_dir)
+    is_finished = all(progress.for_exercise(id_).done for id_ in ids)
+    return folder.path_of(lessons_dir, ids[0]).parent, is_finished
 
 
 def exercise_picture(title: str) -> str:
