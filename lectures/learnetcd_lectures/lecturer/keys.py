@@ -16,7 +16,7 @@ from learnetcd_lectures.page_commands import Action
 from learnetcd_lectures.presentation import Presentation
 
 Shown = Literal["picture", "slide", "notes"]
-"""What the terminal shows. A question beside the picture counts as a slide."""
+"""What the terminal shows. A question below the picture counts as a slide."""
 
 Meaning = Action | Literal["counts", "tui", "stray"]
 

@@ -121,7 +121,7 @@ class LectureApp(Application):
 
     def page_widget(self) -> Widget | None:
         """A question or its answer."""
-        return self.view.side_page() or super().page_widget()
+        return self.view.question_page() or super().page_widget()
 
     def _show_effect_of_key(self, key: Key) -> None:
         """Open what a key in the lecture's file would open."""

@@ -1,4 +1,4 @@
-"""A page of a lecture's words: a slide, a question beside the picture, or the notes."""
+"""A page of a lecture's words: a slide, a question below the picture, or the notes."""
 
 from __future__ import annotations
 

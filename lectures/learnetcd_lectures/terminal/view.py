@@ -52,7 +52,7 @@ class LectureView:
         self.is_slide_aside = False
         """Whether the lecturer has set the slide aside, to see or change the cluster."""
         self._full_page = Page()
-        self._side_page = Page(classes="-brief")
+        self._question_page = Page(classes="-brief")
 
     @property
     def shows_notes(self) -> bool:
@@ -141,12 +141,12 @@ class LectureView:
         keys.append(NOTES if self._window.state == "connected" else PROJECTOR)
         return (*keys, HELP, BLANK, QR_CODE, QUIT)
 
-    def side_page(self) -> Page | None:
-        """The question or the answer that is beside or below the picture."""
+    def question_page(self) -> Page | None:
+        """The question or the answer that is below the picture."""
         if self.shown != "slide" or self.hides_picture:
             return None
-        self._side_page.show(self._slide())
-        return self._side_page
+        self._question_page.show(self._slide())
+        return self._question_page
 
     def full_page(self, height: int, *, light: bool, ascii_only: bool) -> Page | None:
         """The words that take the place of the picture."""

@@ -176,7 +176,7 @@ class MainScreen(Screen[None]):
             below = _place(parts.pane, parts.pane.wanted_width if fits else 0, below)
             spare -= parts.pane.wanted_width if fits else 0
         if parts.page is not None:
-            fits = spare >= PAGE_WIDTHS.start
+            fits = spare >= PAGE_WIDTHS.start and not parts.page.has_class("-brief")
             below = _place(parts.page, min(spare, PAGE_WIDTHS[-1]) if fits else 0, below)
 
         has_text_below = below is not None and below is not parts.console
