@@ -37,9 +37,9 @@ def start_presentation(name: str, record: ClassRecord | None = None) -> Presenta
 
 
 def lecture_app(lecture: Presentation, address: str = "", **options: bool) -> LectureApp:
-    """The lecture's terminal, without animations."""
+    """The lecture's terminal, by default without animations."""
     window = ProjectorWindow("http://127.0.0.1:1/stage#secret", lecture.room.projectors)
-    return LectureApp(Presenter(lecture, address), window, animates=False, **options)
+    return LectureApp(Presenter(lecture, address), window, **{"animates": False} | options)
 
 
 def terminal_after(lecture: Presentation, *keys: str, size: tuple[int, int] = (80, 24)) -> str:

@@ -8,12 +8,11 @@ import pytest
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lectures.catalogue import lecture_names
-from learnetcd_lectures.presenter import Presenter
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.timing import duration_s
-from tests.lectures.helpers import start_presentation
+from tests.lectures.helpers import lecture_app, start_presentation
 from tests.shipped import drawn_runs
 from tests.tiers import IS_LONG
 from tests.tui.terminal_user import use
@@ -91,11 +90,11 @@ def test_every_page_of_a_chapter_and_every_answer_plays_to_its_end(number: int):
     use(app, read, LARGE)
 
 
-@pytest.mark.parametrize("name", [*LECTURES, *map(str, CHAPTERS)])
+@pytest.mark.parametrize("name", LECTURES)
 def test_a_lecture_plays_to_its_end(name: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     presentation = start_presentation(name)
-    app = Presenter(presentation, animates=name in lecture_names())
+    app = lecture_app(presentation, animates=True)
 
     async def present(_: object) -> None:
         for index in range(1, len(presentation.parts)):
@@ -103,4 +102,4 @@ def test_a_lecture_plays_to_its_end(name: str, monkeypatch: pytest.MonkeyPatch, 
             assert (presentation.position, presentation.is_on_script) == (index, True)
         assert presentation.record.is_over
 
-    use(app, present, LARGE if name in lecture_names() else SMALL)
+    use(app, present, LARGE)
