@@ -269,25 +269,26 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
     choose_ports(folder, 3)
     terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=("--live", "--data-dir", str(folder)))
     try:
-        terminal.wait_for("Real members")
-        wait_until(lambda: "h for example requests" in terminal.screen().replace("\n", ""))
+        terminal.wait_for("In another terminal")
         terminal.press("h")
-        screen = terminal.wait_for("curl")
+        screen = "\n".join(row[2:-2].rstrip() for row in terminal.wait_for("curl").splitlines())
         line = screen[screen.index("ETCDCTL_API=3") : screen.index("curl")].strip()
         client = subprocess.Popen(
             line, shell=True, stdout=subprocess.PIPE, env={**os.environ, "ETCDCTL_API": "2"}
         )
-        terminal.wait_for("put msg=hello → S1")
-        terminal.press(".")
-        terminal.wait_for("S1 … pending")
+        terminal.wait_for("A client is waiting")
+        terminal.press("Escape")
+        terminal.wait_for("? why  P put")
+        terminal.press("Tab", ".")
+        terminal.wait_for("waiting…")
         assert client.poll() is None
         for _ in range(60):
-            if "✓ done" in (screen := terminal.screen()):
+            if "✓ OK" in (screen := terminal.screen()):
                 break
             terminal.press(".")
             wait_until(lambda screen=screen: terminal.screen() != screen)
         assert client.communicate(timeout=TIMEOUT_S)[0] == b"OK\n"
-        terminal.wait_for("✓ done")
+        terminal.wait_for("✓ OK")
     finally:
         terminal.kill()
 
