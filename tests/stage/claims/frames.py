@@ -182,7 +182,7 @@ def is_note_true(note, before, after):
         case "steps down":
             return old.role == "leader" != new.role
         case "votes":
-            return note.text.endswith(f" {new.term}")
+            return new.role == "follower" and old.term <= new.term
         case "times out" | "campaigns":
             return "candidate" in new.role
         case "✓ commits" | "✓":

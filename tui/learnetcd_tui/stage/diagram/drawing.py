@@ -25,6 +25,9 @@ from learnetcd_tui.stage.state import StageState
 PENDING = "↓ sent, not yet delivered"
 TIMER_LEGEND = "↑ the first timer to run out starts an election"
 
+MAX_EARLIER_ROWS = 12
+"""More would crowd the current beat, even where they fit."""
+
 RESERVED_ROWS = 2
 """The history leaves this much room for pending messages, so that it seldom has to move."""
 
@@ -56,7 +59,7 @@ def draw_rows(state: StageState, lanes: Lanes, height: int) -> list[Line]:
     pending = _draw_pending(state, lanes, max(RESERVED_ROWS, height - max(2, height // 3)))
     room = max(0, height - max(len(pending), RESERVED_ROWS))
     current = history.current[max(0, len(history.current) - room) :]
-    earlier = history.earlier(room - len(current))
+    earlier = history.earlier(min(MAX_EARLIER_ROWS, room - len(current)))
     lines = [_draw_row(row, lanes, Emphasis(age)) for row, age in earlier]
     lines += (_draw_current_row(row, state, lanes) for row in current)
     lines += pending

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from learnetcd.stage import Frame, Member, Tile
 from learnetcd.stage.labels import abbreviate
@@ -14,7 +15,8 @@ def note_rows(before: Frame, after: Frame) -> Iterator[tuple[Note, ...]]:
     old_members = {member.id: member for member in before.members}
     pairs = [(old_members.get(new.id, Member(new.id, new.name)), new) for new in after.members]
     mentioned: set[str] = set()
-    for describe in KINDS:
+    vote_note = partial(_vote_note, after)
+    for describe in (_process_note, _role_note, vote_note, _discard_note, _log_note, _commit_note):
         row = []
         for note in filter(None, (describe(old, new) for old, new in pairs if old != new)):
             row.append(note._replace(is_first=note.element not in mentioned))
@@ -60,11 +62,12 @@ def _role_note(old: Member, new: Member) -> Note | None:
     return None
 
 
-def _vote_note(old: Member, new: Member) -> Note | None:
+def _vote_note(frame: Frame, old: Member, new: Member) -> Note | None:
     is_new = (old.term, old.voted_for) != (new.term, new.voted_for)
     if not (old.up and new.up and is_new) or new.voted_for in (0, new.id):
         return None
-    return Note(new.id, f"votes in term {new.term}", "votes", "vote", f"member-{new.id}")
+    candidate = frame.name(new.voted_for)
+    return Note(new.id, f"votes for {candidate}", "votes", "vote", f"member-{new.id}")
 
 
 def _discard_note(old: Member, new: Member) -> Note | None:
@@ -109,6 +112,3 @@ def _commit_note(old: Member, new: Member) -> Note | None:
         return None
     verb = "✓ commits" if new.role == "leader" else "✓"
     return _entry_note(new, verb, tiles, "committed")
-
-
-KINDS = (_process_note, _role_note, _vote_note, _discard_note, _log_note, _commit_note)
