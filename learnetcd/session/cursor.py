@@ -133,7 +133,7 @@ class Cursor:
         else:
             self.listener.decide(timeline, decision)
         if timeline.branch != branch:
-            verb = verb or decision.text().split(" ")[0]
+            verb = verb or decision.text().removeprefix("v3 ").split(" ")[0]
             name = f"{verb} at {step}"
             self.history.rename(timeline.branch, self.unique_branch_name(name))
         if timeline.step == timeline.length:

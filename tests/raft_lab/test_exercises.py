@@ -96,13 +96,14 @@ def test_the_film_steps_and_rewinds_in_the_terminal(mine):
         assert film.beats[1].caption in words()
         await user.type("end")
         assert user.screen.count("★ leader") == 2
-        assert "can_vote = " in user.screen
         assert "Reread Figure 2" in words()
+        await user.type("up")
+        assert "can_vote = " in user.screen
         await user.type("left")
         assert film.beats[-2].caption in words()
         assert "violated" not in words()
         await user.type("escape", "?")
-        assert "step(term 1, RequestVoteReply" in words()
+        assert "RequestVoteReply(granted=True)) sent" in user.screen
 
     use(RunApplication(run.Film(film.title, film.beats), animates=False), scenario, (80, 24))
 

@@ -170,6 +170,18 @@ def test_an_action_after_a_rewind_announces_the_new_branch():
     use(new_app(), scenario)
 
 
+def test_closing_a_members_tab_lets_the_keys_act_on_the_leader_again():
+    assert "S2 crashes" in screen_after(new_app(), *ELECTION, "d", "1", "right", "escape", "K")
+
+
+def test_saving_says_what_the_recording_leaves_out(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    app = new_app()
+    screen_after(app, "right", "right", "left", "K", "right", "left", "w", "enter")
+    step = app.controller.session.view().step
+    assert f"only this branch. It opens at its end; `--step {step}`" in app.controller.notice
+
+
 def test_a_new_cluster_forgets_the_selected_member():
     screen = screen_after(new_app(), "3", "0", "3", "enter", "right", "right", "right", "C")
     assert "Enter to isolate S2" in screen

@@ -75,7 +75,7 @@ def test_on_a_short_screen_the_pane_leaves_the_cards_and_the_caption():
     screen = screen_after(new_app(), *WRITE, "?", size=SMALL)
     for text in ("★ leader", "Inside S2", "so S2 commits it"):
         assert text in screen
-    assert " log " not in screen
+    assert " log ─" not in screen
 
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
@@ -107,6 +107,8 @@ def test_a_lesson_shares_the_screen_and_turns_pages():
         assert "Second page." not in user.screen
         await user.type("pagedown")
         assert "Second page." in user.screen
+        await user.type("0", "7", "enter")
+        assert "Second page." not in user.screen
 
     guide = Guide([Page("One", "First page."), Page("Two", "Second page.")])
     use(scene_app("first-leader", guide=guide), scenario, LARGE)

@@ -39,7 +39,7 @@ ANSWER = Key(
     action="answer",
     group="open",
     help="answer this page's question",
-    prompt="your answer: A",
+    prompt="type the letter of your answer",
 )
 GUIDE_KEYS = {
     name: key for key in (NEXT_PAGE, PREVIOUS_PAGE, ANSWER) for name in key.keys.split(",")

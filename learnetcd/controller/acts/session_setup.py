@@ -81,8 +81,21 @@ def save(controller: Controller, text: str) -> None:
         raise UserError(f"Cannot write {path}: {error.strerror}.") from error
     controller.overwritable_files.add(path)
     controller.notice = f"Saved: {path}"
-    if warning := controller.session.full().sharing_warning():
-        controller.notice += f". {warning}"
+    if remarks := _save_remarks(controller.session.full()):
+        controller.notice += ". " + " ".join(remarks)
+
+
+def _save_remarks(session: Session) -> list[str]:
+    """What the user may not expect of a recording."""
+    view = session.view()
+    remarks = []
+    if len(session.branches()) > 1:
+        remarks.append("It has only this branch.")
+    if view.step < view.length:
+        remarks.append(f"It opens at its end; `--step {view.step}` opens it here.")
+    if warning := session.sharing_warning():
+        remarks.append(warning)
+    return remarks
 
 
 def load(controller: Controller, text: str) -> None:

@@ -39,7 +39,7 @@ def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Capt
                 template = "{who} {who:ignore} {candidate}, because there is already a leader."
             return say(template, reasons.VOTE_IGNORED, who=who, candidate=CaptionSubject(candidate))
         case elections.VoteCounted():
-            return _vote_counted(event, who, span.after)
+            return _vote_counted(event, who, span)
         case elections.ElectionLost():
             return _defeat(who, span)
         case elections.BecameLeader():
@@ -162,15 +162,20 @@ def _rejection_template(event: elections.VoteRefused) -> str:
     return "{who} {who:reject} {whom}."  # by a student's rule
 
 
-def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, world: World) -> Caption:
+def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span) -> Caption:
+    world = span.after
+    events = (
+        other for step in span.steps for member, other in step.events if member in who.members
+    )
+    votes = sum(isinstance(other, elections.VoteCounted) for other in events)
+    arrival = "A {kind} reaches {who}" if votes == 1 else "More {kind}s reach {who}"
     if is_joint(world, who.members[0]):
         reason = joint("vote-counted", world, who.members[0])
-        return say("A vote reaches {who}, but " + BOTH_MAJORITIES, reason, who=who)
-    template = "A vote reaches {who}, but a majority takes {needed}."
+        return say(f"{arrival}, but {BOTH_MAJORITIES}", reason, who=who, kind="vote")
+    template = arrival + ", but a majority takes {needed}."
     if world_queries.role_name(world, who.members[0]) == "pre-candidate":
-        template = "A pre-vote reaches {who}, but a majority takes {needed}."
-        return say(template, reasons.PRE_VOTE, who=who, needed=event.needed)
-    return say(template, reasons.MAJORITY, who=who, needed=event.needed)
+        return say(template, reasons.PRE_VOTE, who=who, kind="pre-vote", needed=event.needed)
+    return say(template, reasons.MAJORITY, who=who, kind="vote", needed=event.needed)
 
 
 def _defeat(who: CaptionSubject, span: Span) -> Caption:

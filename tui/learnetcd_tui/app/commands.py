@@ -151,9 +151,10 @@ class Commands:
         controller = self.controller
         has_notice = bool(controller.notice)
         controller.notice = ""
-        if self.player.selected or not (controller.follows_leader or app.tab):
+        had_selection = self.player.selected or not (controller.follows_leader or app.tab)
+        controller.follows_leader = True
+        if had_selection:
             self.player.selected = None
-            controller.follows_leader = True
             app.forget_explanation()
         elif app.tab:
             app.close_pane()
@@ -289,6 +290,8 @@ class Commands:
 
     def perform(self, action: str, text: str = "") -> None:
         """Perform an action of the controller."""
+        if action in ("scene", "new_cluster"):
+            self._leave_run()
         self.controller.do(action, text)
         self.redraw()
 
@@ -322,13 +325,14 @@ class Commands:
     def open_new_cluster(self, *, tour: bool) -> None:
         """Leave any lesson or scene for three new members."""
         self._leave_run()
-        self.app.guide = None
         self.player.hints.is_touring = tour
         if tour or self.controller.session.view().scene:
             self._switch_run(Session(new_cluster()))
         self.redraw()
 
     def _leave_run(self) -> None:
+        """End the tour and any lesson, whose text would be false for another run."""
+        self.app.guide = None
         self.player.hints.is_touring = False
         self.player.is_playing = False
 

@@ -32,7 +32,12 @@ TABS = (
     ("disk", "d", "show the disk: WAL records, bytes and files", "wal record fsync sync durable"),
     ("events", "", "show the events so far", "history story narration trace timeline"),
     ("next", "", "show what can happen next", "choice"),
-    ("members", "", "show the members' votes, timers and indexes", "timer clock term role"),
+    (
+        "members",
+        "",
+        "show the members' votes, timers and indexes",
+        "timer clock term role match next index",
+    ),
     ("messages", "", "show the messages in flight", "network flight"),
     ("clients", "", "show the clients", "request response"),
     ("http", "h", "show a client's HTTP request and response", "curl grpc"),

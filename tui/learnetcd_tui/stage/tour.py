@@ -39,6 +39,8 @@ def next_tour_hint(frame: Frame) -> str:
         step = " 2/4" if is_first_leader or not has_written else ""
         return f"Tour{step}: press → to follow the request until the client has its response."
     if _is_replicating_no_op(frame, leaders[0]):
+        if has_written and not down:
+            return "Tour 4/4: press → until every member has caught up."
         step = "3/4" if has_written else "1/4"
         return f"Tour {step}: a new leader first commits an empty entry, a no-op. Press →."
     if not has_written:
