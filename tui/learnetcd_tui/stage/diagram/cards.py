@@ -75,14 +75,13 @@ def _draw_client(grid: Grid, box: Box, name: str, client: Client | None) -> None
         grid.put(box.x + box.width // 2, box.bottom, "╷", "rule")
         return
     target = Target("client", index=client.id)
-    rows = (
-        (name, "strong"),
-        (abbreviate(client.request), ""),
-        (client.status, CLIENT_STYLES.get(client.state, "dim")),
-    )
+    grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
+    rows = [(name, "strong"), (abbreviate(client.request), "")]
+    first, *others = wrap(client.status, box.width)
+    for text in filter(None, (first, " ".join(others))):
+        rows.append((text, CLIENT_STYLES.get(client.state, "dim")))
     for y, (text, style) in enumerate(rows):
         grid.put(box.x, y, center_text(text, box.width), style, target)
-    grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
 
 
 def _draw_member(

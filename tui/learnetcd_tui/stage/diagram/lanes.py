@@ -14,6 +14,7 @@ FULL_PITCH = 22
 """From this distance between lifelines on, a card has room for everything."""
 
 CLIENT_WIDTHS = range(8, 19)
+USEFUL_CLIENT_WIDTH = len("put key=value")
 
 WALL = "╏"
 LIFELINES = {"leader": "┃", "crashed": " ", "paused": "╎", "removed": " ", "not started": " "}
@@ -31,6 +32,8 @@ class Lanes:
     def client_width(self) -> int:
         """The columns of each client's card."""
         spare = (self.width - FULL_PITCH * len(self.members)) // len(self.clients)
+        if spare >= len(self.members):  # narrower cards still have room for a role and a term
+            spare = max(spare, USEFUL_CLIENT_WIDTH)
         return max(CLIENT_WIDTHS.start, min(spare, CLIENT_WIDTHS[-1]))
 
     @property
