@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from learnetcd import stage
 from learnetcd.stage.animation.journeys import client_message
+from learnetcd.stage.frames.members import with_outdated_leaders
 from learnetcd.tiny_cluster.client import Request
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.state import State
@@ -38,6 +39,7 @@ def draw(animation: Animation, world: World) -> stage.Frame:
     ]
     return replace(
         frame,
+        members=with_outdated_leaders(frame.members),
         links=tuple(links),
         groups=_groups(world),
         violation=world.safety.violation,
@@ -130,7 +132,7 @@ def _meter(state: State) -> stage.Meter:
     yes = (owner, *others)
     size = len(NAMES)
     if state.role == "candidate":
-        text = f"{len(yes)} of {size} votes: needs {QUORUM}"
+        text = f"{len(yes)} of {size} votes: needs {QUORUM - len(yes)} more"
         return stage.Meter("votes", owner, size, QUORUM, yes, no=(), reached=False, text=text)
     index = state.log.snapshot.index + len(state.log.entries)
     is_committed = state.commit_index >= index

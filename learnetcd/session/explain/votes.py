@@ -153,7 +153,7 @@ def explain_not_leader(world: World, member: int) -> Explanation:
     needed = votes_needed(raft)
     lines = [_describe_voter_response(world, raft, role, voter) for voter in _voters(raft)]
     return Explanation(
-        f"{name} is not the leader yet: it has {votes}, and needs {needed}.",
+        f"{name} is not the leader yet: it has {votes}, and a majority is {needed}.",
         tuple(sorted(lines, key=_obstacles_first)),
         needs=tuple(voter for voter in _voters(raft) if not role.votes.get(voter)),
     )

@@ -61,7 +61,8 @@ function draw(moment, meter, top, room) {
       look === "no" && line({ x: 6 - pitch / 2, y: size / 2 - 4 }, { x: pitch / 2 - 6, y: 4 - size / 2 }),
     ]);
   const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
-  const words = counted.wordings.find((one) => one.length * 8 <= width) ?? counted.wordings.at(-1) ?? "";
+  const words =
+    counted.wordings.find((one) => one.length * 8 <= width) ?? counted.wordings.at(-1) ?? counted.text;
   const mark = start + meter.needed * pitch + 5;
   const look = `meter ${meter.owner ? meter.kind : "unused"}${counted.reached ? " reached" : ""}`;
   const element = `meter-${meter.kind}-${meter.owner}`;

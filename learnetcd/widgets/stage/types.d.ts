@@ -11,6 +11,7 @@ interface Tile {
 }
 
 interface Meter {
+  text: string;
   kind: "votes" | "commit" | "read";
   owner: number;
   slots: number;

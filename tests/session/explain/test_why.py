@@ -233,7 +233,7 @@ def test_why_a_candidate_does_not_lead_yet():
     session = Session.open("split")
     session.forward(StepSize.CHANGE)
     found = session.why_not(Subject.role(1))
-    assert found.title == "S1 is not the leader yet: it has 1 vote in term 1, and needs 2."
+    assert found.title == "S1 is not the leader yet: it has 1 vote in term 1, and a majority is 2."
     assert sentences(found) == [
         "  S2 has not responded yet",
         "  S3 has not responded yet",
