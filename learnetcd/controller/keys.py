@@ -137,8 +137,6 @@ KEYS = (
 # fmt: on
 
 SAVE_PROMPT = "save this run? Type a name. Enter alone discards it, Esc cancels"
-SAVE_PROMPT_KEY = Key("q", "q", "leave", "open", "leave", prompt=SAVE_PROMPT)
-"""The prompt that `q` shows when the run is unsaved. It isn't part of the table."""
 
 KEYS_BY_NAME = {name: key for key in KEYS for name in key.keys.split(",")}
 """The keys, indexed by their Textual names."""

@@ -84,10 +84,8 @@ class ViewState:
     branches: tuple[BranchView, ...] = ()
     explanation: Explanation | None = None
     source: Source | None = None
-    card: PredictionCard | None = None
     watched: str = ""
     """The watched expression and its current value."""
-    cluster_mode: ClusterMode = ClusterMode.SIMULATED
     member: int = 1
     """The selected member, which is the target of all member actions."""
     selected: Target | None = None

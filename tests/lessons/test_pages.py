@@ -14,8 +14,9 @@ from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
 from learnetcd_tui.app import Application
+from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.guide import Guide, Page
-from learnetcd_tui.lesson_page import build_parser, code_lines, to_markdown
+from learnetcd_tui.lesson_page import build_parser, to_markdown
 from tests.tui.terminal_user import screen_after, use
 
 VOTES = chapter_by_number(3)

@@ -1,6 +1,7 @@
 """The pane of tabs by itself, wired to a controller as the application does it."""
 
-from learnetcd_tui.tabs import DetailsPane, Subject, catalog
+from learnetcd_tui.tabs import Subject, catalog
+from learnetcd_tui.tabs.pane import DetailsPane
 from learnetcd_tui.terminal_app import TerminalApp
 
 

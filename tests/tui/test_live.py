@@ -100,7 +100,7 @@ def test_a_proxy_can_be_selected_and_explained_like_a_member(folder):
             assert "/v2/keys/msg is waiting" in user.screen
             assert curl.is_pending
             await user.type("v", "I")
-            assert "Branches" in user.screen
+            assert "This run" in user.screen
             assert "Proxy" not in user.screen, "its past has no proxy"
             await user.type("v")
             assert "Proxy" in user.screen

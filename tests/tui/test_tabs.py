@@ -142,10 +142,9 @@ def test_the_other_sections_describe_the_run():
         "http": "etcdctl --endpoints http://S1:2379 put y 2",
         "safety": "have always held ✓ election safety",
         "tasks": "A simulated member has no tasks",
-        "watched": "S1.term = 1",
-        "branches": "main (current)",
         "run": "profile paper seed 1",
     }
+    assert "watched S1.term = 1" in text_of("run", controller)
     for name, words in expected.items():
         assert words in text_of(name, controller), name
     controller.select(Target("client", index=1))
@@ -264,7 +263,7 @@ def test_the_mouse_opens_tabs_and_selects_a_row_before_it_activates_it():
         await user.click("Members")
         assert "match 1, next 2" in user.screen
         await user.click("More")
-        assert "Branches" in user.screen
+        assert "This run" in user.screen
 
     use(app, scenario, NARROW_PANE)
 

@@ -1,10 +1,8 @@
-"""The canvas: a pane's lines, made of text spans that each have a style and a click target.
+"""The canvas: lines made of text spans that each have a style and a click target, and wrapping.
 
     Line().add(" S1 ", "leader", Target("member", member=1)).pad_to(12).add("term 2")
 
-A pane is a function from a picture and a size to a list of lines. Tests can read the lines as text,
-and the widget (`pane`) compares them with those already displayed and redraws only the ones that
-changed.
+Pictures and pages are functions that return lines, which tests and `--narrate` can read as text.
 
 Left out: combining and double-width characters in our own text. User-supplied values may contain
 them, so `width_of` gets their width from the terminal library.
@@ -12,13 +10,23 @@ them, so `width_of` gets their width from the terminal library.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import zip_longest
 
 from rich.cells import cell_len, chop_cells, set_cell_size
 
 from learnetcd.controller.target import Target as Target
 from learnetcd.figures.symbols import format_ms as format_ms
 from learnetcd.text import printable
+from learnetcd.transcript_format import COMMAND
+
+COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
+"""Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""
+
+CODE_WORD = re.compile(r"(?:[^\s,]|,\d)*,?\s*")
+"""The same for code and output, which may also break after a comma, since JSON has no spaces."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,6 +135,67 @@ def wrap(text: str, width: int) -> list[str]:
         else:
             lines += split_to_width(word, width)
     return lines
+
+
+def prose(text: str, width: int, style: str = "", target: Target | None = None) -> list[Line]:
+    """Wrap text."""
+    return [Line(row, style, target) for row in wrap(text, width)]
+
+
+def item(
+    label: str,
+    text: str,
+    width: int,
+    style: str = "",
+    target: Target | None = None,
+    *,
+    label_style: str = "",
+) -> list[Line]:
+    """Wrap text to the right of a label, such as a bullet or a name."""
+    margin = label
+    lines = []
+    for row in wrap(text, max(10, width - width_of(label))) or [""]:
+        lines.append(Line(margin, label_style or style, target).add(row, style, target))
+        margin = " " * width_of(label)
+    return lines
+
+
+def side_by_side(left: Iterable[Line], right: Iterable[Line], column: int) -> list[Line]:
+    """Join two blocks of lines, of which the second starts at a column."""
+    pairs = zip_longest(left, right, fillvalue=Line())
+    return [Line().append(first).pad_to(column).append(second) for first, second in pairs]
+
+
+def code_lines(row: str, room: int) -> list[str]:
+    """Wrap a line of code or terminal output with a hanging indent, and never within a word.
+
+    Commands are continued with a backslash, so that they can still be copied.
+    """
+    code = row.lstrip()
+    if COMMAND.match(row):
+        word_pattern = COMMAND_WORD
+        continuation = " \\"
+    else:
+        word_pattern = CODE_WORD
+        continuation = ""
+    words = word_pattern.findall(code) or [""]
+    longest = max(width_of(word.rstrip()) for word in words)
+    # Keep the indentation, as far as it leaves room for the longest word.
+    margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
+    lines = [margin]
+    for word in words:
+        has_words = bool(lines[-1].strip(" $"))  # more than the margin and the prompt
+        if has_words and width_of(lines[-1] + word.rstrip() + continuation) > room:
+            lines[-1] = lines[-1].rstrip() + continuation
+            lines.append(f"{margin}  ")
+        lines[-1] += word
+    return [line.rstrip() for line in lines]
+
+
+def preformatted(text: str, width: int, style: str = "") -> list[Line]:
+    """Keep a text's own layout, and wrap only the rows that are too long."""
+    rows = (row for line in text.split("\n") for row in code_lines(printable(line), width))
+    return [Line(part, style) for row in rows for part in split_to_width(row, width)]
 
 
 def paragraph(text: str, width: int, style: str = "", target: Target | None = None) -> list[Line]:

@@ -20,7 +20,7 @@ from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
 from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.app.stage_app import StageApp
-from learnetcd_tui.canvas import Line, split_to_width, width_of, wrap
+from learnetcd_tui.canvas import preformatted
 from learnetcd_tui.dialogs import show_help
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
 from learnetcd_tui.recovery import EXIT_CODES, INTERNAL_ERROR_EXIT_CODE
@@ -95,11 +95,9 @@ class WrappedText(TextBody, can_focus=False):
     def on_resize(self) -> None:
         """Wrap the text. Lines that are not indented are headings."""
         width = max(20, (self.size.width or self.app.size.width) - 2)
-        rows = [
-            Line(row, "" if text.startswith(" ") else "strong")
-            for text in map(printable, self._lines)
-            for row in _wrap_indented(text, width)
-        ]
+        rows = []
+        for text in self._lines:
+            rows += preformatted(text, width, "" if text.startswith(" ") else "strong")
         self.set_lines(rows, light=not self.app.current_theme.dark)
 
 
@@ -181,16 +179,6 @@ class DataFilesApplication(StageApp[DataFilesPlayer]):
             self.ask(f"Go to {player.browser.picture.unit}:", player.go_to)
         else:
             player.press(name)
-
-
-def _wrap_indented(text: str, width: int) -> list[str]:
-    """Wrap a long line at its spaces, and keep its indentation."""
-    if width_of(text) <= width:
-        return [text]
-    indent = " " * min(len(text) - len(text.lstrip()), width // 2)
-    if len(text) > 20 * width:
-        return [indent + part for part in split_to_width(text.lstrip(), width - len(indent))]
-    return [indent + part for part in wrap(text, width - len(indent))]
 
 
 def narrate_data_files(player: DataFilesPlayer, lines: Iterable[str]) -> None:

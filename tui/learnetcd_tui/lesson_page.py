@@ -15,19 +15,13 @@ from textual.widgets import Markdown, Static
 from textual.widgets.markdown import MarkdownFence
 
 from learnetcd.text import printable, printable_lines
-from learnetcd.transcript_format import COMMAND
+from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.guide import Guide, Page
 
 MAX_LAYOUT_S = 3
 
 OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
 """Matches the start of an answer option."""
-
-COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
-"""Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""
-
-CODE_WORD = re.compile(r"[^\s,]*,?\s*")
-"""The same for code and output, which may also break after a comma, since JSON has no spaces."""
 
 
 class LessonPage(Vertical):
@@ -153,29 +147,3 @@ def build_parser() -> MarkdownIt:
 def to_markdown(page: Page) -> str:
     """The page's text, in which each answer option is an item of a list."""
     return OPTION.sub(r"- **\1** ", printable_lines(page.text.expandtabs()))
-
-
-def code_lines(row: str, room: int) -> list[str]:
-    """Wrap a line of code or terminal output with a hanging indent.
-
-    Commands are continued with a backslash, so that they can still be copied.
-    """
-    code = row.lstrip()
-    if COMMAND.match(row):
-        word_pattern = COMMAND_WORD
-        continuation = " \\"
-    else:
-        word_pattern = CODE_WORD
-        continuation = ""
-    words = word_pattern.findall(code) or [""]
-    longest = max(len(word.rstrip()) for word in words)
-    # Keep the indentation, as far as it leaves room for the longest word.
-    margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
-    lines = [margin]
-    for word in words:
-        has_words = bool(lines[-1].strip(" $"))  # more than the margin and the prompt
-        if has_words and len(lines[-1] + word.rstrip() + continuation) > room:
-            lines[-1] = lines[-1].rstrip() + continuation
-            lines.append(f"{margin}  ")
-        lines[-1] += word
-    return [line.rstrip() for line in lines]

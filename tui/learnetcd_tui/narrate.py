@@ -24,15 +24,12 @@ from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label
 from learnetcd.controller.lists import LISTS
 from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
-from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.figures.symbols import proxy_text, with_citation
 from learnetcd.session.views import ClusterView
 from learnetcd.text import printable
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 QUIT_COMMANDS = ("q", "quit")
-PAGES = {"k": "store", "d": "disk", "b": "wire", "h": "http", "i": "tasks"}
-"""The page of the tabs that each key prints."""
 PAGE_WIDTH = 120
 PADDING = re.compile(" {3,}")
 RUN_MS = 1000
@@ -94,10 +91,8 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
                 emit(str(row))
             return
         controller.do(selection_list.action, args)
-    elif key.action == "safety":
-        print_invariants(controller, emit)
-    elif key.action == "show":
-        print_page(controller, PAGES[key.label], emit)
+    elif key.action in ("show", "safety"):
+        print_page(controller, key, emit)
     elif key.action == "run":
         controller.session.advance(RUN_MS)
     elif key.action in ACTIONS:
@@ -166,25 +161,14 @@ def print_keys(emit: Callable[[str], None]) -> None:
                 emit(f"  {key.label}: {key.help}{prompt}")
 
 
-def print_page(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
-    """Print a page of the TUI's tabs, without its alignment and rules."""
+def print_page(controller: Controller, key: Key, emit: Callable[[str], None]) -> None:
+    """Print a key's page of the TUI's tabs, without its alignment and rules."""
     from learnetcd_tui.tabs import Subject, catalog  # a slow import that is rarely needed
 
+    name = next(name for name, section in catalog.SECTIONS.items() if section.key == key.label)
     stage = controller.stage
     subject = Subject(stage, stage.view(), controller.member, controller)
     page = catalog.draw(name, subject, PAGE_WIDTH)
     for text in (printable(page.heading), *(line.text for line in page.lines)):
         if words := PADDING.sub("  ", text).strip("─ "):
             emit(words)
-
-
-def print_invariants(controller: Controller, emit: Callable[[str], None]) -> None:
-    """Print whether each invariant holds, with the details of any violation."""
-    invariants = controller.session.invariants()
-    if not invariants:
-        emit(unchecked_reason(controller.view_state().view))
-    for invariant in invariants:
-        if invariant.violation:
-            emit(f"VIOLATED {invariant.title}: {invariant.violation}")
-        else:
-            emit(f"holds: {invariant.title}")

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 
+from textual import events
 from textual.binding import Binding
-from textual.suggester import Suggester
 from textual.widgets import Input
+
+from learnetcd.text import printable
 
 
 class ShellInput(Input):
@@ -28,14 +30,20 @@ class ShellInput(Input):
         Binding("alt+d,ctrl+delete", "delete_next_word", show=False),
     ]
 
-    def __init__(self, *, suggester: Suggester | None = None, classes: str | None = None) -> None:
-        super().__init__(suggester=suggester, classes=classes, compact=True, select_on_focus=False)
+    def __init__(self, *, placeholder: str = "", classes: str | None = None) -> None:
+        super().__init__(
+            placeholder=placeholder, classes=classes, compact=True, select_on_focus=False
+        )
         self.cursor_blink = False
 
     def set_text(self, text: str) -> None:
         """Replace the line, and put the cursor at its end."""
         self.value = text
         self.cursor_position = len(text)
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Join the lines, of which `Input` would insert only the first."""
+        event.text = printable(re.sub(r"[\r\n\t]+", " ", event.text.strip("\r\n")))
 
     def action_previous_word(self) -> None:
         """Move to the start of the word."""

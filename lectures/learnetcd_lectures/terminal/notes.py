@@ -32,8 +32,7 @@ from learnetcd_lectures.parts import (
     latest_question,
 )
 from learnetcd_lectures.rehearsal import RehearsedLecture
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.tabs.page import item, prose
+from learnetcd_tui.canvas import Line, item, prose
 
 LABEL_WIDTH = 7
 OPTION_INDENT = 10

@@ -15,8 +15,7 @@ from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_lectures.terminal.notes import address_lines, note_lines
 from learnetcd_lectures.terminal.page import Page
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.tabs.page import prose
+from learnetcd_tui.canvas import Line, prose
 from learnetcd_tui.terminal import is_ascii_only
 from learnetcd_tui.terminal_app import TerminalApp
 

@@ -14,8 +14,7 @@ from string import ascii_uppercase
 
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lectures.qr_code import qr_code
-from learnetcd_tui.canvas import Line, split_to_width
-from learnetcd_tui.tabs.page import item, prose
+from learnetcd_tui.canvas import Line, item, prose, split_to_width
 
 MAX_BAR_WIDTH = 12
 SHARE_WIDTH = 24

@@ -15,11 +15,10 @@ from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
 from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
-from learnetcd_tui.canvas import Line
+from learnetcd_tui.canvas import Line, prose
 from learnetcd_tui.stage.diagram.history import History
 from learnetcd_tui.stage.keys import BACK, NEXT, QUIT
 from learnetcd_tui.stage.state import KeyHint, StageState
-from learnetcd_tui.tabs.page import prose
 
 BLANK = KeyHint("b", "b", "blank")
 QR_CODE = KeyHint("Q", "Q", "QR code")

@@ -39,7 +39,7 @@ COMMON_KEYS = (
 
 
 class Commands:
-    """The keys of a session. This is also the `Host` of the dialogs."""
+    """The keys of a session, and what the dialogs ask of the application."""
 
     def __init__(
         self, app: Application, lessons: Callable[[], Sequence[Lesson]], search: CourseSearch

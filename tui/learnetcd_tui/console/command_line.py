@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from os.path import commonprefix
 
 from textual import events
 from textual.binding import Binding
@@ -22,7 +22,8 @@ class CommandLine(ShellInput):
     ]
 
     def __init__(self, controller: Controller) -> None:
-        super().__init__(suggester=WordSuggester(controller), classes="-terminal")
+        super().__init__(classes="-terminal")
+        self.suggester = WordSuggester(controller)
         self._controller = controller
         self._recalled = 0
         """How many lines back in the history the text is."""
@@ -44,7 +45,7 @@ class CommandLine(ShellInput):
             self.replace(line if line.endswith("/") else f"{line} ", 0, cursor)
             return []
         if lines:
-            self.replace(_shared_start(lines), 0, cursor)
+            self.replace(commonprefix(lines), 0, cursor)  # noqa: RUF071 (not paths)
         return [line.rpartition(" ")[2] for line in lines]
 
     def action_recall(self, by: int) -> None:
@@ -56,7 +57,7 @@ class CommandLine(ShellInput):
         self.set_text(printable(history[-self._recalled]) if self._recalled else self._draft)
 
     def on_paste(self, event: events.Paste) -> None:
-        """Leave it to the console, because `Input` keeps only the first line."""
+        """Leave it to the console, which runs each line."""
         event.prevent_default()
 
 
@@ -71,11 +72,5 @@ class WordSuggester(Suggester):
         """Return the start that all completions share."""
         if value.endswith(" "):
             return None
-        return printable(_shared_start(self._controller.prompt.complete(value))) or None
-
-
-def _shared_start(lines: Sequence[str]) -> str:
-    start = min(lines, key=len, default="")
-    while not all(line.startswith(start) for line in lines):
-        start = start[:-1]
-    return start
+        lines = self._controller.prompt.complete(value)
+        return printable(commonprefix(lines)) or None  # noqa: RUF071 (not paths)

@@ -10,7 +10,6 @@ Once the incident is solved, a *debrief* lists what helped and what did harm.
 from __future__ import annotations
 
 from dataclasses import replace
-from itertools import zip_longest
 from math import log10
 
 from textual.app import ComposeResult
@@ -19,7 +18,7 @@ from textual.widgets import Static
 
 from learnetcd.controller.on_call import OnCallView
 from learnetcd.playground.graph import ClientGraph
-from learnetcd_tui.canvas import Line, format_ms, wrap
+from learnetcd_tui.canvas import Line, format_ms, side_by_side, wrap
 from learnetcd_tui.drawing import to_text
 
 BARS = "▁▂▃▄▅▆▇"
@@ -124,10 +123,7 @@ def _draw_graph_beside_goals(view: OnCallView, width: int, graph_rows: int) -> l
     spare = width - max((line.width for line in goals), default=0) - 3
     graph_width = max(width // 3, min(spare, MAX_GRAPH_COLUMNS))
     graph = _draw_graph(view.graph, graph_width, graph_rows)
-    return [
-        Line(" ").append(left).pad_to(graph_width + 4).append(right)
-        for left, right in zip_longest(graph, goals, fillvalue=Line())
-    ]
+    return side_by_side((Line(" ").append(line) for line in graph), goals, graph_width + 4)
 
 
 def _paragraph(label: str, text: str, style: str, width: int) -> list[Line]:

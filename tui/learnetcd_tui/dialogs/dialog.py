@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import ClassVar, TypeVar
 
-from rich.text import Text
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.containers import Vertical
@@ -13,8 +11,6 @@ from textual.content import Content
 from textual.screen import ModalScreen
 
 from learnetcd.text import printable
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.drawing import to_text
 
 Result = TypeVar("Result")
 
@@ -60,10 +56,6 @@ class Dialog(ModalScreen[Result | None]):
     def show_hint(self, hint: str) -> None:
         """Say which keys work."""
         self.frame.border_subtitle = Content(printable(f"{hint}   Esc close".strip()))
-
-    def styled(self, lines: Iterable[Line]) -> Text:
-        """Give lines the colors of the theme."""
-        return to_text(lines, light=not self.app.current_theme.dark)
 
     def on_click(self, event: events.Click) -> None:
         """Close on a click outside the frame, or on the keys in its lower border."""

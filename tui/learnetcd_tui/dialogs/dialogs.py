@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from textual.app import App
 
@@ -20,30 +20,32 @@ from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.stage.pictures.log_table import table_grid
-from learnetcd_tui.canvas import paragraph
+from learnetcd_tui.canvas import preformatted, prose
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text
 from learnetcd_tui.dialogs.dialog import Dialog, Result
 from learnetcd_tui.dialogs.glossary import find_examples, glossary_rows
-from learnetcd_tui.dialogs.host import Host
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.dialogs.menu import Menu, MenuDialog
 from learnetcd_tui.dialogs.places import Place
-from learnetcd_tui.dialogs.table import Draft, TableDialog
-from learnetcd_tui.dialogs.text_dialog import TextDialog, wrap_lines
+from learnetcd_tui.dialogs.table import TableDialog
+from learnetcd_tui.dialogs.text_dialog import TextDialog
 from learnetcd_tui.guide import CourseSearch, Lesson
+
+if TYPE_CHECKING:
+    from learnetcd_tui.app.commands import Commands
 
 DEFINITION_WIDTH = 76
 
 
 class Dialogs:
-    """The dialogs of one application."""
+    """The dialogs of one application. Each has closed before `host` is asked to act."""
 
     def __init__(
         self,
         app: App[Any],
         controller: Controller,
-        host: Host,
+        host: Commands,
         lessons: Callable[[], Sequence[Lesson]],
         search: CourseSearch,
     ) -> None:
@@ -52,7 +54,7 @@ class Dialogs:
         self.host = host
         self.lessons = lessons
         self.search = search
-        self.draft = Draft()
+        self._table: TableDialog | None = None
 
     def _ask(self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
         def handle_result(result: Result | None) -> None:
@@ -130,7 +132,7 @@ class Dialogs:
         except UserError as error:
             self._notify(str(error))
             return
-        preview = TextDialog(name, partial(wrap_lines, text), "Enter write it to a file")
+        preview = TextDialog(name, partial(preformatted, text), "Enter write it to a file")
         self._ask(preview, lambda _: self.host.perform("export", name))
 
     def _compare_with(self, branch: str) -> None:
@@ -180,7 +182,7 @@ class Dialogs:
             elif result.lesson is not None:
                 self.host.open_lesson(result.lesson)
             elif result.term:
-                draw = partial(paragraph, result.text)
+                draw = partial(prose, result.text)
                 self.app.push_screen(TextDialog(result.term, draw, max_width=DEFINITION_WIDTH))
             else:
                 self.host.open_scene(name)
@@ -207,7 +209,12 @@ class Dialogs:
 
     def table(self, pasted: str = "") -> None:
         """Edit the table that was pasted, or else the last one."""
-        self._ask(TableDialog(self.draft, pasted), self._start_from_table)
+        draft = self._table.editor.text if self._table else ""
+        self._edit_table(TableDialog(draft, pasted))
+
+    def _edit_table(self, dialog: TableDialog) -> None:
+        self._table = dialog
+        self._ask(dialog, self._start_from_table)
 
     def _start_from_table(self, text: str) -> None:
         """Start the cluster, or return to the editor with the reason why it cannot exist."""
@@ -219,4 +226,5 @@ class Dialogs:
         grid = None
         with suppress(UserError):  # the problem may be that the table cannot be read
             grid = table_grid(parse_table(text))
-        self._ask(TableDialog(self.draft, problem=problem, grid=grid), self._start_from_table)
+        assert self._table is not None
+        self._edit_table(TableDialog(self._table.editor.text, problem=problem, grid=grid))

@@ -29,6 +29,10 @@ class Example(NamedTuple):
     description: str
 
 
+Terms = Iterator[tuple[*tuple[str, ...], Example]]
+"""Terms, followed by the example that they share. A later example replaces an earlier one."""
+
+
 def glossary_rows(examples: Mapping[str, Example]) -> list[Row]:
     """List all terms, starting with those that have an example."""
     here = []
@@ -44,27 +48,25 @@ def glossary_rows(examples: Mapping[str, Example]) -> list[Row]:
 
 def find_examples(state: ViewState) -> dict[str, Example]:
     """Find an example of each term that has one, by its headword."""
-    return {ALIASES.get(term, term): example for term, example in _terms(state)}
+    return {ALIASES.get(term, term): example for *terms, example in _terms(state) for term in terms}
 
 
-def _terms(state: ViewState) -> Iterator[tuple[str, Example]]:
+def _terms(state: ViewState) -> Terms:
     view = state.view
     for member in view.members:
-        yield from _member_terms(state, member)
+        yield from _role_terms(state, member)
+        yield from _storage_terms(state, member)
     for packet in view.packets:
-        sender, receiver = map(state.name_of, packet.link)
-        description = f"the message {sender}→{receiver} in flight"
-        example = Example("messages", Target.of_packet(packet), description)
+        link = "→".join(map(state.name_of, packet.link))
+        example = Example("messages", Target.of_packet(packet), f"the message {link} in flight")
         yield packet.kind, example
         if packet.kind == "vote request":
-            yield "leader election", example
-            yield "RequestVote", example
+            yield "leader election", "RequestVote", example
         if packet.kind == "append reply":
             yield "acknowledge", example
     for client in view.clients:
-        example = Example(
-            "clients", Target("client", index=client.id), f"c{client.id} {client.text}"
-        )
+        target = Target("client", index=client.id)
+        example = Example("clients", target, f"c{client.id} {client.text}")
         yield "client", example
         if client.outcome == "watching":
             yield "watch", example
@@ -74,85 +76,48 @@ def _terms(state: ViewState) -> Iterator[tuple[str, Example]]:
     yield "cluster", Example("members", None, ", ".join(member.name for member in view.members))
 
 
-def _member_terms(state: ViewState, member: MemberView) -> Iterator[tuple[str, Example]]:
-    yield from _role_terms(state, member)
-    yield from _log_terms(state, member)
-    yield from _store_terms(member)
+def _locate(member: MemberView, tab: str, kind: str, description: str, index: int = 0) -> Example:
+    return Example(tab, Target(kind, member.id, index), f"{member.name}, {description}")
 
 
-def _locate(
-    member: MemberView,
-    description: str,
-    kind: str = "member",
-    tab: str = "members",
-    index: int = 0,
-) -> Example:
-    target = Target(kind, member=member.id, index=index)
-    return Example(tab, target, f"{member.name}, {description}")
-
-
-def _role_terms(state: ViewState, member: MemberView) -> Iterator[tuple[str, Example]]:
-    example = partial(_locate, member)
-    yield "member", example("with its own log, disk and store")
-    yield "term", example(f"term {member.term}", "term", index=member.term)
-    yield member.role, example(f"{member.role} of term {member.term}")
+def _role_terms(state: ViewState, member: MemberView) -> Terms:
+    example = partial(_locate, member, "members")
+    yield "member", example("member", "with its own log, disk and store")
+    yield "term", example("term", f"term {member.term}", member.term)
+    yield member.role, example("member", f"{member.role} of term {member.term}")
     if member.vote:
-        yield "vote", example(f"voted for {state.name_of(member.vote)}", "vote")
-    if member.timer is not None:
-        fires = example(
-            f"its {member.timer.kind} timer fires in {member.timer.fires_in_ms} ms", "timer"
-        )
-        yield "timer", fires
-        if member.timer.kind == "election":
-            yield "election timeout", fires
-        else:
-            yield "heartbeat", fires
+        yield "vote", example("vote", f"voted for {state.name_of(member.vote)}")
+    if timer := member.timer:
+        term = "election timeout" if timer.kind == "election" else "heartbeat"
+        text = f"its {timer.kind} timer fires in {timer.fires_in_ms} ms"
+        yield "timer", term, example("timer", text)
     if member.votes:
-        yield "majority", example(f"needs {member.votes_needed} votes", "vote")
-        yield "quorum", example(f"needs {member.votes_needed} votes", "vote")
+        yield "majority", "quorum", example("vote", f"needs {member.votes_needed} votes")
     for peer in member.peers:
-        progress = (
-            f"for {state.name_of(peer.member)}: match {peer.match_index}, next {peer.next_index}"
-        )
-        for term in ("match index", "next index", "peer"):
-            yield term, example(progress)
+        text = f"for {state.name_of(peer.member)}: match {peer.match_index}, next {peer.next_index}"
+        yield "match index", "next index", "peer", example("member", text)
 
 
-def _log_terms(state: ViewState, member: MemberView) -> Iterator[tuple[str, Example]]:
-    example = partial(_locate, member)
-
-    def at_entry(description: str, index: int) -> Example:
-        return example(description, "entry", "log", index)
-
+def _storage_terms(state: ViewState, member: MemberView) -> Terms:
+    entry = partial(_locate, member, "log", "entry")
+    store = partial(_locate, member, "store", "member")
     if last := member.last_index:
-        yield "log", at_entry(f"entries {member.first_index} to {last}", last)
-        yield "entry", at_entry(f"entry {last}", last)
-        yield "index", at_entry(f"its last entry has the index {last}", last)
-        yield "WAL", example("the records on its disk", tab="disk")
-        yield "hard state", example("the records on its disk", tab="disk")
+        yield "log", "entry", "index", entry(f"entries {member.first_index} to {last}", last)
+        yield "WAL", "hard state", _locate(member, "disk", "member", "the records on its disk")
     if index := member.durable_index:
-        yield "durable", at_entry(f"on disk up to entry {index}", index)
+        yield "durable", entry(f"on disk up to entry {index}", index)
     if index := member.commit_index:
-        yield "commit index", at_entry(f"committed {index}", index)
-        yield "commit", at_entry(f"committed {index}", index)
+        yield "commit index", "commit", entry(f"committed {index}", index)
     if index := member.applied_index:
-        yield "apply", at_entry(f"applied up to entry {index}", index)
-        yield "store", example("its keys", tab="store")
+        yield "apply", entry(f"applied up to entry {index}", index)
+        yield "store", store("its keys")
         if state.view.api == "v2":
-            yield "etcd index", example("the first line of its v2 keys", tab="store")
-
-
-def _store_terms(member: MemberView) -> Iterator[tuple[str, Example]]:
-    example = partial(_locate, member)
-    v3_store = member.v3_store(1)  # limited to one key, since no term needs the keys
-    if (revision := v3_store.revision) > 1:
-        yield "revision", example(f"revision {revision}", "revision", "store", revision)
-    for term, is_visible in (
-        ("lease", v3_store.leases),
-        ("compaction", v3_store.compacted),
-        ("transaction", v3_store.branch),
-    ):
-        if is_visible:
-            yield term, example("its v3 store", tab="store")
-    if member.snapshot_index:
-        yield "snapshot", example(f"a snapshot up to entry {member.snapshot_index}")
+            yield "etcd index", store("the first line of its v2 keys")
+    if index := member.snapshot_index:
+        yield "snapshot", _locate(member, "members", "member", f"a snapshot up to entry {index}")
+    v3 = member.v3_store(1)  # limited to one key, since no term needs the keys
+    if v3.revision > 1:
+        text = f"revision {v3.revision}"
+        yield "revision", _locate(member, "store", "revision", text, v3.revision)
+    parts = {"lease": v3.leases, "compaction": v3.compacted, "transaction": v3.branch}
+    yield *(term for term in parts if parts[term]), store("its v3 store")

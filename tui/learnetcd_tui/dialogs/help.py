@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import partial
-from itertools import zip_longest
 from typing import Any
 
 from textual.app import App
 
 from learnetcd.controller.keys import GROUPS, KEYS
-from learnetcd_tui.canvas import Line, width_of, wrap
+from learnetcd_tui.canvas import Line, fit, item, width_of
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 
 KeyHelp = tuple[str, str]
@@ -64,7 +63,6 @@ SCREEN_KEYS: dict[str, list[KeyHelp]] = {
 """What the TUI's help says instead of the key table, which other user interfaces share."""
 
 HELP_WIDTH = 80
-TWO_COLUMN_WIDTH = 100
 MIN_LABEL_WIDTH = 7
 
 
@@ -79,28 +77,20 @@ def show_help(
 
     def show_all_keys(is_wanted: bool | None) -> None:
         if is_wanted and keys is None:
-            app.push_screen(TextDialog("All keys", partial(all_keys, extra)))
+            app.push_screen(TextDialog("All keys", partial(all_keys, extra), max_width=100))
 
     hint = "Enter all keys" if keys is None else ""
     app.push_screen(TextDialog("Keys", draw, hint, HELP_WIDTH), show_all_keys)
 
 
 def all_keys(extra: Sequence[KeyHelp], width: int) -> list[Line]:
-    """Draw each group of keys, in two columns if they fit."""
+    """Draw each group of keys."""
     lines = key_lines(extra, width)
     for group, title in GROUPS.items():
-        keys = list(_keys_of(group))
         if lines:
             lines.append(Line())
         lines.append(Line(title, "title"))
-        if width < TWO_COLUMN_WIDTH:
-            lines += key_lines(keys, width)
-            continue
-        half = (len(keys) + 1) // 2
-        left = key_lines(keys[:half], width // 2 - 2)
-        right = key_lines(keys[half:], width // 2)
-        for first, second in zip_longest(left, right, fillvalue=Line()):
-            lines.append(Line().append(first).pad_to(width // 2).append(second))
+        lines += key_lines(list(_keys_of(group)), width)
     return lines
 
 
@@ -117,9 +107,7 @@ def key_lines(keys: Sequence[KeyHelp], width: int) -> list[Line]:
     indent = max([MIN_LABEL_WIDTH, *(width_of(label) for label, _ in keys)]) + 2
     lines = []
     for label, description in keys:
-        first, *others = wrap(description, max(10, width - indent)) or [""]
-        lines.append(Line(label, "key").pad_to(indent).add(first))
-        lines += [Line(" " * indent + other) for other in others]
+        lines += item(fit(label, indent), description, width, label_style="key")
     return lines
 
 

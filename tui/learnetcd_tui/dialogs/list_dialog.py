@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import zip_longest
 
 from textual.content import Content
@@ -11,19 +11,21 @@ from learnetcd.controller.lists import Row
 from learnetcd.search import search
 from learnetcd.text import printable
 from learnetcd_tui.canvas import fit, width_of, wrap
-from learnetcd_tui.dialogs.picker import Picker
+from learnetcd_tui.dialogs.picker import Choice, Picker
 
 FRAME_ROWS = 4
 """The border, the search field and the gap below it."""
 
 
-class ListDialog(Picker[Row, str]):
+class ListDialog(Picker[str]):
     """A list of names and descriptions. Its result is the selected name."""
 
     def __init__(self, title: str, rows: Sequence[Row], *, allows_free_text: bool = False) -> None:
         """If `allows_free_text`, the rows are examples, and Enter submits the typed text."""
-        placeholder = "type a command, or select one" if allows_free_text else "type to search"
-        super().__init__(title, "↑↓ move   Enter select", placeholder)
+        super().__init__(title, "↑↓ move   Enter select", "type to search")
+        if allows_free_text:
+            self.field.placeholder = "type a command, or select one"
+            self.empty_message = "Enter submits what you typed."
         self.rows = rows
         self.allows_free_text = allows_free_text
         self.status_width = max((len(row.status) + 1 for row in rows if row.status), default=0)
@@ -40,11 +42,11 @@ class ListDialog(Picker[Row, str]):
         """Return the rows that contain every typed word."""
         return search(typed, self.rows, lambda row: f"{row.text} {row.group}")
 
-    def heading(self, item: Row) -> str:
-        """Return the row's group."""
-        return item.group
+    def choices(self) -> Iterable[Choice[str]]:
+        """List the rows that match."""
+        return (Choice(row.name, self._label(row), row.group) for row in self.find(self.typed))
 
-    def label(self, item: Row) -> Content:
+    def _label(self, item: Row) -> Content:
         """Draw the status, the name and the description, each in its column."""
         name_width = min(self.name_width(), self.text_width * 2 // 5)
         text_width = self.text_width - self.status_width - name_width - len("   ")
@@ -60,17 +62,9 @@ class ListDialog(Picker[Row, str]):
         """Return the width that the names need."""
         return self.longest_name
 
-    def empty_message(self) -> str:
-        """Say what Enter does."""
-        return "Enter submits what you typed." if self.allows_free_text else "No matches."
-
     def submit(self) -> None:
         """Prefer free text to the highlighted example, unless the user moved to that."""
         if self.allows_free_text and self.typed and not self.has_moved:
             self.dismiss(self.typed)
         else:
             super().submit()
-
-    def pick(self, item: Row) -> None:
-        """Close with the row's name."""
-        self.dismiss(item.name)

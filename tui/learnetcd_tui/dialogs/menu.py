@@ -11,10 +11,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from functools import cached_property
 from typing import ClassVar
 
-from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.content import Content
 from textual.widgets import OptionList, Static
@@ -35,7 +35,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.text import printable
 from learnetcd_tui.canvas import fit, width_of
-from learnetcd_tui.dialogs.picker import Picker
+from learnetcd_tui.dialogs.picker import Choice, Picker
 from learnetcd_tui.dialogs.places import Place, library_places, view_places
 
 PLACEHOLDER = "type what you want: kill the leader, snapshot, lease, WAL"
@@ -104,7 +104,7 @@ class Menu:
         return is_command(typed)
 
 
-class MenuDialog(Picker[MenuItem, MenuItem]):
+class MenuDialog(Picker[MenuItem]):
     """The menu, with the details of the highlighted item below it."""
 
     DEFAULT_CSS = """
@@ -113,24 +113,20 @@ class MenuDialog(Picker[MenuItem, MenuItem]):
     """
     BINDINGS: ClassVar[list[BindingType]] = [Binding("tab", "edit")]
 
+    empty_message = "None of these actions is possible now. Type to search all."
+
     def __init__(self, title: str, menu: Menu) -> None:
         super().__init__(title, "↑↓ move   Enter do it   Tab edit", PLACEHOLDER)
         self.menu = menu
         self.detail = Static(id="detail")
+        self.below = [self.detail]
 
-    def compose_below(self) -> ComposeResult:
-        """The details."""
-        yield self.detail
-
-    def find(self, typed: str) -> list[MenuItem]:
+    def choices(self) -> Iterable[Choice[MenuItem]]:
         """Search the menu."""
-        return self.menu.find(typed)
+        items = self.menu.find(self.typed)
+        return (Choice(item, self._label(item), item.group.value) for item in items)
 
-    def heading(self, item: MenuItem) -> str:
-        """Return the item's group."""
-        return item.group.value
-
-    def label(self, item: MenuItem) -> Content:
+    def _label(self, item: MenuItem) -> Content:
         """Draw what the item does and, if there is room, the key or command that does the same."""
         command = printable(item.command) if self._fits(item) else ""
         text = fit(printable(item.text), self.text_width - width_of(command) - 1)
@@ -139,10 +135,6 @@ class MenuDialog(Picker[MenuItem, MenuItem]):
 
     def _fits(self, item: MenuItem) -> bool:
         return width_of(f" {item.text}  {item.command}") <= self.text_width
-
-    def empty_message(self) -> str:
-        """Say why a part of the menu is empty."""
-        return "None of these actions is possible now. Type to search all."
 
     def on_option_list_option_highlighted(self, event: OptionList.OptionHighlighted) -> None:
         """Show the item's details, and whatever did not fit in its line."""
@@ -160,8 +152,7 @@ class MenuDialog(Picker[MenuItem, MenuItem]):
         """Put the highlighted item's command in the field."""
         item = self.highlighted
         if item and item.command and item.key is None and not isinstance(item, Place):
-            self.field.value = item.command
-            self.field.action_end()
+            self.field.set_text(item.command)
 
     def pick(self, item: MenuItem) -> None:
         """Close with the item, unless it only says that nothing matches."""

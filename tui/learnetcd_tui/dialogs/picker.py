@@ -14,10 +14,10 @@ typed ahead would select a result for only part of the text.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import ClassVar, Generic, TypeVar
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import ClassVar, Generic
 
-from textual import events
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Horizontal
@@ -25,32 +25,27 @@ from textual.content import Content
 from textual.widgets import Input, OptionList, Static
 from textual.widgets.option_list import Option
 
-from learnetcd.text import printable
 from learnetcd_tui.dialogs.dialog import Dialog, Result
-
-Item = TypeVar("Item")
-
-
-class SearchField(Input):
-    """One line of text, which takes all lines of a paste."""
-
-    def on_paste(self, event: events.Paste) -> None:
-        """Join the lines before `Input` inserts the first one."""
-        event.text = printable(" ".join(event.text.split()))
+from learnetcd_tui.shell_input import ShellInput
 
 
-class Picker(Dialog[Result], Generic[Item, Result]):
+@dataclass(frozen=True, slots=True)
+class Choice(Generic[Result]):
+    """One item of the list."""
+
+    result: Result
+    label: Content
+    heading: str
+    """The group under which it is listed until the user types."""
+
+
+class Picker(Dialog[Result]):
     """The field and the list. A subclass says what matches, and how it looks."""
 
     DEFAULT_CSS = """
     Picker {
         #search { height: 1; margin-bottom: 1; }
         #search > Static { width: 2; color: $accent; text-style: bold; }
-        #search > Input, #search > Input:focus {
-            width: 1fr;
-            background: transparent;
-            background-tint: transparent;
-        }
         #frame > OptionList {
             height: 1fr;
             max-height: 100%;
@@ -74,36 +69,27 @@ class Picker(Dialog[Result], Generic[Item, Result]):
     ]
     AUTO_FOCUS = "Input"
 
+    empty_message = "No matches."
+
     def __init__(self, title: str, hint: str, placeholder: str) -> None:
         super().__init__(title, hint)
-        self.field = SearchField(placeholder=placeholder, compact=True, select_on_focus=False)
-        self.field.cursor_blink = False
+        self.field = ShellInput(placeholder=placeholder)
         self.options = OptionList(compact=True)
         self.options.can_focus = False
-        self.shown: dict[int, Item] = {}
-        """The items by their position in the list, which also has headings."""
+        self.below: Sequence[Static] = ()
+        """Any widgets below the list."""
+        self.shown: dict[int, Result] = {}
+        """The results by their position in the list, which also has headings."""
         self.has_moved = False
         """Whether the user has moved the highlight since the text last changed."""
 
-    def find(self, typed: str) -> Sequence[Item]:
-        """Return the items for this text, best first."""
+    def choices(self) -> Iterable[Choice[Result]]:
+        """Return the items that match the typed text, best first."""
         raise NotImplementedError
 
-    def heading(self, item: Item) -> str:
-        """Return the heading under which an item is listed until the user types."""
-        raise NotImplementedError
-
-    def label(self, item: Item) -> Content:
-        """Return an item's lines."""
-        raise NotImplementedError
-
-    def pick(self, item: Item) -> None:
-        """Close with this item's result."""
-        raise NotImplementedError
-
-    def empty_message(self) -> str:
-        """Return what to show if nothing matches."""
-        return "No matches."
+    def pick(self, result: Result) -> None:
+        """Close with a result."""
+        self.dismiss(result)
 
     @property
     def typed(self) -> str:
@@ -111,7 +97,7 @@ class Picker(Dialog[Result], Generic[Item, Result]):
         return self.field.value.strip()
 
     @property
-    def highlighted(self) -> Item | None:
+    def highlighted(self) -> Result | None:
         """The item that Enter would select."""
         position = self.options.highlighted
         return None if position is None else self.shown.get(position)
@@ -121,11 +107,7 @@ class Picker(Dialog[Result], Generic[Item, Result]):
         with self.frame:
             yield Horizontal(Static("›"), self.field, id="search")
             yield self.options
-            yield from self.compose_below()
-
-    def compose_below(self) -> ComposeResult:
-        """Any widgets below the list."""
-        yield from ()
+            yield from self.below
 
     def on_mount(self) -> None:
         """Show the whole list."""
@@ -151,13 +133,13 @@ class Picker(Dialog[Result], Generic[Item, Result]):
         labels: list[Option] = []
         self.shown = {}
         heading = ""
-        for item in self.find(self.typed):
-            if not self.typed and self.heading(item) != heading:
-                heading = self.heading(item)
+        for choice in self.choices():
+            if not self.typed and choice.heading != heading:
+                heading = choice.heading
                 labels.append(Option(Content.styled(heading, "bold"), disabled=True))
-            self.shown[len(labels)] = item
-            labels.append(Option(self.label(item)))
-        self.options.set_options(labels or [Option(Content(self.empty_message()), disabled=True)])
+            self.shown[len(labels)] = choice.result
+            labels.append(Option(choice.label))
+        self.options.set_options(labels or [Option(Content(self.empty_message), disabled=True)])
         self.options.highlighted = min(self.shown, default=None)
 
     def action_move(self, by: int) -> None:
@@ -184,8 +166,8 @@ class Picker(Dialog[Result], Generic[Item, Result]):
 
     def submit(self) -> None:
         """Select the highlighted item."""
-        if (item := self.highlighted) is not None:
-            self.pick(item)
+        if self.highlighted is not None:
+            self.pick(self.highlighted)
 
     def on_option_list_option_selected(self, event: OptionList.OptionSelected) -> None:
         """Select the item that was clicked."""

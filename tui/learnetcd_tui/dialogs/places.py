@@ -8,6 +8,7 @@ from typing import Literal
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.lists import export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
+from learnetcd_tui.tabs.catalog import SECTIONS
 
 Kind = Literal["tab", "picture", "scene", "export", "profile"]
 
@@ -20,43 +21,23 @@ class Place(MenuItem):
     name: str
 
 
-TABS = (
-    ("why", "?", "explain what just happened, or the selection", "reason"),
-    ("code", "", "show the code that just ran", "source python line"),
-    (
-        "store",
-        "k",
-        "show the store: keys, leases and watchers",
-        "key value data revision mvcc list",
-    ),
-    ("disk", "d", "show the disk: WAL records, bytes and files", "wal record fsync sync durable"),
-    ("events", "", "show the events so far", "history story narration trace timeline"),
-    ("next", "", "show what can happen next", "choice"),
-    (
-        "members",
-        "",
-        "show the members' votes, timers and indexes",
-        "timer clock term role match next index",
-    ),
-    ("messages", "", "show the messages in flight", "network flight"),
-    ("clients", "", "show the clients", "request response"),
-    ("http", "h", "show a client's HTTP request and response", "curl grpc"),
-    ("wire", "b", "show the selected message's bytes", "byte protobuf hex"),
-    ("safety", "!", "show which invariants hold", "invariant violation check"),
-    ("tasks", "i", "show a real member's tasks", "trio nursery"),
-    ("watched", "", "show the watched value", "expression"),
-    ("branches", "", "show the branches", "fork"),
-    ("proxy", "", "show the proxy", ""),
-    ("run", "", "show this run's seed and profile", "seed setting"),
-    ("log", "", "show a member's Raft log, entry by entry", ""),
-)
-"""The name, key, description and keywords of each tab, and of each subject under More."""
-
-PICTURES = (
-    ("logs", "", "show the logs side by side", "entry entries matchIndex nextIndex"),
-    ("raft", "", "show the messages as a sequence diagram", "sequence diagram"),
-)
-
+TAB_KEYWORDS = {
+    "why": "reason",
+    "code": "source python line",
+    "store": "key value data revision mvcc list",
+    "disk": "wal record fsync sync durable",
+    "events": "history story narration trace timeline",
+    "next": "choice",
+    "members": "timer clock term role match next index",
+    "messages": "network flight",
+    "clients": "request response",
+    "http": "curl grpc",
+    "wire": "byte protobuf hex",
+    "safety": "invariant violation check",
+    "tasks": "trio nursery",
+    "run": "seed setting watched expression",
+}
+LOG_KEYWORDS = "entry entries matchIndex nextIndex"
 
 AMBIGUOUS_NAMES = ("run", "log")
 """A user who types one of these more likely wants to play, or to see all logs."""
@@ -65,9 +46,15 @@ AMBIGUOUS_NAMES = ("run", "log")
 def view_places(controller: Controller) -> list[Place]:
     """The tabs that have something to show in this kind of run, and the pictures."""
     is_real = controller.session.is_live or controller.live_session is not None
-    tabs = [_view("tab", *tab) for tab in TABS]
-    pictures = [_view("picture", *picture) for picture in PICTURES]
-    return [view for view in pictures + tabs if is_real or view.name not in ("tasks", "proxy")]
+    places = [
+        _view("picture", "logs", "", "show the logs side by side", LOG_KEYWORDS),
+        _view("picture", "raft", "", "show the messages as a sequence diagram", "sequence diagram"),
+    ]
+    for name, section in SECTIONS.items():
+        if section.about and (is_real or name not in ("tasks", "proxy")):
+            text = f"show {section.title}: {section.about}"
+            places.append(_view("tab", name, section.key, text, TAB_KEYWORDS.get(name, "")))
+    return places
 
 
 def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:

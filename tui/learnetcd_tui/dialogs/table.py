@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from functools import partial
 from typing import ClassVar
 
-from textual import events
+from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.content import Content
@@ -23,16 +22,8 @@ INSTRUCTIONS = (
     "Type or paste one row for each member, with the term of each entry, such as 1 1 2. "
     "Write - for an empty log, and (down) after a member that is down."
 )
-EDITOR_ROWS = 8
 MAX_GRID_ROWS = 10
 """With the editor and the problem, this much fits on 24 rows."""
-
-
-@dataclass
-class Draft:
-    """The text in the editor, which is kept for the next time that it opens."""
-
-    text: str = ""
 
 
 class TableEditor(TextArea):
@@ -52,6 +43,7 @@ class TableDialog(Dialog[str]):
 
     DEFAULT_CSS = """
     TableDialog #instructions { color: $text-muted; margin-bottom: 1; }
+    TableDialog TextArea { height: 8; }
     TableDialog #problem { color: $warning; }
     """
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -60,22 +52,17 @@ class TableDialog(Dialog[str]):
     ]
 
     def __init__(
-        self, draft: Draft, pasted: str = "", *, problem: str = "", grid: LogGrid | None = None
+        self, draft: str, pasted: str = "", *, problem: str = "", grid: LogGrid | None = None
     ) -> None:
         """`grid` is what could be read of a rejected table."""
         super().__init__("Start from a table of logs", "")
-        self.draft = draft
         self.problem = problem
         self.grid = grid
         self.starts_selected = not (pasted or problem)
-        if pasted:
-            draft.text = _printable_table(pasted)
-        self.editor = TableEditor(
-            draft.text, compact=True, soft_wrap=False, highlight_cursor_line=False
-        )
+        text = _printable_table(pasted) or draft
+        self.editor = TableEditor(text, compact=True, soft_wrap=False, highlight_cursor_line=False)
         self.editor.is_rejected = bool(problem)
         self.editor.cursor_blink = False
-        self.editor.styles.height = EDITOR_ROWS
 
     def compose(self) -> ComposeResult:
         """The instructions or the rejected logs, the problem, and the editor."""
@@ -98,18 +85,10 @@ class TableDialog(Dialog[str]):
             self.editor.select_all()
         self._show_keys()
 
-    def on_text_area_changed(self, event: TextArea.Changed) -> None:
-        """Keep the draft."""
-        event.stop()
-        self.draft.text = self.editor.text
-        self._show_keys()
-
-    def on_text_area_selection_changed(self, event: TextArea.SelectionChanged) -> None:
-        """What Enter does depends on the cursor's row."""
-        event.stop()
-        self._show_keys()
-
+    @on(TextArea.Changed)
+    @on(TextArea.SelectionChanged)
     def _show_keys(self) -> None:
+        """What Enter does depends on the text, and on the cursor's row."""
         if self.editor.text and self.editor.selected_text == self.editor.text:
             self.show_hint("type a new table   ↑↓←→ edit this one   Enter start")
         elif self._is_complete():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import textwrap
 from collections.abc import Callable
 from typing import ClassVar
 
@@ -11,9 +10,9 @@ from textual.binding import Binding, BindingType
 from textual.containers import VerticalScroll
 from textual.widgets import Static
 
-from learnetcd.text import printable
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.dialogs.dialog import Dialog
+from learnetcd_tui.drawing import to_text
 
 
 class TextDialog(Dialog[bool]):
@@ -59,24 +58,13 @@ class TextDialog(Dialog[bool]):
 
     def _fill(self) -> list[Line]:
         lines = self.draw(self.text_width)
-        self.text.update(self.styled(lines))
+        self.text.update(to_text(lines, light=not self.app.current_theme.dark))
         self.page.styles.max_height = max(1, self.app.size.height - 2)
         return lines
 
     def action_turn_page(self, by: int) -> None:
         """Scroll by whole pages."""
         self.page.scroll_relative(y=by * self.page.size.height, animate=False, immediate=True)
-
-
-def wrap_lines(text: str, width: int) -> list[Line]:
-    """Split a text into lines, wrapping long ones with a hanging indent."""
-    lines = []
-    for row in map(printable, text.splitlines()):
-        indent = " " * (len(row) - len(row.lstrip()) + 4)
-        lines += [
-            Line(part) for part in textwrap.wrap(row, width, subsequent_indent=indent) or [""]
-        ]
-    return lines
 
 
 def _is_highlighted(line: Line) -> bool:

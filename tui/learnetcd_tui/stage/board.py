@@ -89,10 +89,8 @@ def draw_board(
     lines = grid.lines()
     if layout.height > height:
         hidden = sum(row.top + row.height >= height for row in layout.rows.values())
-        return [
-            *lines[: height - 1],
-            Line(clip_text(f"… {hidden} more; enlarge the terminal", width), "dim"),
-        ]
+        warning = clip_text(f"… {hidden} more; enlarge the terminal", width)
+        return [*lines[: height - 1], Line(warning, "dim")]
     above = (height - layout.height) // 3
     return [Line()] * above + lines[: height - above]
 
@@ -152,12 +150,8 @@ def _draw_backdrop(grid: Grid, board: Board, layout: BoardLayout) -> None:
     grid.put(layout.head_width - width_of(name), layout.axis_y, name, "dim")
     for column, label in enumerate(board.columns):
         cells = layout.span(column, column)
-        text = clip_text(label, len(cells))
-        x = cells.start + (len(cells) - width_of(text)) // 2
-        if board.is_present(column):
-            grid.put(cells.start, layout.axis_y, center_text(text, len(cells)), "here")
-        else:
-            grid.put(x, layout.axis_y, text, "dim")
+        style = "here" if board.is_present(column) else "dim"
+        grid.put(cells.start, layout.axis_y, center_text(label, len(cells)), style)
 
 
 def _draw_band(grid: Grid, band: ColumnBand, board: Board, layout: BoardLayout) -> None:
@@ -281,39 +275,6 @@ def _draw_marker(grid: Grid, marker: Marker, board: Board, layout: BoardLayout) 
     grid.put(x, y, symbol, style)
 
 
-class _LabelPlacer:
-    """Draws labels where they cover the least of the board and of each other."""
-
-    def __init__(
-        self, grid: Grid, board: Board, layout: BoardLayout, paths: Mapping[Arrow, Path]
-    ) -> None:
-        self.grid = grid
-        self.paths = paths
-        tiles = [layout.tile(tile) for tile in board.tiles]
-        notes = [row.notes for row in layout.rows.values() if row.notes.height]
-        heads = Box(0, 0, layout.head_width, grid.height)
-        axis = Box(0, layout.axis_y, grid.width, 1)
-        self.taken = [*tiles, *notes, heads, axis]
-
-    def place(self, part_id: str, text: str, style: str, places: Iterable[Box]) -> None:
-        """Draw a part's label in the best of these places, and reserve that place."""
-        other_arrows = set()
-        for arrow, path in self.paths.items():
-            if arrow.id != part_id:
-                other_arrows.update(path[1:-1])
-
-        def overlap_cost(box: Box) -> tuple[int, int]:
-            crossed = sum((x, box.y) in other_arrows for x in range(box.x, box.x + box.width))
-            cost = sum(map(box.overlaps, self.taken))
-            if box.x < 0 or box.right >= self.grid.width:
-                cost += 2  # being cut off is worse than covering something
-            return cost, crossed
-
-        if box := min(places, key=overlap_cost, default=None):
-            self.grid.of(part_id).put(box.x, box.y, text, style)
-            self.taken.append(box._replace(x=box.x - 1, width=box.width + 2))
-
-
 def _places_around(x: int, y: int, text: str) -> list[Box]:
     """Return the places for a text on line `y`, starting with the one centered on `x`."""
     width = width_of(text)
@@ -329,24 +290,38 @@ def _draw_labels(
     traveled: Mapping[Arrow, float],
 ) -> None:
     """Put each label where it hides the least. A moving arrow carries its label at its tip."""
-    placer = _LabelPlacer(grid, board, layout, paths)
+    taken = [layout.tile(tile) for tile in board.tiles]
+    taken += [row.notes for row in layout.rows.values() if row.notes.height]
+    taken += [Box(0, 0, layout.head_width, grid.height), Box(0, layout.axis_y, grid.width, 1)]
+
+    def place(part_id: str, text: str, style: str, places: Iterable[Box]) -> None:
+        others = {cell for arrow in paths if arrow.id != part_id for cell in paths[arrow][1:-1]}
+
+        def overlap_cost(box: Box) -> tuple[int, int]:
+            cost = sum(map(box.overlaps, taken))
+            if box.x < 0 or box.right >= grid.width:
+                cost += 2  # being cut off is worse than covering something
+            return cost, sum((x, box.y) in others for x in range(box.x, box.x + box.width))
+
+        if box := min(places, key=overlap_cost, default=None):
+            grid.of(part_id).put(box.x, box.y, text, style)
+            taken.append(box._replace(x=box.x - 1, width=box.width + 2))
+
     for band in board.bands:
         cells = layout.span(band.first, band.last)
-        label = clip_text(band.label, grid.width // 2)
-        if label:
+        if label := clip_text(band.label, grid.width // 2):
             places = _places_around(cells.start + len(cells) // 2, 0, label)
-            placer.place(band.id, label, BAND_STYLES[band.style], places)
+            place(band.id, label, BAND_STYLES[band.style], places)
     for marker in board.markers:
         if label := clip_text(marker.label, grid.width // 2):
-            places = _places_around(
-                _marker_x(marker, layout), layout.rows[marker.row].label_y, label
-            )
-            placer.place(marker.id, label, TONES[marker.tone] or "strong", places)
+            y = layout.rows[marker.row].label_y
+            places = _places_around(_marker_x(marker, layout), y, label)
+            place(marker.id, label, TONES[marker.tone] or "strong", places)
     for arrow, path in paths.items():
         label = f" {clip_text(arrow.label, grid.width // 2)} "
         progress = traveled.get(arrow, 1)
         if arrow.label and progress >= 1:
-            placer.place(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
+            place(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
         elif arrow.label and progress >= 0:
             x, y = path[arrowhead_index(path, progress)]
             x = max(layout.head_width, min(x - width_of(label) // 2, grid.width - width_of(label)))

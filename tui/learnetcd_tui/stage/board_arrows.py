@@ -128,14 +128,10 @@ def _path_cells(corners: Sequence[Position]) -> Path:
     for goal_x, goal_y in corners[1:]:
         while path[-1] != (goal_x, goal_y):
             x, y = path[-1]
-            if x < goal_x:
-                x += 1
-            elif x > goal_x:
-                x -= 1
-            elif y < goal_y:
-                y += 1
+            if x != goal_x:
+                x += 1 if x < goal_x else -1
             else:
-                y -= 1
+                y += 1 if y < goal_y else -1
             path.append((x, y))
     return path
 

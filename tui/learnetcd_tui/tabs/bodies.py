@@ -45,14 +45,6 @@ class TextBody(ScrollableContainer, inherit_bindings=False):
         self._text.update(to_text(lines, light=light))
 
 
-class Row(Option):
-    """The consecutive lines of one target. Lines without a target cannot be highlighted."""
-
-    def __init__(self, target: Target | None, lines: Sequence[Line], *, light: bool) -> None:
-        super().__init__(to_text(lines, light=light), disabled=target is None)
-        self.target = target
-
-
 class ListBody(OptionList, inherit_bindings=False):
     """Rows, of which a click highlights one and a second click selects it."""
 
@@ -72,12 +64,17 @@ class ListBody(OptionList, inherit_bindings=False):
         self.starts_at_end = False
         """Whether the first arrow key highlights the last row, which is then the newest."""
 
+    @property
+    def target(self) -> Target | None:
+        """The target of the highlighted row."""
+        return None if self.highlighted is None else self.targets[self.highlighted]
+
     def set_lines(self, lines: Sequence[Line], *, light: bool) -> None:
-        """Replace the rows, without scrolling."""
-        rows = [Row(target, [*row], light=light) for target, row in groupby(lines, target_of)]
-        self.targets = [row.target for row in rows]
+        """Replace the rows, without scrolling. Those without a target cannot be highlighted."""
+        rows = [(target, to_text(row, light=light)) for target, row in groupby(lines, target_of)]
+        self.targets = [target for target, _ in rows]
         position = self.scroll_y
-        self.set_options(rows)
+        self.set_options(Option(text, disabled=target is None) for target, text in rows)
         self.scroll_to(y=position, animate=False, immediate=True)
 
     def action_move(self, by: int) -> None:

@@ -13,7 +13,7 @@ from rich.syntax import Syntax
 
 from learnetcd.code_view import CodeLine, CodeView
 from learnetcd_tui.canvas import Line, width_of
-from learnetcd_tui.tabs.page import Page, item, prose
+from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
 
 TOKEN_STYLES = {
@@ -29,30 +29,25 @@ TOKEN_STYLES = {
 GUTTER = 7
 
 
-def draw(subject: Subject, width: int) -> Page:
+def draw(subject: Subject, page: Page) -> None:
     """The code of the selected event, or else of the beat."""
     code = _code_of(subject)
-    lines = prose(code.summary, width, "comment")
-    if not code.lines:
-        return Page("", lines)
+    page.add(code.summary, "comment")
+    if code.lines:
+        page.heading = _heading(code, page.width)
+        page.anchor = 0
     important = [line for line in code.lines if line.is_decisive]
     important = important or [line for line in code.lines if line.ran]
-    anchor = 0
-    is_traced = bool(important)
     for line in code.lines:
-        lines += _draw_line(line, width, is_dim=is_traced and not (line.ran or line.is_decisive))
+        _draw_line(line, page, is_dim=bool(important) and not (line.ran or line.is_decisive))
         if line in important:
-            anchor = len(lines) - 1
-    return Page(_heading(code, width), lines, anchor)
+            page.anchor_here()
 
 
 def _code_of(subject: Subject) -> CodeView:
     """Attached servers have no beats to replay, but their events name the function."""
     controller = subject.controller
-    if controller is None:
-        return subject.code
-    has_selected_event = subject.selected is not None and subject.selected.kind == "event"
-    if has_selected_event or subject.cluster.is_part:
+    if controller and (subject.selected_index("event") or subject.cluster.is_part):
         source = controller.view_state().source
         if source is not None:
             return source.code()
@@ -69,29 +64,23 @@ def _heading(code: CodeView, width: int) -> str:
     return member + callers + place
 
 
-def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
+def _draw_line(line: CodeLine, page: Page, *, is_dim: bool) -> None:
     """A line of code with its value, which moves below it if it does not fit."""
-    accent = "key" if line.is_decisive else "durable"
-    mark = "┃" if line.ran else " "
-    if line.is_decisive:
-        mark = "▶"
-    row = Line(mark, accent).add(f"{line.number or '':>4}  ", "dim")
-    indent = " " * (len(line.text) - len(line.text.lstrip()))
-    if line.text.lstrip().startswith("#"):  # the lines of a comment have been joined
-        text = line.text.lstrip().removeprefix("#")
-        return item(f"{' ' * GUTTER}{indent}# ", text, width, "comment")
-    if is_dim:
-        row.add(line.text, "dim")
-    else:
-        emphasis = " subject" if line.is_decisive else ""
-        for text, style in _highlight(line.text):
-            row.add(text, style + emphasis)
-    if not line.value:
-        return [row]
+    code = line.text.lstrip()
+    indent = " " * (GUTTER + len(line.text) - len(code))
+    if code.startswith("#"):  # the lines of a comment have been joined
+        page.add(code.removeprefix("#"), "comment", label=f"{indent}# ")
+        return
+    row = Line("▶", "key") if line.is_decisive else Line("┃" if line.ran else " ", "durable")
+    row.add(f"{line.number or '':>4}  ", "dim")
+    for text, style in [(line.text, "dim")] if is_dim else _highlight(line.text):
+        row.add(text, f"{style} subject" if line.is_decisive else style)
+    page.lines.append(row)
     style = "key" if line.is_decisive else "warn"
-    if row.width + width_of(f"  ← {line.value}") <= width:
-        return [row.add(f"  ← {line.value}", style)]
-    return [row, *item(f"{' ' * GUTTER}{indent}  ← ", line.value, width, style)]
+    if line.value and row.width + width_of(f"  ← {line.value}") <= page.width:
+        row.add(f"  ← {line.value}", style)
+    elif line.value:
+        page.add(line.value, style, label=f"{indent}  ← ")
 
 
 @lru_cache(maxsize=1024)

@@ -18,7 +18,7 @@ from learnetcd.stage.model import Frame
 from learnetcd.text import count
 from learnetcd_tui.canvas import Line, Target, fit
 from learnetcd_tui.dump import hex_dump
-from learnetcd_tui.tabs.page import Page, item, prose, shortened, subheading, with_note
+from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_RECORDS = 100
@@ -28,54 +28,56 @@ ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
 SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
 
 
-def draw(subject: Subject, width: int) -> Page:
+def draw(subject: Subject, page: Page) -> None:
     """The records from oldest to newest, what a crash would leave, and the files."""
     member = subject.member_view
+    page.heading = f"{member.name}'s write-ahead log (WAL)"
     records = member.records(MAX_RECORDS)
     news = _news(subject)
-    lines: list[Line] = []
     for record in records:
         if record.synced:
             note = news.get(_entry_id(record), "")
-            style = "strong" if note else ""
             text = _in_words(record)
             target = _target(member, record)
             if target not in (None, subject.selected):  # selecting a long record shows all of it
-                text = fit(text, width - len("✓ "))
-            row = item("✓ ", text, width, style, target, label_style="good")
-            lines += with_note(row, note, width, "committed")
-    if not lines:
-        lines.append(Line("  nothing is synced yet", "dim"))
-    lines.append(Line("── fsync: a crash keeps what is above ".ljust(width, "─"), "durable"))
+                text = fit(text, page.width - len("✓ "))
+            page.add(text, "strong" if note else "", target, label="✓ ", label_style="good")
+            page.note(note, "committed")
+    if not page.lines:
+        page.add("nothing is synced yet", "dim", label="  ")
+    fsync = "── fsync: a crash keeps what is above "
+    page.lines.append(Line(fsync.ljust(page.width, "─"), "durable"))
     unsynced = [record for record in records if not record.synced] or _buffered_records(member)
     for record in unsynced:
-        row = item("○ ", _in_words(record), width, "warn", _target(member, record))
-        lines += with_note(row, "written, not synced", width, "warn")
+        page.add(_in_words(record), "warn", _target(member, record), label="○ ")
+        page.note("written, not synced", "warn")
     if not unsynced:
-        lines.append(Line("  no record is waiting for an fsync", "dim"))
-    anchor = len(lines) - 1
-    lines.append(Line())
+        page.add("no record is waiting for an fsync", "dim", label="  ")
+    page.anchor_here()
+    page.begin_part()
     outcome = after_crash_text(member)
-    lines += shortened(prose(f"{outcome[0].upper()}{outcome[1:]}.", width), MAX_OUTCOME_LINES)
+    page.add(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES)
     if not subject.cluster.is_part:
-        lines += prose(SMALL_STEPS, width, "dim")
+        page.add(SMALL_STEPS, "dim")
     if files := member.files():
-        lines += subheading("Files")
+        page.begin_part("Files")
     for file in files:
-        lines += with_note(prose(file.name, width), file.about, width)
-    return Page(f"{member.name}'s write-ahead log (WAL)", lines, anchor)
+        page.add(file.name)
+        page.note(file.about)
 
 
-def draw_record(subject: Subject, width: int) -> Page:
+def draw_record(subject: Subject, page: Page) -> None:
     """The bytes of the selected record, field by field."""
     member = subject.member_view
     for record in member.records(MAX_RECORDS):
         if record.data and _target(member, record) == subject.selected:
             place = "" if record.offset is None else f" at offset {record.offset:#x}"
             size = count(len(record.data), "byte")
-            heading = f"Record {record.number} of {member.name}'s WAL: {size}{place}"
-            return Page(heading, prose(_in_words(record), width) + hex_dump(record.pieces(), width))
-    return Page("", prose(f"{member.name}'s WAL does not have the selected record.", width, "dim"))
+            page.heading = f"Record {record.number} of {member.name}'s WAL: {size}{place}"
+            page.add(_in_words(record))
+            page.lines += hex_dump(record.pieces(), page.width)
+            return
+    page.add(f"{member.name}'s WAL does not have the selected record.", "dim")
 
 
 def _target(member: MemberView, record: RecordView) -> Target | None:

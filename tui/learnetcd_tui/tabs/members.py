@@ -6,7 +6,7 @@ from learnetcd.figures.symbols import after_crash_text, role_label, timer_text, 
 from learnetcd.session.views import Mark, MemberView, PeerView
 from learnetcd.text import count
 from learnetcd_tui.canvas import Line, Target
-from learnetcd_tui.tabs.page import Page, item, prose, subheading, with_note
+from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_ENTRIES = 100
@@ -25,27 +25,21 @@ NO_TASKS = (
 )
 
 
-def draw_members(subject: Subject, width: int) -> Page:
+def draw_members(subject: Subject, page: Page) -> None:
     """Each member's role, vote, timer and indexes, and what it knows about the others."""
-    lines: list[Line] = []
+    page.heading = "Members"
     for member in subject.cluster.members:
-        if lines:
-            lines.append(Line())
-        lines += _member_lines(subject, member, width)
-    return Page("Members", lines)
-
-
-def _member_lines(subject: Subject, member: MemberView, width: int) -> list[Line]:
-    target = Target("member", member.id)
-    lines = prose(f"{member.name}: {role_label(member)}", width, "strong", target)
-    for text in _knowledge(subject, member):
-        lines += item("  ", text, width, "", target)
-    for text in _anomalies(member):
-        lines += item("  ", text, width, "warn", target)
-    vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
-    lines += item("  ", f"term {member.term}", width, "", Target("term", member.id, member.term))
-    lines += item("  ", vote, width, "", Target("vote", member.id))
-    return lines + item("  ", timer_text(member), width, "timer", Target("timer", member.id))
+        target = Target("member", member.id)
+        page.begin_part()
+        page.add(f"{member.name}: {role_label(member)}", "strong", target)
+        for text in _knowledge(subject, member):
+            page.add(text, "", target, label="  ")
+        for text in _anomalies(member):
+            page.add(text, "warn", target, label="  ")
+        vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
+        page.add(f"term {member.term}", "", Target("term", member.id, member.term), label="  ")
+        page.add(vote, "", Target("vote", member.id), label="  ")
+        page.add(timer_text(member), "timer", Target("timer", member.id), label="  ")
 
 
 def _knowledge(subject: Subject, member: MemberView) -> list[str]:
@@ -87,30 +81,27 @@ def _anomalies(member: MemberView) -> list[str]:
     return texts
 
 
-def draw_log(subject: Subject, width: int) -> Page:
+def draw_log(subject: Subject, page: Page) -> None:
     """The member's entries, each with how far it has come."""
     member = subject.member_view
-    middle = member.last_index
-    if subject.selected is not None and subject.selected.kind == "entry":
-        middle = min(middle, subject.selected.index)
-    lines = []
+    page.heading = f"{member.name}'s Raft log"
     if member.first_index > 1:
-        lines += prose(f"A snapshot replaces entries 1 to {member.first_index - 1}.", width, "dim")
+        page.add(f"A snapshot replaces entries 1 to {member.first_index - 1}.", "dim")
+    middle = min(member.last_index, subject.selected_index("entry") or member.last_index)
     last = min(member.last_index, middle + MAX_ENTRIES)
     for entry in member.entries(max(1, middle - MAX_ENTRIES), last):
-        state, style = MARKS[entry.mark]
-        if entry.conflicts:
-            state = "will be overwritten"
-            style = "conflict"
         target = Target("entry", member.id, entry.index)
         text = entry.text.removeprefix(f"{subject.cluster.api} ")
-        row = item(f"{entry.index:>3} term {entry.term}  ", text, width, "", target)
-        lines += with_note(row, state, width, style)
-    lines = lines or [Line("no entries yet", "dim")]
-    return Page(f"{member.name}'s Raft log", lines, anchor=len(lines) - 1)
+        page.add(text, "", target, label=f"{entry.index:>3} term {entry.term}  ")
+        if entry.conflicts:
+            page.note("will be overwritten", "conflict")
+        else:
+            page.note(*MARKS[entry.mark])
+    if not page.lines:
+        page.add("no entries yet", "dim")
 
 
-def draw_tasks(subject: Subject, width: int) -> Page:
+def draw_tasks(subject: Subject, page: Page) -> None:
     """A real member's tree of tasks, after the inputs that wait at its gates for the next step."""
     member = subject.member_view
     work = member.work()
@@ -118,30 +109,28 @@ def draw_tasks(subject: Subject, width: int) -> Page:
         text = NO_TASKS if member.alive else f"{member.name} is down, so it has no tasks."
         if subject.cluster.is_part:
             text = f"{member.name} runs in another process, so its tasks are not visible from here."
-        return Page("Tasks", prose(text, width, "dim"))
-    lines = []
+        page.add(text, "dim")
+        return
+    page.heading = f"{member.name}'s tasks, and what each is waiting for"
     for gate, about in work.gates:
-        lines += item(f"held at {gate}: ", about, width, label_style="key")
+        page.add(about, label=f"held at {gate}: ", label_style="key")
     for task in work.tasks:
         line = Line().cell("  " * task.depth + task.name, 28).add(" ")
         line.cell(task.waits_for, 28, "timer").add(" ")
-        lines.append(line.add(f"{task.where}  {task.line}", "dim"))
-    return Page(f"{member.name}'s tasks, and what each is waiting for", lines)
+        page.lines.append(line.add(f"{task.where}  {task.line}", "dim"))
 
 
-def draw_proxy(subject: Subject, width: int) -> Page:
+def draw_proxy(subject: Subject, page: Page) -> None:
     """The proxy's endpoints, those that it skips, and its pending requests."""
     proxy = subject.cluster.proxy
     if proxy is None:
-        return Page("Proxy", prose("There is no proxy in this run.", width, "dim"))
+        page.add("There is no proxy in this run.", "dim")
+        return
+    page.heading = f"Proxy at {proxy.url}"
     target = Target("proxy")
-    endpoints = f"tries {', '.join(proxy.endpoints)}" if proxy.endpoints else "has no endpoints"
-    lines = prose(endpoints, width, "", target)
+    page.add(f"tries {', '.join(proxy.endpoints) or 'no endpoints'}", "", target)
     for name, reason in proxy.avoided:
-        lines += prose(f"skips {name}: {reason}", width, "warn", target)
-    lines += subheading("Requests in progress")
+        page.add(f"skips {name}: {reason}", "warn", target)
+    page.begin_part("Requests in progress" if proxy.under_way else "No request is in progress")
     for request, name in proxy.under_way:
-        lines += prose(f"{request} → {name}" if name else request, width)
-    if not proxy.under_way:
-        lines.append(Line("none", "dim"))
-    return Page(f"Proxy at {proxy.url}", lines)
+        page.add(f"{request} → {name}" if name else request)

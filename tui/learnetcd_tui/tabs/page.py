@@ -6,82 +6,66 @@ targets is plain text.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
-from learnetcd_tui.canvas import Line, Target, width_of, wrap
+from learnetcd_tui.canvas import Line, Target, item, width_of
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Page:
     """Lines that scroll, below a heading that does not."""
 
-    heading: str
-    lines: Sequence[Line]
+    width: int
+    heading: str = ""
+    lines: list[Line] = field(default_factory=list)
     anchor: int | None = None
     """The line to bring into sight when the run moves. Without one, the page stays where it is."""
     cursor: Target | None = None
     """The row to highlight, if that is not the user's selection."""
 
+    def add(
+        self,
+        text: str,
+        style: str = "",
+        target: Target | None = None,
+        *,
+        label: str = "",
+        label_style: str = "",
+        max_lines: int | None = None,
+    ) -> None:
+        """Wrap text to the right of a label, such as a bullet or a name."""
+        lines = item(label, text, self.width, style, target, label_style=label_style)
+        if max_lines is not None and len(lines) > max_lines:
+            lines[max_lines - 1 :] = [Line("  …", "dim", target)]
+        if text or label:
+            self.lines += lines
+
+    def note(self, text: str, style: str = "dim") -> None:
+        """Add a note at the right edge of the last line, or below it if there is no room."""
+        last = self.lines[-1]
+        if text and last.width + 2 + width_of(text) <= self.width:
+            last.right(text, self.width, style, target_of(last))
+        elif text:
+            self.add(text, style, target_of(last), label="  ")
+
+    def clause(self, holds: bool, text: str) -> None:
+        """Add a condition that holds or fails."""
+        self.add(text, "good" if holds else "warn", label="✓ " if holds else "✗ ")
+
+    def begin_part(self, title: str = "") -> None:
+        """Set what follows apart from any earlier lines."""
+        if self.lines:
+            self.lines.append(Line())
+        self.add(title, "title")
+
+    def anchor_here(self) -> None:
+        """Make the last line the anchor."""
+        self.anchor = len(self.lines) - 1
+
 
 def target_of(line: Line) -> Target | None:
     """The target of the row that a line belongs to."""
     return line.spans[0].target if line.spans else None
-
-
-def prose(text: str, width: int, style: str = "", target: Target | None = None) -> list[Line]:
-    """Wrap text."""
-    return [Line(row, style, target) for row in wrap(text, width)]
-
-
-def item(
-    label: str,
-    text: str,
-    width: int,
-    style: str = "",
-    target: Target | None = None,
-    *,
-    label_style: str = "",
-) -> list[Line]:
-    """Wrap text to the right of a label, such as a bullet or a name."""
-    margin = label
-    lines = []
-    for row in wrap(text, max(10, width - width_of(label))) or [""]:
-        lines.append(Line(margin, label_style or style, target).add(row, style, target))
-        margin = " " * width_of(label)
-    return lines
-
-
-def shortened(lines: list[Line], limit: int, selected: Target | None = None) -> list[Line]:
-    """Cut off a long row, unless it is selected."""
-    target = target_of(lines[0])
-    if len(lines) <= limit or (target is not None and target == selected):
-        return lines
-    return [*lines[: limit - 1], Line("  …", "dim", target)]
-
-
-def with_note(lines: list[Line], note: str, width: int, style: str = "dim") -> list[Line]:
-    """Add a note at the right edge of a row's last line, or below it if there is no room."""
-    if not note:
-        return lines
-    last = lines[-1]
-    target = target_of(last)
-    if last.width + 2 + width_of(note) <= width:
-        last.right(note, width, style, target)
-        return lines
-    return lines + item("  ", note, width, style, target)
-
-
-def clause(holds: bool, text: str, width: int) -> list[Line]:
-    """A condition that holds or fails."""
-    if holds:
-        return item("✓ ", text, width, "good")
-    return item("✗ ", text, width, "warn")
-
-
-def subheading(text: str) -> list[Line]:
-    """A heading within a page, after an empty line."""
-    return [Line(), Line(text, "title")]
 
 
 def with_arrows(text: str) -> str:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from rich.text import Text
-from textual import events
+from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.content import Content
@@ -18,7 +18,7 @@ from learnetcd.text import printable
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.tabs import catalog
 from learnetcd_tui.tabs.bodies import ListBody, TextBody
-from learnetcd_tui.tabs.catalog import SECTIONS, TABS
+from learnetcd_tui.tabs.catalog import NEWEST_LAST, SECTIONS, TABS
 from learnetcd_tui.tabs.page import Page, target_of
 from learnetcd_tui.tabs.subject import Subject
 
@@ -26,7 +26,6 @@ MARGINS = 2
 """The columns to the left of a page, and of its scroll bar."""
 ROOMY_HEIGHT = 20
 ABOUT_A_MEMBER = ("why", "store", "disk", "log", "tasks")
-NEWEST_LAST = ("disk", "events", "clients", "log")
 
 
 class DetailsPane(Widget):
@@ -80,8 +79,8 @@ class DetailsPane(Widget):
     class TabChanged(Message):
         """The user opened another tab or section, so `wanted_width` may have changed."""
 
-    def __init__(self, *, id: str | None = None) -> None:
-        super().__init__(id=id)
+    def __init__(self) -> None:
+        super().__init__()
         self.section = "why"
         """The name of the open page: a tab, or a section of one."""
         self._subject: Subject | None = None
@@ -203,6 +202,8 @@ class DetailsPane(Widget):
         top = 0 if line < height - 1 else line - height * 3 // 4
         self._body.scroll_to(0, top, animate=False, immediate=True)
 
+    @on(events.DescendantFocus)
+    @on(events.DescendantBlur)
     def _show_keys(self) -> None:
         """Say in the border which keys work here."""
         keys = []
@@ -226,14 +227,6 @@ class DetailsPane(Widget):
         self._place = None
         self._redraw()
 
-    def on_descendant_focus(self) -> None:
-        """Update the keys."""
-        self._show_keys()
-
-    def on_descendant_blur(self) -> None:
-        """Update the keys."""
-        self._show_keys()
-
     # -- input -------------------------------------------------------------------------------------
 
     def on_tabs_tab_activated(self, event: Tabs.TabActivated) -> None:
@@ -250,7 +243,7 @@ class DetailsPane(Widget):
     def on_option_list_option_highlighted(self, event: OptionList.OptionHighlighted) -> None:
         """Report the selection."""
         event.stop()
-        target = getattr(event.option, "target", None)
+        target = self._list.target
         if target is not None and target.kind == "section":
             self._came_from = target.name
         elif target is not None:
@@ -259,7 +252,7 @@ class DetailsPane(Widget):
     def on_option_list_option_selected(self, event: OptionList.OptionSelected) -> None:
         """Open a section or a record's bytes, and leave anything else to the application."""
         event.stop()
-        target = getattr(event.option, "target", None)
+        target = self._list.target
         if target is None:
             return
         if target.kind == "section":

@@ -1,41 +1,36 @@
-"""The sections about the run's progress: what has happened, what can happen, and what must hold."""
+"""The sections about a whole run: what has happened, can happen and must hold, and its settings."""
 
 from __future__ import annotations
 
 from learnetcd.controller import display
-from learnetcd.figures.cluster_map import unchecked_reason
+from learnetcd.figures.cluster_map import describe_partition, unchecked_reason
 from learnetcd.session.views import Narration
-from learnetcd_tui.canvas import Line, Target, format_ms
-from learnetcd_tui.tabs.page import Page, item, prose, with_arrows, with_note
+from learnetcd_tui.canvas import Target, format_ms
+from learnetcd_tui.tabs.page import Page, with_arrows
 from learnetcd_tui.tabs.subject import Subject
 
 EVENT_STEPS = 30
 """How many steps the events cover before the current step or the selected event."""
 
 
-def draw_events(subject: Subject, width: int) -> Page:
+def draw_events(subject: Subject, page: Page) -> None:
     """One sentence for each event, the newest last. Those of the beat are bright, and cited."""
     assert subject.controller is not None
-    earliest = subject.cluster.step
-    if subject.selected is not None and subject.selected.kind == "event":
-        earliest = min(earliest, subject.selected.index)
-    events = display.narrate(
-        subject.controller, max(1, earliest - EVENT_STEPS), subject.cluster.step
-    )
-    lines: list[Line] = []
+    page.heading = "Events, by step"
+    step = subject.cluster.step
+    earliest = min(step, subject.selected_index("event") or step)
     previous_step = None
-    for event in events:
+    for event in display.narrate(subject.controller, max(1, earliest - EVENT_STEPS), step):
         target = Target("event", index=event.step, event=event.event_id)
         is_new = event.step >= subject.view.beat.first
         label = f"{event.step if event.step != previous_step else '':>3} "
         style = _event_style(event, is_new=is_new)
-        lines += item(label, event.text, width, style, target, label_style="dim")
+        page.add(event.text, style, target, label=label, label_style="dim")
         if event.citation and (is_new or target == subject.selected):
-            lines += item(" " * len(label), event.citation, width, "comment", target)
+            page.add(event.citation, "comment", target, label=" " * len(label))
         previous_step = event.step
-    if not lines:
-        return Page("Events", [Line("Nothing has happened yet.", "dim")])
-    return Page("Events, by step", lines, anchor=len(lines) - 1)
+    if not page.lines:
+        page.add("Nothing has happened yet.", "dim")
 
 
 def _event_style(event: Narration, *, is_new: bool) -> str:
@@ -46,37 +41,60 @@ def _event_style(event: Narration, *, is_new: bool) -> str:
     return "" if is_new else "dim"
 
 
-def draw_choices(subject: Subject, width: int) -> Page:
+def draw_choices(subject: Subject, page: Page) -> None:
     """The possible next steps, the earliest first. Faults have their own keys."""
     assert subject.controller is not None
+    page.heading = "What can happen next"
     choices = subject.session.choices()
-    lines: list[Line] = []
     for index, choice in enumerate(choices):
-        row = prose(with_arrows(choice.text), width, "", Target("choice", index=index))
-        lines += with_note(row, f"in {format_ms(choice.in_ms)}" if choice.in_ms else "now", width)
+        page.add(with_arrows(choice.text), "", Target("choice", index=index))
+        page.note(f"in {format_ms(choice.in_ms)}" if choice.in_ms else "now")
     if not choices:
-        lines = prose("Nothing: no timer is running, and no message is in flight.", width, "dim")
-    cursor = Target("choice", index=min(subject.controller.cursor, len(choices) - 1))
-    return Page("What can happen next", lines, cursor=cursor)
+        page.add("Nothing: no timer is running, and no message is in flight.", "dim")
+    page.cursor = Target("choice", index=min(subject.controller.cursor, len(choices) - 1))
 
 
-def draw_invariants(subject: Subject, width: int) -> Page:
+def draw_invariants(subject: Subject, page: Page) -> None:
     """The violated invariants with their details, and then those that hold."""
     invariants = subject.session.invariants()
-    if not invariants:
-        return Page("Invariants", prose(unchecked_reason(subject.cluster), width, "dim"))
     violated = [invariant for invariant in invariants if invariant.violation]
-    lines: list[Line] = []
+    if violated:
+        page.heading = f"Invariants: {len(violated)} of {len(invariants)} violated"
+    elif invariants:
+        page.heading = f"All {len(invariants)} invariants have always held"
+    else:
+        page.add(unchecked_reason(subject.cluster), "dim")
     for invariant in violated:
         target = Target("step", index=invariant.violated_at)
-        lines += prose(f"VIOLATED: {invariant.title}", width, "bad", target)
-        lines += item("  ", invariant.violation, width, "cut", target)
-        place = f"at step {invariant.violated_at}"
-        lines += with_note(item("  ", place, width, "dim", target), invariant.citation, width)
+        page.add(f"VIOLATED: {invariant.title}", "bad", target)
+        page.add(invariant.violation, "cut", target, label="  ")
+        page.add(f"at step {invariant.violated_at}", "dim", target, label="  ")
+        page.note(invariant.citation)
     for invariant in invariants:
         if not invariant.violation:
-            lines.append(Line("✓ ", "good").add(invariant.title))
-            lines += item("  ", invariant.sentence, width, "dim")
-    if violated:
-        return Page(f"Invariants: {len(violated)} of {len(invariants)} violated", lines)
-    return Page(f"All {len(invariants)} invariants have always held", lines)
+            page.add(invariant.title, label="✓ ", label_style="good")
+            page.add(invariant.sentence, "dim", label="  ")
+
+
+def draw_settings(subject: Subject, page: Page) -> None:
+    """The scene, the profile and the seed, and anything that makes this cluster unusual."""
+    assert subject.controller is not None
+    page.heading = "This run"
+    cluster = subject.cluster
+    changed = [member for member in cluster.members if member.own_parts]
+    settings = {
+        "scene": cluster.scene,
+        "profile": cluster.profile,
+        "seed": "" if cluster.is_part else str(cluster.seed),
+        "API": cluster.api,
+        "branch": f"{cluster.branch} (B lists all)",
+        "step": f"{cluster.step} of {cluster.length}",
+        "watched": display.format_watch_expression(subject.controller) or "nothing (press E)",
+        "rules off": ", ".join(cluster.broken_rules),
+        "partition": describe_partition(cluster),
+        "disks": "; ".join(cluster.faulty_disks),
+        "your code": "; ".join(f"{one.name}: {', '.join(one.own_parts)}" for one in changed),
+    }
+    for name, value in settings.items():
+        if value:
+            page.add(value, label=f"{name:11}", label_style="dim")

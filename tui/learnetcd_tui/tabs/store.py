@@ -17,8 +17,8 @@ from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import count, format_lease_id
-from learnetcd_tui.canvas import Line, Target, fit
-from learnetcd_tui.tabs.page import Page, clause, item, prose, shortened, subheading, with_note
+from learnetcd_tui.canvas import Target, fit
+from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
 
 MAX_KEYS = 200
@@ -29,25 +29,30 @@ MAX_VALUE_LINES = 3
 """A longer value is cut off, unless it is selected."""
 
 
-def draw(subject: Subject, width: int) -> Page:
+def draw(subject: Subject, page: Page) -> None:
     """The store of the API in use, followed by the other one if it has any content."""
     member = subject.member_view
     if not member.alive:
-        return Page("", prose(f"{member.name} is down, so it serves no reads.", width, "dim"))
+        page.add(f"{member.name} is down, so it serves no reads.", "dim")
+        return
     v3 = member.v3_store(MAX_KEYS)
     v2 = member.keyspace(MAX_KEYS)
     v2_title = f"v2 store: etcd index {v2.etcd_index}"
     if subject.cluster.api == V2:
-        lines = _v2_lines(subject, v2, width)
+        page.heading = f"{member.name}'s {v2_title}"
+        _draw_v2(subject, v2, page)
         if v3.keys or v3.leases or v3.watchers or v3.accounts:
-            lines += subheading(f"v3 store: {v3.title}")
-            lines += _v3_page(subject, v3, width).lines
-        return Page(f"{member.name}'s {v2_title}", lines)
-    page = _v3_page(subject, v3, width)
-    if not (v2.keys or v2.watchers):
-        return page
-    lines = [*page.lines, *subheading(v2_title), *_v2_lines(subject, v2, width)]
-    return Page(page.heading, lines, page.anchor)
+            page.begin_part(f"v3 store: {v3.title}")
+            _draw_v3(subject, v3, page)
+        return
+    if v3.revision:
+        page.heading = f"{member.name}'s store: {v3.title}"
+        _draw_v3(subject, v3, page)
+    else:
+        page.add(f"{member.name}: {v3.title}", "dim")
+    if v2.keys or v2.watchers:
+        page.begin_part(v2_title)
+        _draw_v2(subject, v2, page)
 
 
 def summary(subject: Subject) -> str:
@@ -64,40 +69,38 @@ def summary(subject: Subject) -> str:
     return f"{shown}, …" if len(keys) > SUMMARY_KEYS else shown
 
 
-# --- v3 -------------------------------------------------------------------------------------------
-
-
-def _v3_page(subject: Subject, store: V3StoreView, width: int) -> Page:
-    member = subject.member_view
-    if not store.revision:
-        return Page("", prose(f"{member.name}: {store.title}", width, "dim"))
-    selected = subject.selected
-    revision = selected.index if selected and selected.kind == "revision" else 0
-    expanded = store.keys_changed_in(revision)
-    lines: list[Line] = []
-    anchor = None
+def _draw_v3(subject: Subject, store: V3StoreView, page: Page) -> None:
+    expanded = store.keys_changed_in(subject.selected_index("revision"))
     for key in store.keys:
-        if key in expanded and anchor is None:
-            anchor = len(lines)
-        lines += _key_lines(subject, key, width, is_expanded=key in expanded)
+        if key in expanded and page.anchor is None:
+            page.anchor = len(page.lines)
+        _draw_v3_key(subject, key, page, is_expanded=key in expanded)
     if not store.keys:
-        lines.append(Line(no_keys_text(subject.cluster, V3), "dim"))
+        page.add(no_keys_text(subject.cluster, V3), "dim")
     if len(store.keys) == MAX_KEYS:
-        lines.append(Line(f"Only {MAX_KEYS} keys are listed.", "dim"))
-    lines += _leases(store, member.id, width)
-    lines += _watchers(store, width)
+        page.add(f"Only {MAX_KEYS} keys are listed.", "dim")
+    if store.leases:
+        page.begin_part("Leases")
+    for lease in store.leases:
+        text = f"lease {format_lease_id(lease.id)}: {', '.join(lease.keys) or 'no keys'}"
+        page.add(text, "", Target("lease", subject.member_view.id, lease.id))
+        page.note(lease.clock, "timer")
+    if store.watchers:
+        page.begin_part("Watchers")
+    for watcher in store.watchers:
+        style = "changed" if watcher.is_woken else ""
+        page.add(str(watcher), style, Target("client", index=watcher.id))
     if store.branch:
-        lines += subheading(f"Last transaction: {store.branch} branch")
+        page.begin_part(f"Last transaction: {store.branch} branch")
     for holds, comparison in store.comparisons:
-        lines += clause(holds, comparison, width)
+        page.clause(holds, comparison)
     if store.accounts:
-        lines += subheading("Users and roles")
+        page.begin_part("Users and roles")
     for account in store.accounts:
-        lines += prose(account, width)
-    return Page(f"{member.name}'s store: {store.title}", lines, anchor)
+        page.add(account)
 
 
-def _key_lines(subject: Subject, key: V3KeyView, width: int, *, is_expanded: bool) -> list[Line]:
+def _draw_v3_key(subject: Subject, key: V3KeyView, page: Page, *, is_expanded: bool) -> None:
     """The key's current version and, if it is expanded, the earlier ones."""
     newest, *older = key.versions
     target = Target("revision", subject.member_view.id, newest.revision)
@@ -106,62 +109,42 @@ def _key_lines(subject: Subject, key: V3KeyView, width: int, *, is_expanded: boo
         text += f" = {newest.value}"
     if key.lease:
         text += f" (lease {format_lease_id(key.lease)})"
-    lines = prose(text, width, "" if newest.version else "down", target)
-    lines = with_note(shortened(lines, MAX_VALUE_LINES, subject.selected), newest.when, width)
+    max_lines = None if target == subject.selected else MAX_VALUE_LINES
+    page.add(text, "" if newest.version else "down", target, max_lines=max_lines)
+    page.note(newest.when)
     if not is_expanded:
-        return lines
+        return
     if key.object_name:
-        lines += item("  ", key.key, width, "comment", target)
-        lines += item("  ", newest.value if newest.version else "deleted", width, "", target)
+        page.add(key.key, "comment", target, label="  ")
+        page.add(newest.value if newest.version else "deleted", "", target, label="  ")
     for version in older:
         target = Target("revision", subject.member_view.id, version.revision)
-        value = version.value if version.version else "deleted"
-        lines += with_note(item("  was ", value, width, "dim", target), version.when, width)
+        page.add(version.value if version.version else "deleted", "dim", target, label="  was ")
+        page.note(version.when)
     if key.is_cut:
-        lines.append(Line("  older versions are compacted", "comment"))
-    return lines
+        page.add("older versions are compacted", "comment", label="  ")
 
 
-def _leases(store: V3StoreView, member: int, width: int) -> list[Line]:
-    lines = subheading("Leases") if store.leases else []
-    for lease in store.leases:
-        text = f"lease {format_lease_id(lease.id)}: {', '.join(lease.keys) or 'no keys'}"
-        row = prose(text, width, "", Target("lease", member, lease.id))
-        lines += with_note(row, lease.clock, width, "timer")
-    return lines
-
-
-def _watchers(store: V3StoreView, width: int) -> list[Line]:
-    lines = subheading("Watchers") if store.watchers else []
-    for watcher in store.watchers:
-        style = "changed" if watcher.is_woken else ""
-        lines += prose(str(watcher), width, style, Target("client", index=watcher.id))
-    return lines
-
-
-# --- v2 -------------------------------------------------------------------------------------------
-
-
-def _v2_lines(subject: Subject, keyspace: KeyspaceView, width: int) -> list[Line]:
+def _draw_v2(subject: Subject, keyspace: KeyspaceView, page: Page) -> None:
     """The tree of keys, the watchers, and the history from which a watch can start."""
-    lines = [line for key in keyspace.keys for line in _v2_key_lines(key, width)]
+    for key in keyspace.keys:
+        _draw_v2_key(key, page)
     if not keyspace.keys:
-        lines.append(Line(no_keys_text(subject.cluster, V2), "dim"))
+        page.add(no_keys_text(subject.cluster, V2), "dim")
     if keyspace.watchers:
-        lines += subheading("Watchers")
+        page.begin_part("Watchers")
     for watcher in keyspace.watchers:
-        lines += prose(watcher, width)
+        page.add(watcher)
     oldest, length = keyspace.ring
     if length and keyspace.ring_size:
-        lines += subheading("History")
-        text = f"{length} of at most {count(keyspace.ring_size, 'event')}, from index {oldest}"
-        lines += prose(text, width, "dim")
+        page.begin_part("History")
+        capacity = count(keyspace.ring_size, "event")
+        page.add(f"{length} of at most {capacity}, from index {oldest}", "dim")
         for event in keyspace.events[:MAX_EVENTS]:
-            lines += prose(event, width)
-    return lines
+            page.add(event)
 
 
-def _v2_key_lines(key: KeyView, width: int) -> list[Line]:
+def _draw_v2_key(key: KeyView, page: Page) -> None:
     _, _, name = key.path.rpartition("/")
     indent = "  " * (key.path.count("/") - 1)
     note = f"index {key.modified_index}"
@@ -169,5 +152,5 @@ def _v2_key_lines(key: KeyView, width: int) -> list[Line]:
         note = f"created at {key.created_index}, {note}"
     if key.seconds_left is not None:
         note += f", TTL {key.seconds_left} s"
-    text = f"{name}/" if key.is_dir else f"{name} = {key.value}"
-    return with_note(item(indent, text, width), note, width)
+    page.add(f"{name}/" if key.is_dir else f"{name} = {key.value}", label=indent)
+    page.note(note)

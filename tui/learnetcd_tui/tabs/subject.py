@@ -42,6 +42,10 @@ class Subject:
         """The user's selection."""
         return self.controller.selected if self.controller else None
 
+    def selected_index(self, kind: str) -> int:
+        """The number of the selected entry, event or revision; 0 if the selection is not one."""
+        return self.selected.index if self.selected and self.selected.kind == kind else 0
+
     def lines_about(self, topic: Topic) -> Sequence[str]:
         """What a run without a session says about the member's store, disk or tasks."""
         return self.details(topic, self.member) if self.details else ()

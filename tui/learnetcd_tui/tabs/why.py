@@ -17,9 +17,9 @@ from itertools import zip_longest
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.stage.model import Member
 from learnetcd.text import count
-from learnetcd_tui.canvas import Line
+from learnetcd_tui.canvas import side_by_side
 from learnetcd_tui.tabs import store
-from learnetcd_tui.tabs.page import Page, clause, item, prose
+from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
 
 PARTS_WIDTH = 34
@@ -28,71 +28,67 @@ MIN_REASON_WIDTH = 36
 GAP = 3
 
 
-def draw(subject: Subject, width: int) -> Page:
+def draw(subject: Subject, page: Page) -> None:
     """The reason, followed by the member's parts."""
-    reason_width = width - PARTS_WIDTH - GAP
-    if reason_width < MIN_REASON_WIDTH:
-        return Page("", [*_reason(subject, width), Line(), *_parts(subject, width)], anchor=0)
-    rows = zip_longest(
-        _reason(subject, reason_width), _parts(subject, PARTS_WIDTH), fillvalue=Line()
-    )
-    lines = [Line().append(left).pad_to(reason_width + GAP).append(right) for left, right in rows]
-    return Page("", lines, anchor=0)
+    page.anchor = 0
+    reason = Page(page.width - PARTS_WIDTH - GAP)
+    if reason.width < MIN_REASON_WIDTH:
+        _reason(subject, page)
+        _parts(subject, page)
+        return
+    parts = Page(PARTS_WIDTH)
+    _reason(subject, reason)
+    _parts(subject, parts)
+    page.lines = side_by_side(reason.lines, parts.lines, reason.width + GAP)
 
 
-def _reason(subject: Subject, width: int) -> list[Line]:
+def _reason(subject: Subject, page: Page) -> None:
     if subject.explanation is not None:
-        return _explanation(subject.explanation, width)
+        _explanation(subject.explanation, page)
+        return
     beat = subject.view.beat
-    lines = prose(beat.why or beat.caption, width)
-    lines += prose(beat.citation, width, "comment")
-    clauses = [found for line in subject.code.lines for found in line.clauses]
-    if clauses:
-        lines.append(Line())
+    page.add(beat.why or beat.caption)
+    page.add(beat.citation, "comment")
+    if clauses := [found for line in subject.code.lines for found in line.clauses]:
+        page.begin_part()
     for holds, text in clauses:
-        lines += clause(holds, text, width)
-    return lines
+        page.clause(holds, text)
 
 
-def _explanation(explanation: Explanation, width: int) -> list[Line]:
+def _explanation(explanation: Explanation, page: Page) -> None:
     """The answer and its reasons. The clauses of one rule share a citation, which follows them."""
-    lines = prose(explanation.title, width, "strong")
+    page.add(explanation.title, "strong")
     following = [citation for _, _, citation in explanation.lines[1:]]
     for (sign, text, citation), next_citation in zip_longest(explanation.lines, following):
         if sign in ("+", "-"):
-            lines += clause(sign == "+", text, width)
+            page.clause(sign == "+", text)
         elif sign == "~":  # a misconception
-            lines += item("~ ", text, width, "down", label_style="dim")
+            page.add(text, "down", label="~ ", label_style="dim")
         else:
-            lines += item("  ", text, width)
+            page.add(text, label="  ")
         if citation and citation != next_citation:
-            lines += item("  ", citation, width, "comment")
-    return lines
+            page.add(citation, "comment", label="  ")
 
 
-def _parts(subject: Subject, width: int) -> list[Line]:
+def _parts(subject: Subject, page: Page) -> None:
     """One line for each part of the member, in the order in which a write passes through them."""
     members = subject.view.beat.after.members
     member = next((other for other in members if other.id == subject.member), None)
     if member is None:
-        return []
-    snapshot = f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet"
+        return
     parts = {
-        "HTTP": _http(subject, member),
-        "Raft": _raft(member),
+        "HTTP": _http(subject, member) if member.up else "not listening",
+        "Raft": _raft(member) if member.up else member.status,
         "WAL": _wal(subject, member),
-        "Store": _store(subject, member),
-        "Snapshot": snapshot,
+        "Store": _store(subject, member) if member.up else "serves no reads",
+        "Snapshot": f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet",
     }
-    lines = [Line(f"Inside {member.name}", "title")]
+    page.begin_part(f"Inside {member.name}")
     for name, text in parts.items():
-        lines += item(f"{name:9}", text, width, label_style="dim")
-    return lines
+        page.add(text, label=f"{name:9}", label_style="dim")
 
 
 def _http(subject: Subject, member: Member) -> str:
-    if not member.up:
-        return "not listening"
     if subject.controller is not None and subject.cluster.is_part:
         return "see Clients, under More"  # the frame does not say which member each one asked
     clients = [client for client in subject.view.beat.after.clients if client.member == member.id]
@@ -104,8 +100,6 @@ def _http(subject: Subject, member: Member) -> str:
 
 
 def _raft(member: Member) -> str:
-    if not member.up:
-        return member.status
     if not member.commit_index:
         return f"{member.status}, no commits yet"
     return f"committed up to entry {member.commit_index}"
@@ -128,8 +122,6 @@ def _wal(subject: Subject, member: Member) -> str:
 
 
 def _store(subject: Subject, member: Member) -> str:
-    if not member.up:
-        return "serves no reads"
     if subject.controller is not None:
         return store.summary(subject)
     applied_index = max((tile.index for tile in member.log if tile.applied), default=0)
