@@ -75,7 +75,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     meter_rows = max(1, len(meters_of(beat.after)))
     log_rows = 1 + len(members) if beat.after.last_index else 0
     if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
-        meter_rows = 1
+        meter_rows = min(1, len(meters_of(beat.after)))
     if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
         log_rows = 0
     gap = [Line()] if room - log_rows - meter_rows > ROOMY_DIAGRAM_ROWS else []

@@ -107,7 +107,8 @@ def _is_idle_reply(message: Message, affected: set[int]) -> bool:
 
 def _flight_row(flight: Flight, beat: Beat, backdrop: Backdrop, hop: int) -> Row:
     arrow = _build_arrow(flight.message, beat, flight.fate)
-    return Row(backdrop, hop, (arrow,), flight.repeats)
+    repeats = flight.repeats if arrow.kind == "heartbeat" else 1
+    return Row(backdrop, hop, (arrow,), repeats)
 
 
 def _pending_ending(message: Message, frame: Frame) -> Ending:
