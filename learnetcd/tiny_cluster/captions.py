@@ -138,7 +138,7 @@ def _fsync(step: Step) -> Words:
         what = "its vote" if step.new.voted_for else "its term"
     caption = f"{step.name}'s fsync makes {what} durable."
     if step.shown:
-        caption += f" It {_sends(step.shown)}."
+        caption += f" It {_sends(step)}."
     why = "The write now survives a power failure, and the member's loop continues."
     return Words(caption, why)
 
@@ -203,7 +203,10 @@ def _effect(step: Step) -> str:
         case "deposed":
             return "steps down"
         case "snapshot":
-            return f"replaces entries 1 to {new.log.snapshot.index}"
+            is_own = new.log.snapshot.index <= step.old.log.snapshot.index + len(
+                step.old.log.entries
+            )
+            return "compacts its log" if is_own else "replaces its log with it"
         case "stored" if step.gate:
             return f"appends it as entry {step.appended[-1].index}"
         case "stored":
@@ -218,7 +221,7 @@ def _effect(step: Step) -> str:
         case "follow" if not step.shown:
             return f"is a follower in term {new.term}"
         case _:
-            return _sends(step.shown) if step.shown else ""
+            return _sends(step) if step.shown else ""
 
 
 def _durability(step: Step) -> str:
@@ -237,8 +240,10 @@ def _durability(step: Step) -> str:
     return ""
 
 
-def _sends(packets: Sequence[Packet]) -> str:
-    noun = _noun(packets[0])
+def _sends(step: Step) -> str:
+    """Name one kind of message, preferably one whose receiver is running."""
+    packets = step.shown
+    noun = _noun(max(packets, key=lambda packet: step.after[packet.message.receiver].is_up))
     receivers = {packet.message.receiver for packet in packets if _noun(packet) == noun}
     return f"sends {noun} to {_listed(sorted(receivers))}"
 

@@ -60,6 +60,18 @@ def test_next_skips_heartbeats_and_a_single_step_does_not():
     assert [message.kind for message in run.view().beat.after.messages] == ["heartbeat"] * 2
 
 
+def test_a_member_that_was_down_catches_up_from_a_snapshot(tmp_path):
+    run = idle_run(copy_with(tmp_path, "member.py", {"SNAPSHOT_COUNT = 100": "SNAPSHOT_COUNT = 2"}))
+    act(run, "Crash S3")
+    act(run, "Write to S1")
+    play_until(run, "compacts its log")
+    act(run, "Restart S3")
+    play_until(run, "S3 receives a snapshot from S1, and replaces its log with it.")
+    play_until(run, "S3's fsync makes its snapshot durable.")
+    assert run.details("disk", 3)[1] == "  Snapshot up to entry 2: term 1"
+    assert run.details("store", 3) == ["x = 1"]
+
+
 def test_an_action_replaces_the_beats_ahead():
     run = idle_run()
     earlier = run.beats()
