@@ -28,6 +28,7 @@ The terminal application, the lessons, the lectures and the site are separate pa
 """
 
 import os
+import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
 
@@ -107,9 +108,17 @@ def __getattr__(name: str) -> object:
     """Load a public name, or a module by its old name, such as `learnetcd.raft`."""
     if name == "events":
         return import_module("learnetcd.events")
+    if (name, sys.platform) == ("TinyCluster", "emscripten"):  # so that `import *` still works
+        return _reject_tiny_cluster
     if name in _MODULES:
         return getattr(import_module(f"learnetcd.{_MODULES[name]}"), name)
     return old_names.module_of(name)
+
+
+def _reject_tiny_cluster(*_: object, **__: object) -> None:
+    from learnetcd.errors import UserError
+
+    raise UserError("TinyCluster needs trio, which cannot run in a browser. Use `learnetcd lab`.")
 
 
 def __dir__() -> list[str]:

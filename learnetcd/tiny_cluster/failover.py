@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from learnetcd.tiny_cluster.frames import QUORUM
-from learnetcd.tiny_cluster.recorder import Command
+from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.run import TinyRun
 from learnetcd.tiny_cluster.sources import Sources
 

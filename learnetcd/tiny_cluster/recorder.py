@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from functools import partial
 from itertools import combinations
-from typing import Literal
 
 from learnetcd import stage
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
-from learnetcd.stage.run import Topic, Verb
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.captions import describe
-from learnetcd.tiny_cluster.client import Response
 from learnetcd.tiny_cluster.code import code_of
 from learnetcd.tiny_cluster.details import details_of
-from learnetcd.tiny_cluster.guard import Failure
 from learnetcd.tiny_cluster.machine import NAMES, Gate
-from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.moment import Command, Moment
 from learnetcd.tiny_cluster.step import Step
 from learnetcd.tiny_cluster.world import Packet, World
 from learnetcd.verification.tiny.drawing import Animation
@@ -30,43 +26,6 @@ MAX_TICKS = 60
 """How long it waits otherwise: longer than an election timeout and a request's timeout."""
 MAX_QUIET_STEPS = 1000
 """Members that answer each other forever would otherwise never let the clock advance."""
-
-
-@dataclass(frozen=True)
-class Command:
-    """What the user has done. A run is determined by its sources, its seed and its commands."""
-
-    verb: Verb | Literal["start", "next"]
-    name: str = ""
-    message: str = ""
-    """The ID that the stage has for it."""
-    key: str = ""
-    value: str | None = None
-    is_local: bool = False
-    groups: tuple[tuple[str, ...], ...] = ()
-
-
-@dataclass(frozen=True)
-class Moment:
-    """The run after a command. It shares nothing with the world, which may move on or end."""
-
-    command: Command
-    beat: stage.Beat
-    states: Mapping[str, State]
-    details: Mapping[str, Mapping[Topic, list[str]]]
-    busy: frozenset[str]
-    """The members whose loops wait at a gate."""
-    failures: Mapping[str, Failure]
-    responses: tuple[Response, ...]
-    """One for each request so far."""
-    is_quiet: bool
-    """Nothing but heartbeats is under way."""
-
-    @property
-    def leader(self) -> str:
-        """The running leader with the highest term, or ""."""
-        leaders = [state for state in self.states.values() if state.role == "leader"]
-        return max(leaders, key=lambda state: state.term).name if leaders else ""
 
 
 class Recorder:

@@ -20,7 +20,8 @@ from learnetcd.stage.run import Action, Topic
 from learnetcd.tiny_cluster.guard import Place
 from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
 from learnetcd.tiny_cluster.machine import NAMES
-from learnetcd.tiny_cluster.recorder import Command, Moment, Recorder
+from learnetcd.tiny_cluster.moment import Command, Moment
+from learnetcd.tiny_cluster.recorder import Recorder
 from learnetcd.tiny_cluster.sources import Sources, read_sources
 from learnetcd.tiny_cluster.world import Hook, World
 

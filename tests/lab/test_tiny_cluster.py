@@ -45,6 +45,7 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
         run_cell(page, 1)
         press("Next")
         expect(stage).to_contain_text("S1 times out")
+        expect(stage).to_contain_text("your cell: start_election")
         expect(details).to_contain_text("S1 save: await trio.to_thread.run_sync")
         expect(details).to_contain_text("S1 becomes candidate")
         save_screenshot(page, "the tiny edition's first step")

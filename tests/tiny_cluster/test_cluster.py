@@ -7,6 +7,7 @@ import threading
 import pytest
 import trio
 
+import learnetcd
 from learnetcd import OutcomeUnknownError, TimeLimitError, TinyCluster, UserError
 from learnetcd.tiny import member, raft
 from learnetcd.tiny_cluster.host import THREAD_NAME
@@ -135,6 +136,14 @@ def test_it_works_inside_another_trio_run():
         return TinyCluster().put("x", "1")
 
     assert trio.run(main) == 1
+
+
+def test_in_a_browser_it_can_be_imported_and_says_why_it_cannot_run(monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr("sys.platform", "emscripten")
+        unavailable = learnetcd.TinyCluster
+    with pytest.raises(UserError, match="cannot run in a browser"):
+        unavailable(seed=1)
 
 
 def test_its_thread_ends_when_it_is_freed():

@@ -1,0 +1,50 @@
+"""What a run consists of: the user's commands, and the moment after each."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from learnetcd import stage
+from learnetcd.stage.run import Topic, Verb
+from learnetcd.tiny_cluster.client import Response
+from learnetcd.tiny_cluster.guard import Failure
+from learnetcd.tiny_cluster.state import State
+
+
+@dataclass(frozen=True)
+class Command:
+    """What the user has done. A run is determined by its sources, its seed and its commands."""
+
+    verb: Verb | Literal["start", "next"]
+    name: str = ""
+    message: str = ""
+    """The ID that the stage has for it."""
+    key: str = ""
+    value: str | None = None
+    is_local: bool = False
+    groups: tuple[tuple[str, ...], ...] = ()
+
+
+@dataclass(frozen=True)
+class Moment:
+    """The run after a command. It shares nothing with the world, which may move on or end."""
+
+    command: Command
+    beat: stage.Beat
+    states: Mapping[str, State]
+    details: Mapping[str, Mapping[Topic, list[str]]]
+    busy: frozenset[str]
+    """The members whose loops wait at a gate."""
+    failures: Mapping[str, Failure]
+    responses: tuple[Response, ...]
+    """One for each request so far."""
+    is_quiet: bool
+    """Nothing but heartbeats is under way."""
+
+    @property
+    def leader(self) -> str:
+        """The running leader with the highest term, or ""."""
+        leaders = [state for state in self.states.values() if state.role == "leader"]
+        return max(leaders, key=lambda state: state.term).name if leaders else ""
