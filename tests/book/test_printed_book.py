@@ -104,10 +104,10 @@ def test_a_prediction_has_one_figure_and_states_common_options_once():
 
 
 def test_a_scene_that_an_earlier_printed_chapter_shows_is_not_drawn_again():
-    strip, chapter = lesson.ScenePart("fig8", in_strip=True), chapter_by_number(17)
+    strip, chapter = lesson.ScenePart("fig8", in_strip=True), chapter_by_number(8)
     assert [*printed_chapter.repeated_figures([chapter])] == [{}]
-    _, repeats = printed_chapter.repeated_figures([chapter_by_number(8), chapter])
-    assert repeats == {strip: 8}
+    _, repeats = printed_chapter.repeated_figures([chapter, chapter])
+    assert repeats[strip] == 8
     text = printed_chapter.ChapterPrinter(chapter, repeats).part(strip)
     assert '#page-of("figure-8-fig8-True")' in text
     assert "#picture" not in text

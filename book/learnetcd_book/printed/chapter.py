@@ -104,6 +104,9 @@ class ChapterPrinter:
     def part(self, part: lesson.Part) -> str:
         """Return one part."""
         match part:
+            case lesson.Prose(text, label) if label and self.open_incident:
+                cause, self.open_incident = self.open_incident, ""
+                return self._move_to_answers(cause, text)
             case lesson.Prose(text):
                 return self.prose(text)
             case lesson.Cell():
@@ -150,12 +153,15 @@ class ChapterPrinter:
         """
         explanation, next_heading, rest = f"\n{text}".partition("\n## ")
         if next_heading:
-            link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
-            notice = call("aside", f'#"The explanation is on "{link}#"."')
-            return notice, next_heading + rest
+            return self._move_to_answers(cause, explanation), next_heading + rest
         # The section continues, and builds on the explanation.
         notice = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
         return notice, f"{cause}\n\n{text}"
+
+    def _move_to_answers(self, cause: str, explanation: str) -> str:
+        """Add an incident's explanation to the answers, and return a reference to it."""
+        link = self.add_answer(self.section, blocks(f"{cause}\n\n{explanation}"))
+        return call("aside", f'#"The explanation is on "{link}#"."')
 
     def cell(self, cell: lesson.Cell) -> str:
         """Return a cell and its output, or only the figure if it just draws one."""
