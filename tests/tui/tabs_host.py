@@ -1,5 +1,7 @@
 """The pane of tabs by itself, wired to a controller as the application does it."""
 
+from textual.binding import Binding
+
 from learnetcd_tui.tabs import Subject, catalog
 from learnetcd_tui.tabs.pane import DetailsPane
 from learnetcd_tui.terminal_app import TerminalApp
@@ -18,7 +20,7 @@ def page_text(name, subject, width=100):
 
 class Host(TerminalApp):
     AUTO_FOCUS = None
-    BINDINGS = (("right", "next"), ("j", "enter_pane"))
+    BINDINGS = (Binding("right", "next", priority=True), ("j", "enter_pane"))
 
     def __init__(self, subject, tab):
         super().__init__()

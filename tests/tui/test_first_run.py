@@ -19,7 +19,7 @@ from learnetcd_tui.options import (
     has_no_session_options,
     open_session,
 )
-from learnetcd_tui.preferences import Preferences
+from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.stage import tour
 from tests.tui.screen_helpers import SMALL, new_app
 from tests.tui.terminal_user import screen_after, use

@@ -9,7 +9,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.prompts import render_prediction
-from learnetcd_tui.saved_score import SavedScore
+from learnetcd_tui.saved_state import SavedScore
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.tui.screen_helpers import new_app, scene_app

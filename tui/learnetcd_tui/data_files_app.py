@@ -22,12 +22,12 @@ from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import preformatted
 from learnetcd_tui.dialogs import show_help
+from learnetcd_tui.drawing import TextView
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
 from learnetcd_tui.recovery import EXIT_CODES, INTERNAL_ERROR_EXIT_CODE
 from learnetcd_tui.stage.data_files import DataFilesPlayer
 from learnetcd_tui.stage.keys import CLOSE, QUIT
 from learnetcd_tui.stage.state import KeyHint, StageState
-from learnetcd_tui.tabs.bodies import TextBody
 from learnetcd_tui.terminal import is_ascii_only
 
 HELP = (
@@ -76,10 +76,10 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     return INTERNAL_ERROR_EXIT_CODE if application.return_code else 0
 
 
-class WrappedText(TextBody, can_focus=False):
+class WrappedText(TextView, can_focus=False):
     """A value or the summary, wrapped to the widget's width."""
 
-    DEFAULT_CSS = "WrappedText { height: 1fr; padding-left: 1; scrollbar-size: 1 1; }"
+    DEFAULT_CSS = "WrappedText { height: 1fr; padding-left: 1; }"
 
     def __init__(self) -> None:
         super().__init__()
@@ -98,7 +98,7 @@ class WrappedText(TextBody, can_focus=False):
         rows = []
         for text in self._lines:
             rows += preformatted(text, width, "" if text.startswith(" ") else "strong")
-        self.set_lines(rows, light=not self.app.current_theme.dark)
+        self.set_lines(rows)
 
 
 class DataFilesApplication(StageApp[DataFilesPlayer]):

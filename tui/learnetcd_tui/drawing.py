@@ -9,10 +9,12 @@ from rich.segment import Segment
 from rich.style import Style
 from rich.text import Text
 from textual import events
+from textual.containers import ScrollableContainer
 from textual.geometry import Region
 from textual.message import Message
 from textual.strip import Strip
 from textual.widget import Widget
+from textual.widgets import Static
 
 from learnetcd_tui.canvas import Line, Target, fill
 from learnetcd_tui.theme import span_style
@@ -74,6 +76,31 @@ class Drawing(Widget):
             return
         if target := self.lines[offset.y].target_at(offset.x):
             self.post_message(self.Clicked(target))
+
+
+class TextView(ScrollableContainer):
+    """Lines that scroll, and that can be selected and copied."""
+
+    DEFAULT_CSS = "TextView { scrollbar-size: 1 1; }"
+    BINDINGS = [("shift+left", "page_left"), ("shift+right", "page_right")]
+
+    def __init__(self) -> None:
+        self._text = Static()
+        super().__init__(self._text)
+
+    def set_lines(self, lines: Iterable[Line]) -> None:
+        """Replace the text."""
+        text = to_text(lines, light=not self.app.current_theme.dark)
+        if text != self._text.content:
+            self._text.update(text)
+
+
+def turn_page(widget: Widget, by: int) -> bool:
+    """Scroll by screenfuls with one row of overlap, and return whether anything has moved."""
+    before = widget.scroll_y
+    if widget.display and widget.size.height:
+        widget.scroll_relative(y=by * max(1, widget.size.height - 1), animate=False, immediate=True)
+    return widget.scroll_y != before
 
 
 def to_text(lines: Iterable[Line], *, light: bool) -> Text:

@@ -57,10 +57,8 @@ def hex_dump_rows(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str
     """
 
     def kind(piece: PieceView) -> tuple[bool, str]:
-        if not piece.says_nothing:
-            return False, ""
         parent, _, _ = piece.name.rpartition(".")
-        return True, parent
+        return piece.says_nothing, parent
 
     for (is_default, _), run in groupby(pieces, kind):
         group = list(run)

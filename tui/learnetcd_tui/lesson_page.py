@@ -16,6 +16,7 @@ from textual.widgets.markdown import MarkdownFence
 
 from learnetcd.text import printable, printable_lines
 from learnetcd_tui.canvas import code_lines
+from learnetcd_tui.drawing import turn_page
 from learnetcd_tui.guide import Guide, Page
 
 MAX_LAYOUT_S = 3
@@ -93,20 +94,11 @@ class LessonPage(Vertical):
 
     def page_down(self) -> bool:
         """Scroll by a screenful. Return False if the end was already visible."""
-        return _scroll(self._verdict_scroll, +1) or _scroll(self._text_scroll, +1)
+        return turn_page(self._verdict_scroll, +1) or turn_page(self._text_scroll, +1)
 
     def page_up(self) -> bool:
         """Scroll back by a screenful. Return False if the start was already visible."""
-        return _scroll(self._text_scroll, -1) or _scroll(self._verdict_scroll, -1)
-
-
-def _scroll(text: VerticalScroll, screenfuls: int) -> bool:
-    """Scroll with one row of overlap, and return whether anything has moved."""
-    if not (text.display and text.size.height):
-        return False
-    before = text.scroll_y
-    text.scroll_relative(y=screenfuls * max(1, text.size.height - 1), animate=False, immediate=True)
-    return text.scroll_y != before
+        return turn_page(self._text_scroll, -1) or turn_page(self._verdict_scroll, -1)
 
 
 class CodeBlock(MarkdownFence):

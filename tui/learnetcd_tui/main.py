@@ -27,8 +27,7 @@ from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui import recovery
 from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 from learnetcd_tui.options import has_no_session_options, open_session, resolve_source
-from learnetcd_tui.preferences import load_preferences
-from learnetcd_tui.saved_score import SavedScore
+from learnetcd_tui.saved_state import Preferences, SavedScore
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 if TYPE_CHECKING:
@@ -145,7 +144,7 @@ def run_on_screen(
         is_new=is_new,
         shows_details=view == "inspect",
         animates=animates and is_animation_enabled(),
-        preferences=load_preferences(),
+        preferences=Preferences(user_state_path("learnetcd") / "tui.json"),
     )
     return run_application(application)
 

@@ -62,19 +62,8 @@ class KeyLatency(NamedTuple):
     """The CPU time that this process used until it became idle."""
 
 
-class LatencyRow(NamedTuple):
-    """One row of the benchmark table."""
-
-    name: str
-    milliseconds: float
-    how: str
-    """What was measured, or under which conditions."""
-    at_most: int
-    """The target, in milliseconds."""
-
-
-def figures() -> Sequence[LatencyRow]:
-    """Measure all latencies."""
+def figures() -> Sequence[tuple[str, float, str, int]]:
+    """Return each figure's name, its milliseconds, how it was measured, and its target."""
     measured = json.loads(output_of([sys.executable, "-m", __name__]))
     *latencies, whole_scene = [KeyLatency(*latency) for latency in measured]
     longest = max(latencies, key=lambda latency: latency.milliseconds)
@@ -83,12 +72,12 @@ def figures() -> Sequence[LatencyRow]:
     max_cpu = max(latency.cpu_milliseconds for latency in latencies)
     setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
-        LatencyRow("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
-        LatencyRow("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
-        LatencyRow("... maximum", longest.milliseconds, f"the key {longest.key}", 50),
-        LatencyRow("Cost of a key press, median", median_cpu, "CPU time", 50),
-        LatencyRow("... maximum", max_cpu, "CPU time", 50),
-        LatencyRow("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
+        ("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
+        ("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
+        ("... maximum", longest.milliseconds, f"the key {longest.key}", 50),
+        ("Cost of a key press, median", median_cpu, "CPU time", 50),
+        ("... maximum", max_cpu, "CPU time", 50),
+        ("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
     )
 
 
@@ -155,9 +144,7 @@ def key_event(label: str) -> events.Key:
     if len(label) > 1:
         return events.Key(label, None)
     key = key_of_label(label)
-    if key is None:
-        return events.Key(label, label)
-    return events.Key(key.keys.split(",")[0], label)
+    return events.Key(key.keys.split(",")[0] if key else label, label)
 
 
 # --- the start ------------------------------------------------------------------------------------

@@ -39,9 +39,8 @@ RUN_MS = 1000
 def narrate(controller: Controller, lines: Iterable[str], emit: Callable[[str], None]) -> None:
     """Print the initial state, and then execute each line."""
     view = controller.session.view()
-    emit(
-        f"{view.scene or 'A cluster'}, profile {view.profile}, seed {view.seed}, paused at tick 0."
-    )
+    title = view.scene or "A cluster"
+    emit(f"{title}, profile {view.profile}, seed {view.seed}, paused at tick 0.")
     if controller.notice:
         emit(controller.notice)
     print_state(controller, emit)

@@ -35,19 +35,15 @@ if TYPE_CHECKING:
 LARGE_RECORDING_BYTES = 2_000_000
 """The size at which a recording takes about a second to read."""
 
-CLUSTER_OPTIONS = (
-    "scene",
-    "recording",
-    "live",
-    "members",
-    "profile",
-    "seed",
-    "size",
-    "data",
-    "step",
-    "own",
-    "proxy",
-)
+LIVE_OPTIONS = ("proxy", "size", "data")
+SIMULATOR_OPTIONS = {
+    "recording": "Use one or the other.",
+    "members": "Use --size instead.",
+    "own": "Real members run only the reference implementation.",
+}
+"""The options that conflict with `--live`, and what to do about it."""
+
+CLUSTER_OPTIONS = ("scene", "live", "profile", "seed", "step", *SIMULATOR_OPTIONS, *LIVE_OPTIONS)
 """The options that describe a cluster to open, and therefore conflict with `--attach`."""
 
 
@@ -153,9 +149,8 @@ def announce_large_recording(recording: str) -> None:
 
 def parse_members(text: str | None) -> list[int]:
     """Parse a list of members such as `S1,S3`."""
-    words = text.split(",") if text else []
     members = []
-    for word in filter(None, words):
+    for word in filter(None, (text or "").split(",")):
         match = re.fullmatch(r"[Ss]?([1-7])", word)
         if match is None:
             raise UserError(f"--impl-members expects members such as S1 or S1,S3, not {text!r}.")
@@ -171,17 +166,14 @@ def open_live_session(args: argparse.Namespace) -> Session:
 
     wall_ms = time.time_ns() // 1_000_000
     scene = real_scene(args.scene) if args.scene else None
-    default_profile = scene.setup.profile if scene else "etcd-3.3"
-    profile = args.profile or default_profile
+    profile = args.profile or (scene.setup.profile if scene else "etcd-3.3")
     if profile not in PROFILES:
         raise unknown_name_error("profile", profile, PROFILES)
     seed = wall_ms if args.seed is None else args.seed
-    api: str | None
-    if scene is None:
-        size = args.size
-        api = V2 if args.proxy else V3  # the proxy forwards only v2
-    else:
-        size = args.size or len(scene.setup.members)
+    size = args.size
+    api: str | None = V2 if args.proxy else V3  # the proxy forwards only v2
+    if scene is not None:
+        size = size or len(scene.setup.members)
         api = None
     start: Callable[..., LiveSession] = LiveSession
     if stop_at := getattr(args, "stop_at", None):
@@ -240,33 +232,15 @@ def reject_conflicting_options(args: argparse.Namespace) -> None:
             f"{flag_for_attribute(wrong[0])} cannot be used with --attach, because those "
             "servers are already running."
         )
-    if args.live:
-        _reject_simulator_options(args)
-    elif args.proxy:
-        raise UserError("--proxy requires --live.")
-    elif args.size is not None:
-        raise UserError("--size requires --live.")
-    elif args.data is not None:
-        raise UserError("--data-dir requires --live.")
+    if not args.live and (wrong := _options_given(args, LIVE_OPTIONS)):
+        raise UserError(f"{flag_for_attribute(wrong[0])} requires --live.")
+    if args.live and (wrong := _options_given(args, SIMULATOR_OPTIONS)):
+        hint = SIMULATOR_OPTIONS[wrong[0]]
+        raise UserError(f"{flag_for_attribute(wrong[0])} cannot be used with --live. {hint}")
     if not args.attach and (wrong := _options_given(args, credentials.FLAGS)):
-        name = wrong[0].replace("_", "-")
-        raise UserError(f"--{name} requires --attach.")
+        raise UserError(f"{flag_for_attribute(wrong[0])} requires --attach.")
     if args.own_at and not args.own:
         raise UserError("--impl-members requires --impl FILE.")
-
-
-def _reject_simulator_options(args: argparse.Namespace) -> None:
-    wrong = _options_given(args, ("recording", "members", "own"))
-    match wrong:
-        case []:
-            return
-        case ["members"]:
-            hint = "Use --size instead."
-        case ["own"]:
-            hint = "Real members run only the reference implementation."
-        case _:
-            hint = "Use one or the other."
-    raise UserError(f"{flag_for_attribute(wrong[0])} cannot be used with --live. {hint}")
 
 
 def _options_given(args: argparse.Namespace, names: Iterable[str]) -> list[str]:
@@ -275,4 +249,5 @@ def _options_given(args: argparse.Namespace, names: Iterable[str]) -> list[str]:
 
 def flag_for_attribute(destination: str) -> str:
     """Return the flag that sets an attribute of the parsed arguments."""
-    return {"own": "--impl", "data": "--data-dir"}.get(destination, f"--{destination}")
+    name = {"own": "impl", "data": "data_dir"}.get(destination, destination)
+    return "--" + name.replace("_", "-")

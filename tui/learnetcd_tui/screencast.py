@@ -27,7 +27,7 @@ from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.title import draw_title
-from learnetcd_tui.theme import style_of
+from learnetcd_tui.theme import span_style
 
 SIZE = (120, 40)
 """The smallest size, in columns and rows, at which everything important is visible."""
@@ -105,5 +105,6 @@ def to_ansi(line: Line, light: bool) -> str:
     output = ""
     for style, spans in groupby(line.spans, key=lambda span: span.style):
         text = "".join(span.text for span in spans)
-        output += style_of(style, light).render(text, color_system=ColorSystem.TRUECOLOR)
+        colors = span_style("page", light) + span_style(style, light)
+        output += colors.render(text, color_system=ColorSystem.TRUECOLOR)
     return output

@@ -24,11 +24,12 @@ class ShellInput(Input):
         Binding("ctrl+b", "cursor_left", show=False),
         Binding("ctrl+f", "cursor_right", show=False),
         Binding("ctrl+h", "delete_left", show=False),
-        Binding("ctrl+left,alt+left,alt+b", "previous_word", show=False),
+        Binding("alt+left,alt+b", "cursor_left_word", show=False),
         Binding("ctrl+right,alt+right,alt+f", "next_word", show=False),
-        Binding("ctrl+w,alt+backspace,ctrl+backspace", "delete_previous_word", show=False),
+        Binding("alt+backspace,ctrl+backspace", "delete_left_word", show=False),
         Binding("alt+d,ctrl+delete", "delete_next_word", show=False),
     ]
+    _WORD_START = re.compile(r"(?<= )[^ ]")  # `Input` would also stop within `x=1`
 
     def __init__(self, *, placeholder: str = "", classes: str | None = None) -> None:
         super().__init__(
@@ -45,24 +46,13 @@ class ShellInput(Input):
         """Join the lines, of which `Input` would insert only the first."""
         event.text = printable(re.sub(r"[\r\n\t]+", " ", event.text.strip("\r\n")))
 
-    def action_previous_word(self) -> None:
-        """Move to the start of the word."""
-        self.cursor_position = self._word_start()
-
     def action_next_word(self) -> None:
         """Move to the end of the word."""
         self.cursor_position = self._word_end()
 
-    def action_delete_previous_word(self) -> None:
-        """`x=1 ttl:5` becomes `x=1 `."""
-        self.delete(self._word_start(), self.cursor_position)
-
     def action_delete_next_word(self) -> None:
         """Delete up to the end of the word."""
         self.delete(self.cursor_position, self._word_end())
-
-    def _word_start(self) -> int:
-        return self.value[: self.cursor_position].rstrip(" ").rfind(" ") + 1
 
     def _word_end(self) -> int:
         rest = re.sub(r"^ *[^ ]*", "", self.value[self.cursor_position :])

@@ -23,13 +23,13 @@ ASCII = str.maketrans(
         "┌": ".", "┐": ".", "┘": "'", "└": "`", "┼": "+", "┴": "+", "╪": "+", "═": "=",
         "▶": ">", "▸": ">", "›": ">", "▼": "v", "↓": "v", "▲": "^", "↑": "^", "▏": "_",
         "→": ">", "←": "<", "⇏": "!", "…": "~", "✓": "+", "✗": "x", "≡": "=", "‖": "H",
-        "–": "-", "§": "S", "•": "-", "▒": ":", "▓": "#", "↩": "<", "×": "x", "≠": "!",
+        "–": "-", "§": "S", "•": "-", "▒": ":", "×": "x", "≠": "!",
         "╭": ".", "╮": ".", "╰": "`", "╯": "'", "╎": ":", "║": "H", "◀": "<", "◂": "<",
         "┏": "#", "┓": "#", "┗": "#", "┛": "#", "╔": "+", "╗": "+", "╚": "+", "╝": "+",
         "▇": "#", "▁": "_", "★": "*", "♥": "*", "○": "_", "◉": "@", "◌": "o", "┫": "|",
         "▂": ".", "▃": "-", "▄": "-", "▅": "=", "▆": "=",
         "▊": "|", "▎": "|", "▔": "-", "▀": "-", "▌": "|", "▐": "|", "▍": "|", "▋": "|", "▉": "|",
-        "╸": "-", "╺": "-", "▕": "|", "⏎": "<", "┄": ".", "┳": "#", "╤": "+", "╏": "!",
+        "╸": "-", "╺": "-", "▕": "|", "⏎": "<", "┳": "#", "╤": "+", "╏": "!",
         "▷": ">", "◁": "<", "◐": "~", "╷": "|", "‣": "-",
     }
 )  # fmt: skip
@@ -50,7 +50,7 @@ COLORS = PALETTE | {
 """The palette, and the colors of the text around the pictures."""
 
 STYLES = {
-    "": "ink on ground",
+    "page": "ink on ground",
     "dim": "dim-text",
     "past": "dim",
     **{name: name for name in ("faint", "faint-leader", "faint-wall")},
@@ -92,16 +92,12 @@ STYLES = {
 """Each style in the syntax of Rich, with the names of `COLORS`."""
 
 RECEDED = {
-    "leader-fill": "dim on leader-receded",
-    "vote-fill": "dim on vote-receded",
     "entry-fill": "dim on entry-receded",
     "commit-fill": "dim on commit-receded",
     "bad": "dim on fault-receded",
-    "conflict": "dim on fault-receded",
     "link": "rule-text",
-    "cut": "rule-text",
     "rule": "rule-text",
-    **{name: STYLES[name] for name in ("focus", "down", "timer")},
+    "down": STYLES["down"],
 }
 """What a style becomes when the name "receded" accompanies it. All others become "dim"."""
 
@@ -111,12 +107,6 @@ def emphasis(element: str, subjects: Collection[str]) -> str:
     if not subjects:
         return ""
     return " subject" if element in subjects else " receded"
-
-
-@cache
-def style_of(names: str, light: bool) -> Style:
-    """Like `span_style`, on the default colors."""
-    return _parse_style(STYLES[""], light) + span_style(names, light)
 
 
 @cache

@@ -22,8 +22,8 @@ from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson
-from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.recovery import EXIT_CODES, save_recovery_file
+from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.stage.session_player import SessionPlayer
 from learnetcd_tui.stage.state import StageState
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from os.path import commonprefix
 
 from textual import events
-from textual.binding import Binding
 from textual.suggester import Suggester
 
 from learnetcd.controller.controller import Controller
@@ -16,10 +15,7 @@ from learnetcd_tui.shell_input import ShellInput
 class CommandLine(ShellInput):
     """The input of the console, which handles Enter and pasted text itself."""
 
-    BINDINGS = [
-        Binding("up,ctrl+p", "recall(1)", show=False),
-        Binding("down,ctrl+n", "recall(-1)", show=False),
-    ]
+    BINDINGS = [("up,ctrl+p", "recall(1)"), ("down,ctrl+n", "recall(-1)")]
 
     def __init__(self, controller: Controller) -> None:
         super().__init__(classes="-terminal")

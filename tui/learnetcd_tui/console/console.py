@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 
 from textual import events
 from textual.app import ComposeResult
-from textual.binding import Binding
 from textual.containers import HorizontalGroup, VerticalScroll
 from textual.message import Message
 from textual.widgets import Input, Label, Static
@@ -26,6 +25,7 @@ from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_t
 from learnetcd.text import printable
 from learnetcd_tui.console.command_line import CommandLine
 from learnetcd_tui.console.transcript import Transcript
+from learnetcd_tui.drawing import turn_page
 
 if TYPE_CHECKING:
     from learnetcd.prompt.kubeadm.editing import OpenFile
@@ -55,10 +55,10 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     }
     """
     BINDINGS = [
-        Binding("tab", "complete", show=False),
-        Binding("escape", "close", show=False),
-        Binding("pageup", "page_up", show=False),
-        Binding("pagedown", "page_down", show=False),
+        ("tab", "complete"),
+        ("escape", "close"),
+        ("pageup", "turn_page(-1)"),
+        ("pagedown", "turn_page(1)"),
     ]
 
     class Closed(Message):
@@ -204,15 +204,10 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
             self._scroll_to_input()
         self._candidates.display = bool(candidates)
 
-    def action_page_up(self) -> None:
-        """Scroll at once, so that a repeated key continues from the new place."""
-        self.scroll_relative(y=-max(1, self.size.height - 1), animate=False, immediate=True)
-
-    def action_page_down(self) -> None:
-        """Scroll, or else offer the key to the application."""
-        if self.is_vertical_scroll_end:
+    def action_turn_page(self, by: int) -> None:
+        """Scroll, or else offer PgDn to the application."""
+        if not turn_page(self, by) and by > 0:
             self.post_message(self.PagedPastEnd())
-        self.scroll_relative(y=max(1, self.size.height - 1), animate=False, immediate=True)
 
     def action_close(self) -> None:
         """Return the keys to the application."""

@@ -166,7 +166,7 @@ class Editor(Screen[None]):
             self._answer(event.key)
         elif event.key in ("ctrl+o", "ctrl+s"):
             self._execute("wq")
-        elif event.key == "ctrl+c" and self._asked != KEYS:
+        elif event.key in ("ctrl+c", *MOVES) and self._asked != KEYS:
             self._ask(KEYS)
         elif event.key in ("ctrl+x", "ctrl+c"):
             self._execute("q")
@@ -174,8 +174,6 @@ class Editor(Screen[None]):
             self._ask(COMMAND)
         elif event.key == "ctrl+w":
             self._ask(SEARCH)
-        elif event.key in MOVES and self._asked != KEYS:
-            self._ask(KEYS)
         elif event.key not in ("tab", "shift+tab"):
             return
         event.stop()

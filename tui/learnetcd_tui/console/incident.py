@@ -9,17 +9,16 @@ Once the incident is solved, a *debrief* lists what helped and what did harm.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import replace
 from math import log10
 
-from textual.app import ComposeResult
-from textual.containers import VerticalScroll
-from textual.widgets import Static
+from textual import events, on
 
 from learnetcd.controller.on_call import OnCallView
 from learnetcd.playground.graph import ClientGraph
 from learnetcd_tui.canvas import Line, format_ms, side_by_side, wrap
-from learnetcd_tui.drawing import to_text
+from learnetcd_tui.drawing import TextView, turn_page
 
 BARS = "▁▂▃▄▅▆▇"
 SLOWEST_MS = 5000
@@ -40,24 +39,16 @@ FIXED_COLUMNS = 2
 MAX_GRAPH_COLUMNS = 40
 
 
-class IncidentPanel(VerticalScroll, can_focus=False):
+class IncidentPanel(TextView, can_focus=False):
     """As tall as its text. If that would crowd out the console, it scrolls."""
 
-    DEFAULT_CSS = """
-    IncidentPanel { height: auto; scrollbar-size-vertical: 1; }
-    """
+    DEFAULT_CSS = "IncidentPanel { height: auto; }"
 
     def __init__(self) -> None:
         super().__init__()
-        self._text = Static()
         self._view: OnCallView | None = None
         self.has_more = False
         """Whether the text is taller than the panel."""
-        self._drawn: tuple[object, ...] = ()
-
-    def compose(self) -> ComposeResult:
-        """Mount the text."""
-        yield self._text
 
     def show(self, view: OnCallView) -> None:
         """Show an incident. A new hint or debrief is shown from the top."""
@@ -68,20 +59,14 @@ class IncidentPanel(VerticalScroll, can_focus=False):
 
     def read_on(self) -> None:
         """Scroll down by a screenful, or from the end back to the top."""
-        if self.is_vertical_scroll_end:
+        if not turn_page(self, +1):
             self.scroll_home(animate=False, immediate=True)
-        else:
-            self.scroll_relative(y=max(1, self.size.height - 1), animate=False, immediate=True)
 
-    def on_resize(self) -> None:
-        """Draw for the new size."""
-        self._draw()
-
+    @on(events.Resize)
     def _draw(self) -> None:
         if self._view is None:
             return
         width, height = self.app.size
-        light = not self.app.current_theme.dark
         lines = draw_incident(self._view, width - FIXED_COLUMNS, height)
         rows = max(1, height - RESERVED_ROWS)
         if height < TALL_SCREEN_ROWS and not self._view.is_solved:  # earlier hints make room
@@ -89,9 +74,7 @@ class IncidentPanel(VerticalScroll, can_focus=False):
             rows = min(rows, len(draw_incident(latest, width - FIXED_COLUMNS, height)))
         self.styles.max_height = rows
         self.has_more = len(lines) > rows
-        if (lines, light) != self._drawn:
-            self._drawn = (lines, light)
-            self._text.update(to_text(lines, light=light))
+        self.set_lines(lines)
 
 
 def draw_incident(view: OnCallView, width: int, screen_height: int) -> list[Line]:
@@ -114,12 +97,10 @@ def draw_incident(view: OnCallView, width: int, screen_height: int) -> list[Line
 
 
 def _draw_graph_beside_goals(view: OnCallView, width: int, graph_rows: int) -> list[Line]:
-    goals = []
-    for goal in view.goals:
-        if goal.is_reached:
-            goals.append(Line(f"✓ {goal.text}", "good"))
-        else:
-            goals.append(Line(f"○ {goal.text}"))
+    goals = [
+        Line(f"✓ {goal.text}", "good") if goal.is_reached else Line(f"○ {goal.text}")
+        for goal in view.goals
+    ]
     spare = width - max((line.width for line in goals), default=0) - 3
     graph_width = max(width // 3, min(spare, MAX_GRAPH_COLUMNS))
     graph = _draw_graph(view.graph, graph_width, graph_rows)
@@ -138,12 +119,11 @@ def _draw_graph(graph: ClientGraph, width: int, rows: int) -> list[Line]:
     """A column for each slice of time, with its slowest write on a logarithmic scale."""
     lines = [Line() for _ in range(rows)]
     start = graph.now_ms - graph.span_ms
+    columns = defaultdict(list)
+    for write in graph.writes:
+        columns[(write.sent_ms - start) * width // (graph.span_ms + 1)].append(write)
     for column in range(width):
-        writes = [
-            write
-            for write in graph.writes
-            if (write.sent_ms - start) * width // (graph.span_ms + 1) == column
-        ]
+        writes = columns[column]
         if any(write.outcome == "failed" for write in writes):
             glyphs = "×" * rows
             style = "wall"

@@ -36,7 +36,8 @@ class Transcript(Static):
         fitted = fit_tables(lines, width)
         texts = [format_line(line, width, light=light) for line in fitted]
         self.update(Text("\n").join(texts))
-        latest = Content("\n".join(text.plain for text in texts[latest_command(fitted) :]))
+        commands = [index for index, line in enumerate(fitted) if line.ps1.endswith(PS1)]
+        latest = Content("\n".join(text.plain for text in texts[max(commands, default=0) :]))
         self.latest_rows = latest.get_height({}, width)
 
 
@@ -46,8 +47,3 @@ def format_line(line: PromptLine, width: int, *, light: bool) -> Text:
     text = Text(printable(shorten(line.ps1 + line.text, MAX_ROWS_PER_LINE * width)), style)
     text.stylize(span_style("key", light), 0, len(line.label))
     return text
-
-
-def latest_command(lines: Sequence[PromptLine]) -> int:
-    """Return the index of the latest command, or 0 if there is none."""
-    return max((index for index, line in enumerate(lines) if line.ps1.endswith(PS1)), default=0)

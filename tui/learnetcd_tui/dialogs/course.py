@@ -21,22 +21,15 @@ from learnetcd_tui.guide import CourseSearch, SearchResult
 MIN_QUERY_LENGTH = 2
 RESULT_NAME_WIDTH = 34
 
-LESSONS = "lessons"
-OWN_CLUSTER = "own cluster"
-TOUR = "tour"
-ON_CALL = "on call"
-OTHER_SIZE = "other size"
-YOUR_LOGS = "your logs"
-
 START_ROWS = START_HERE | {
     "v3-lock-lost": "A paused client loses its lock, and cannot write.",
     "v3-watch-compacted": "A watch asks for history that has been compacted.",
-    LESSONS: "Chapters with questions and exercises, next to a cluster.",
-    OWN_CLUSTER: "Three members that do nothing until you press a key.",
-    TOUR: "An election, a write and a crash, in two minutes.",
-    ON_CALL: "Repair a broken cluster at the prompt.",
-    OTHER_SIZE: "A new cluster of 1 to 7 members.",
-    YOUR_LOGS: "Type a table of logs. Is it possible? Who can win?",
+    "lessons": "Chapters with questions and exercises, next to a cluster.",
+    "own cluster": "Three members that do nothing until you press a key.",
+    "tour": "An election, a write and a crash, in two minutes.",
+    "on call": "Repair a broken cluster at the prompt.",
+    "other size": "A new cluster of 1 to 7 members.",
+    "your logs": "Type a table of logs. Is it possible? Who can win?",
 }
 
 
@@ -58,13 +51,16 @@ class CourseDialog(ListDialog):
         self.all_rows = [*rows, *(row for row in unlisted_rows if row.name not in listed)]
         self.is_about_everything = bool(unlisted_rows)
         self.results: dict[str, SearchResult] = {}
+        """What the course has found, other than the rows of the list."""
 
     def find(self, typed: str) -> Sequence[Row]:
         """Return the list's own matches and the course's, without duplicates."""
         if not typed:
             return self.rows
+        self.frame.styles.height = "100%"  # room for the results, however short the list is
         found = self.search_course(typed) if len(typed) >= MIN_QUERY_LENGTH else ()
-        self.results = {result.name: result for result in found}
+        names = {row.name for row in self.all_rows}
+        self.results = {result.name: result for result in found if result.name not in names}
         own = search(typed, self.all_rows, lambda row: f"{row.text} {row.group}")
         first = own
         if self.is_about_everything:  # a section explains more than a scene that has the word
@@ -74,19 +70,9 @@ class CourseDialog(ListDialog):
             rows.setdefault(row.name, row)
         return list(rows.values())
 
-    def fill(self) -> None:
-        """Make room for the results, however short the list is."""
-        super().fill()
-        if self.typed:
-            self.frame.styles.height = "100%"
-
     def name_width(self) -> int:
         """Keep the column steady while the results change."""
         return RESULT_NAME_WIDTH if self.typed else super().name_width()
-
-    def result_named(self, name: str) -> SearchResult | None:
-        """Return the course's result of this name, or None for a row of the list."""
-        return None if any(row.name == name for row in self.all_rows) else self.results[name]
 
 
 def start_dialog(controller: Controller, search_course: CourseSearch) -> CourseDialog:

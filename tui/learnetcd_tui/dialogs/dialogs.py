@@ -57,11 +57,7 @@ class Dialogs:
         self._table: TableDialog | None = None
 
     def _ask(self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
-        def handle_result(result: Result | None) -> None:
-            if result is not None:
-                then(result)
-
-        self.app.push_screen(dialog, handle_result)
+        self.app.push_screen(dialog, lambda result: None if result is None else then(result))
 
     def _notify(self, notice: str) -> None:
         self.controller.notice = notice
@@ -155,15 +151,15 @@ class Dialogs:
         self._search_course(course.start_dialog(self.controller, self.search), self._start_with)
 
     def _start_with(self, name: str) -> None:
-        if name == course.LESSONS:
+        if name == "lessons":
             self._choose_lesson()
-        elif name in (course.TOUR, course.OWN_CLUSTER):
-            self.host.open_new_cluster(tour=name == course.TOUR)
-        elif name == course.ON_CALL:
+        elif name in ("tour", "own cluster"):
+            self.host.open_new_cluster(tour=name == "tour")
+        elif name == "on call":
             self.host.open_scene(INCIDENTS[0])
-        elif name == course.OTHER_SIZE:
+        elif name == "other size":
             self.choose("sizes")
-        elif name == course.YOUR_LOGS:
+        elif name == "your logs":
             self.table()
         else:
             self.host.open_scene(name)
@@ -176,7 +172,7 @@ class Dialogs:
 
     def _search_course(self, dialog: course.CourseDialog, open_row: Callable[[str], None]) -> None:
         def open_result(name: str) -> None:
-            result = dialog.result_named(name)
+            result = dialog.results.get(name)
             if result is None:
                 open_row(name)
             elif result.lesson is not None:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
 from textual.app import App
 
-from learnetcd.controller.keys import GROUPS, KEYS
+from learnetcd.controller.keys import GROUPS, KEYS, Key
 from learnetcd_tui.canvas import Line, fit, item, width_of
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 
@@ -34,21 +34,9 @@ ESSENTIAL_KEYS = (
     ("q", "quit"),
 )
 
-SYMBOLS = (
-    (
-        ("●──▶", "delivered"),
-        ("●╌╌▷", "under way"),
-        ("✕", "lost"),
-        ("♥", "heartbeat"),
-        ("t2", "term 2"),
-    ),
-    (
-        ("(x=1)", "in memory"),
-        ("x=1", "on disk"),
-        ("x=1 ✓", "committed"),
-        ("x=1 ✗", "to be overwritten"),
-    ),
-)
+MESSAGE_SYMBOLS = {"●──▶": "delivered", "●╌╌▷": "under way", "✕": "lost", "♥": "heartbeat"}
+ENTRY_SYMBOLS = {"(x=1)": "in memory", "x=1": "on disk", "✓": "committed", "✗": "to be overwritten"}
+SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2"}, ENTRY_SYMBOLS)
 
 SCREEN_KEYS: dict[str, list[KeyHelp]] = {
     ".": [
@@ -87,19 +75,15 @@ def all_keys(extra: Sequence[KeyHelp], width: int) -> list[Line]:
     """Draw each group of keys."""
     lines = key_lines(extra, width)
     for group, title in GROUPS.items():
-        if lines:
-            lines.append(Line())
-        lines.append(Line(title, "title"))
-        lines += key_lines(list(_keys_of(group)), width)
+        keys = [row for key in KEYS if key.group == group for row in _describe(key)]
+        lines += [Line(), Line(title, "title"), *key_lines(keys, width)]
     return lines
 
 
-def _keys_of(group: str) -> Iterator[KeyHelp]:
-    for key in KEYS:
-        if key.group == group:
-            _, _, examples = key.prompt.partition(": ")
-            description = f"{key.help} ({examples})" if examples else key.help
-            yield from SCREEN_KEYS.get(key.label, [(key.label, description)])
+def _describe(key: Key) -> list[KeyHelp]:
+    _, _, examples = key.prompt.partition(": ")
+    description = f"{key.help} ({examples})" if examples else key.help
+    return SCREEN_KEYS.get(key.label, [(key.label, description)])
 
 
 def key_lines(keys: Sequence[KeyHelp], width: int) -> list[Line]:
@@ -111,8 +95,8 @@ def key_lines(keys: Sequence[KeyHelp], width: int) -> list[Line]:
     return lines
 
 
-def _symbol_line(symbols: Sequence[tuple[str, str]]) -> Line:
+def _symbol_line(symbols: dict[str, str]) -> Line:
     line = Line()
-    for symbol, meaning in symbols:
+    for symbol, meaning in symbols.items():
         line.add(symbol, "strong").add(f" {meaning}  ", "dim")
     return line

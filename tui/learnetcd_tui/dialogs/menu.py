@@ -13,9 +13,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from functools import cached_property
-from typing import ClassVar
 
-from textual.binding import Binding, BindingType
+from textual.binding import Binding
 from textual.content import Content
 from textual.widgets import OptionList, Static
 
@@ -111,7 +110,7 @@ class MenuDialog(Picker[MenuItem]):
     MenuDialog > #frame { height: 32; }
     MenuDialog #detail { height: 3; margin-top: 1; padding-left: 1; color: $text-muted; }
     """
-    BINDINGS: ClassVar[list[BindingType]] = [Binding("tab", "edit")]
+    BINDINGS = [Binding("tab", "edit")]
 
     empty_message = "None of these actions is possible now. Type to search all."
 
@@ -144,9 +143,8 @@ class MenuDialog(Picker[MenuItem]):
             lines.append(item.detail)
             if not self._fits(item):
                 lines.append(item.command or item.text)
-        self.detail.update(
-            Content("\n".join(printable(line) for line in lines if line)), layout=False
-        )
+        text = "\n".join(map(printable, filter(None, lines)))
+        self.detail.update(Content(text), layout=False)
 
     def action_edit(self) -> None:
         """Put the highlighted item's command in the field."""

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import ClassVar
 
 from textual import events, on
 from textual.app import ComposeResult
-from textual.binding import Binding, BindingType
+from textual.binding import Binding
 from textual.content import Content
 from textual.widgets import Static, TextArea
 
@@ -46,7 +45,7 @@ class TableDialog(Dialog[str]):
     TableDialog TextArea { height: 8; }
     TableDialog #problem { color: $warning; }
     """
-    BINDINGS: ClassVar[list[BindingType]] = [
+    BINDINGS = [
         Binding("enter", "enter", priority=True),
         Binding("tab", "space"),
     ]

@@ -3,26 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import ClassVar
 
 from textual.app import ComposeResult
-from textual.binding import Binding, BindingType
-from textual.containers import VerticalScroll
-from textual.widgets import Static
+from textual.binding import Binding
 
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.dialogs.dialog import Dialog
-from learnetcd_tui.drawing import to_text
+from learnetcd_tui.drawing import TextView, turn_page
 
 
 class TextDialog(Dialog[bool]):
     """Its result is True if the user closes it with Enter."""
 
-    DEFAULT_CSS = """
-    TextDialog VerticalScroll { height: auto; }
-    TextDialog Static { text-wrap: nowrap; }
-    """
-    BINDINGS: ClassVar[list[BindingType]] = [
+    DEFAULT_CSS = "TextDialog TextView { height: auto; text-wrap: nowrap; }"
+    BINDINGS = [
         Binding("enter", "dismiss(True)"),
         # B, the comma and the full stop are what a presentation clicker sends.
         Binding("q,f1,B", "dismiss"),
@@ -36,8 +30,7 @@ class TextDialog(Dialog[bool]):
         """Show the lines that `draw` returns for a width. `hint` says what Enter does."""
         super().__init__(title, hint, max_width)
         self.draw = draw
-        self.text = Static()
-        self.page = VerticalScroll(self.text)
+        self.page = TextView()
 
     def compose(self) -> ComposeResult:
         """The text in its frame."""
@@ -47,7 +40,8 @@ class TextDialog(Dialog[bool]):
     def on_mount(self) -> None:
         """Bring a highlighted line into view, such as the first difference of two branches."""
         lines = self._fill()
-        marked = next((y for y, line in enumerate(lines) if _is_highlighted(line)), 0)
+        rows = (y for y, line in enumerate(lines) for span in line.spans if span.style == "focus")
+        marked = next(rows, 0)
         height = self.app.size.height
         if marked > height * 2 // 3:
             self.page.scroll_to(y=marked - height // 3, animate=False)
@@ -58,14 +52,10 @@ class TextDialog(Dialog[bool]):
 
     def _fill(self) -> list[Line]:
         lines = self.draw(self.text_width)
-        self.text.update(to_text(lines, light=not self.app.current_theme.dark))
+        self.page.set_lines(lines)
         self.page.styles.max_height = max(1, self.app.size.height - 2)
         return lines
 
     def action_turn_page(self, by: int) -> None:
         """Scroll by whole pages."""
-        self.page.scroll_relative(y=by * self.page.size.height, animate=False, immediate=True)
-
-
-def _is_highlighted(line: Line) -> bool:
-    return any(span.style == "focus" for span in line.spans)
+        turn_page(self.page, by)

@@ -40,13 +40,7 @@ from learnetcd_tui.stage.board_layout import BoardLayout, card_lines, fit_board,
 from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 
 TONES = {"plain": "", "muted": "dim", "good": "good", "active": "entry", "bad": "wall"}
-FILLS = {
-    "plain": "here",
-    "muted": "here",
-    "good": "commit-fill",
-    "active": "entry-fill",
-    "bad": "bad",
-}
+FILLS = {"good": "commit-fill", "active": "entry-fill", "bad": "bad"}
 BAND_STYLES = {"tinted": "dim", "hatched": "dim", "framed": "entry"}
 BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "dashed": "╭╮╰╯╌╎"}
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
@@ -116,13 +110,8 @@ def _interpolate_arrows(
         for arrow in wave:
             traveled[arrow] = min(1, progress * len(waves) - number)
     # Cards keep their old text until the end, and tiles until the requests have arrived.
-    old_rows = {row.id: row for row in before.rows}
-    rows = []
-    for row in after.rows:
-        if row.card and row.id in old_rows:
-            rows.append(replace(row, card=old_rows[row.id].card))
-        else:
-            rows.append(row)
+    old_cards = {row.id: row.card for row in before.rows}
+    rows = (replace(row, card=row.card and old_cards.get(row.id, row.card)) for row in after.rows)
     board = replace(after, rows=tuple(rows))
     if requests and traveled[requests[0]] < 1:
         old_tiles = {tile.id: tile for tile in before.tiles}
@@ -232,7 +221,7 @@ def _line_style(line: Text) -> str:
 
 
 def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
-    style = FILLS[tile.tone] if tile.style == "filled" else TONES[tile.tone]
+    style = FILLS.get(tile.tone, "here") if tile.style == "filled" else TONES[tile.tone]
     text = center_text(tile.text, max(0, box.width - 2))
     change = f"{tile.was}→{tile.text}"
     if tile.was and width_of(change) <= box.width - 2:
@@ -325,4 +314,4 @@ def _draw_labels(
         elif arrow.label and progress >= 0:
             x, y = path[arrowhead_index(path, progress)]
             x = max(layout.head_width, min(x - width_of(label) // 2, grid.width - width_of(label)))
-            grid.put(x, y, label, FILLS[arrow.tone])
+            grid.put(x, y, label, FILLS.get(arrow.tone, "here"))

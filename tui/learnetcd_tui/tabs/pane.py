@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import ClassVar
 
 from rich.text import Text
 from textual import events, on
 from textual.app import ComposeResult
-from textual.binding import Binding, BindingType
+from textual.binding import Binding
 from textual.content import Content
 from textual.message import Message
 from textual.widget import Widget
@@ -16,10 +15,11 @@ from textual.widgets import OptionList, Static, Tab, Tabs
 
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Target
+from learnetcd_tui.drawing import TextView
 from learnetcd_tui.tabs import catalog
-from learnetcd_tui.tabs.bodies import ListBody, TextBody
 from learnetcd_tui.tabs.catalog import NEWEST_LAST, SECTIONS, TABS
 from learnetcd_tui.tabs.page import Page, target_of
+from learnetcd_tui.tabs.rows import RowList
 from learnetcd_tui.tabs.subject import Subject
 
 MARGINS = 2
@@ -42,7 +42,7 @@ class DetailsPane(Widget):
         Tab { color: $foreground 70%; }
         Tab.-active { color: $foreground; background: $panel; text-style: bold underline; }
         #heading { padding-left: 1; text-style: bold; max-height: 2; }
-        TextBody, ListBody, ListBody:focus {
+        TextView, RowList, RowList:focus {
             height: 1fr;
             max-height: 100%;
             border: none;
@@ -52,17 +52,17 @@ class DetailsPane(Widget):
             scrollbar-size: 1 1;
             text-wrap: nowrap;
         }
-        TextBody Static { width: auto; }
-        ListBody > .option-list--option-disabled { color: $foreground; }
-        ListBody > .option-list--option-highlighted,
-        ListBody:focus > .option-list--option-highlighted {
+        TextView Static { width: auto; }
+        RowList > .option-list--option-disabled { color: $foreground; }
+        RowList > .option-list--option-highlighted,
+        RowList:focus > .option-list--option-highlighted {
             color: $foreground;
             background: $panel;
             text-style: bold underline;
         }
     }
     """
-    BINDINGS: ClassVar[list[BindingType]] = [Binding("escape,backspace", "back", show=False)]
+    BINDINGS = [Binding("escape,backspace", "back", show=False)]
 
     @dataclass
     class Selected(Message):
@@ -88,8 +88,8 @@ class DetailsPane(Widget):
         self._tabs = Tabs(*(Tab(_label(name), id=name) for name in TABS))
         self._tabs.can_focus = False
         self._heading = Static(id="heading", markup=False)
-        self._text = TextBody()
-        self._list = ListBody()
+        self._text = TextView()
+        self._list = RowList()
         self._list.display = False
         self._shown: tuple[Page, bool] | None = None
         """The page on the screen, and whether it has the light theme's colors."""
@@ -139,7 +139,7 @@ class DetailsPane(Widget):
     # -- drawing -----------------------------------------------------------------------------------
 
     @property
-    def _body(self) -> TextBody | ListBody:
+    def _body(self) -> TextView | RowList:
         return self._list if self._list.display else self._text
 
     def _redraw(self) -> None:
@@ -174,7 +174,7 @@ class DetailsPane(Widget):
         had_focus = self._body.has_focus
         self._list.display = any(map(target_of, page.lines))
         self._text.display = not self._list.display
-        self._body.set_lines(page.lines, light=light)
+        self._body.set_lines(page.lines)
         self._list.starts_at_end = self.section in NEWEST_LAST
         if had_focus:
             self.focus_content()

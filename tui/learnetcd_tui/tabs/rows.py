@@ -1,16 +1,12 @@
-"""The two widgets that show a page's lines: as text to read and copy, or as rows to select."""
+"""The widget for a page whose rows can be selected."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import groupby
-from typing import ClassVar
 
 from textual import events
-from textual.app import ComposeResult
-from textual.binding import Binding, BindingType
-from textual.containers import ScrollableContainer
-from textual.widgets import OptionList, Static
+from textual.widgets import OptionList
 from textual.widgets.option_list import Option
 
 from learnetcd_tui.canvas import Line, Target
@@ -18,45 +14,10 @@ from learnetcd_tui.drawing import to_text
 from learnetcd_tui.tabs.page import target_of
 
 
-class TextBody(ScrollableContainer, inherit_bindings=False):
-    """Text that scrolls in both directions. The left and right arrows are left to the run."""
-
-    BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("up", "scroll_up", show=False),
-        Binding("down", "scroll_down", show=False),
-        Binding("pageup", "page_up", show=False),
-        Binding("pagedown", "page_down", show=False),
-        Binding("home", "scroll_home", show=False),
-        Binding("end", "scroll_end", show=False),
-        Binding("shift+left", "page_left", show=False),
-        Binding("shift+right", "page_right", show=False),
-    ]
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._text = Static(markup=False)
-
-    def compose(self) -> ComposeResult:
-        """Mount the text."""
-        yield self._text
-
-    def set_lines(self, lines: Sequence[Line], *, light: bool) -> None:
-        """Replace the text."""
-        self._text.update(to_text(lines, light=light))
-
-
-class ListBody(OptionList, inherit_bindings=False):
+class RowList(OptionList):
     """Rows, of which a click highlights one and a second click selects it."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("up", "move(-1)", show=False),
-        Binding("down", "move(1)", show=False),
-        Binding("pageup", "page_up", show=False),
-        Binding("pagedown", "page_down", show=False),
-        Binding("home", "first", show=False),
-        Binding("end", "last", show=False),
-        Binding("enter", "select", show=False),
-    ]
+    BINDINGS = [("up", "move(-1)"), ("down", "move(1)")]
 
     def __init__(self) -> None:
         super().__init__(markup=False)
@@ -69,8 +30,9 @@ class ListBody(OptionList, inherit_bindings=False):
         """The target of the highlighted row."""
         return None if self.highlighted is None else self.targets[self.highlighted]
 
-    def set_lines(self, lines: Sequence[Line], *, light: bool) -> None:
+    def set_lines(self, lines: Sequence[Line]) -> None:
         """Replace the rows, without scrolling. Those without a target cannot be highlighted."""
+        light = not self.app.current_theme.dark
         rows = [(target, to_text(row, light=light)) for target, row in groupby(lines, target_of)]
         self.targets = [target for target, _ in rows]
         position = self.scroll_y

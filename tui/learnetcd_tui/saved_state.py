@@ -1,0 +1,71 @@
+"""What the TUI remembers between runs: the prediction score, and whether the tour was shown.
+
+Each is a JSON file. A missing, corrupt or read-only file is not an error.
+
+Left out: a command to reset them. Delete the file instead.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+from learnetcd.controller.score import Score
+from learnetcd.platforms import replace_file
+
+
+class Preferences:
+    """Flags that are False until they are set."""
+
+    def __init__(self, path: Path | None = None) -> None:
+        """Read the flags from a file; without a path, nothing is stored."""
+        self._path = path
+        self._flags = _read(path) if path else {}
+
+    def get(self, name: str) -> bool:
+        """Return a flag."""
+        return self._flags.get(name) is True
+
+    def set(self, name: str, value: bool) -> None:
+        """Change a flag and store it."""
+        self._flags[name] = value
+        if self._path is not None:
+            _write(self._path, self._flags)
+
+
+class SavedScore(Score):
+    """A score that continues the one in a file."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__()
+        self._path = path
+        self._load()
+
+    def record(self, is_right: bool) -> None:
+        """Add an answer. The file is read again first, because two TUIs may be open at once."""
+        self._load()
+        super().record(is_right)
+        _write(self._path, {"right": self.right, "answered": self.answered})
+
+    def _load(self) -> None:
+        match _read(self._path):
+            case {"right": int(right), "answered": int(answered)} if 0 <= right <= answered:
+                self.right = right
+                self.answered = answered
+
+
+def _read(path: Path) -> dict[str, object]:
+    with suppress(OSError, ValueError, TypeError):
+        return dict(json.loads(path.read_text("utf-8")))
+    return {}
+
+
+def _write(path: Path, values: Mapping[str, object]) -> None:
+    new = path.with_name(f"{path.name}.{os.getpid()}")
+    with suppress(OSError):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        new.write_text(f"{json.dumps(values)}\n", "utf-8")
+        replace_file(new, path)
