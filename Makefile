@@ -150,7 +150,7 @@ lowest-test: $(VENV)/installed
 	 $(addprefix tests/,ctl/test_shell.py ctl/test_v3_accounts.py core/mvcc/test_accounts.py\
 	 lectures/test_qr_code.py server/bootstrap/test_discovery.py\
 	 server/secure/test_certificates.py server/secure/test_tls_files.py tiny/test_server.py\
-	 tui/test_snapshots.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
+	 tui/test_screen.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 oracle: $(VENV)/installed-dev
