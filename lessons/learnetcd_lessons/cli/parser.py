@@ -46,7 +46,8 @@ EXAMPLES = """\
 examples:
   learnetcd lesson search quorum loss     find a section, a scene or a term
   learnetcd lesson check 3.2 --watch      check exercise 3.2 on every save
-  learnetcd lesson wal                    or server, member, errors, v2: unnumbered pages
+  learnetcd lesson errors                 look up etcd's error messages
+  learnetcd lesson v2                     read the appendix on the v2 API
   learnetcd lesson path operator          follow the path for operators
   learnetcd lesson assign --new hw1.toml  start an assignment
   learnetcd lesson results raft-*         grade several folders, as CSV"""
