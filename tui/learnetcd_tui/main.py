@@ -12,7 +12,6 @@ import signal
 import sys
 import time
 from collections.abc import Callable, Sequence
-from functools import partial
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 
@@ -78,8 +77,8 @@ def run_kubernetes(args: argparse.Namespace) -> int:
     find_programs()  # fails early if one is missing
     if not args.narrate and not has_screen():
         raise UserError("This command needs a terminal. For text only, add --narrate.")
-    for number, code in recovery.EXIT_CODES.items():  # until the TUI handles them
-        signal.signal(number, partial(exit_on_signal, code))
+    for number in recovery.EXIT_CODES:  # exit through the usual cleanup, until the TUI handles them
+        signal.signal(number, lambda received, _: sys.exit(recovery.EXIT_CODES[received]))
     print("Starting three members and Kubernetes, which takes about 15 s ...", file=sys.stderr)
     wall_ms = time.time_ns() // 1_000_000
     with contextlib.closing(KubernetesSession(args.stop_at or (), wall_ms=wall_ms)) as session:
@@ -89,11 +88,6 @@ def run_kubernetes(args: argparse.Namespace) -> int:
         return run_on_screen(
             session, light=args.light, view=args.view, animates=not args.no_animation
         )
-
-
-def exit_on_signal(code: int, *_: object) -> None:
-    """Exit through the usual cleanup."""
-    raise SystemExit(code)
 
 
 def create_controller(session: ReadableSession) -> Controller:

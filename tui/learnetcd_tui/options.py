@@ -101,8 +101,11 @@ def _open_recording(
         session = Session.load(args.recording, student_code, own_at, replay_all=args.narrate)
     except OSError as error:
         raise UserError(f"Cannot read {args.recording}: {error.strerror}.") from error
-    if not args.narrate and (lookup := getattr(args, "exercise_picture", None)):
-        use_exercise_picture(session, lookup)
+    history = session.history
+    lookup = getattr(args, "exercise_picture", None)  # the import path of a function of the lessons
+    if lookup and history.origin.title and not (history.storyboard.picture or args.narrate):
+        picture = resolve_name(lookup)(history.origin.title)
+        history.storyboard = replace(history.storyboard, picture=picture)
     if args.step is not None:
         session.seek(args.step)
     return session
@@ -128,14 +131,6 @@ def _open_simulation(
     return Session.open(
         args.scene, student_code=student_code, student_members=own_at, api=api, **given
     )
-
-
-def use_exercise_picture(session: Session, lookup: str) -> None:
-    """Give an exercise's recording its picture. `lookup` is the import path of a function."""
-    history = session.history
-    if history.origin.title and not history.storyboard.picture:
-        picture = resolve_name(lookup)(history.origin.title)
-        history.storyboard = replace(history.storyboard, picture=picture)
 
 
 def announce_large_recording(recording: str) -> None:

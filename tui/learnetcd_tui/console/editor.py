@@ -74,14 +74,13 @@ class FileArea(TextArea):
 
     def search(self, query: str) -> bool:
         """Move to the next occurrence, wrapping around at the end. Return whether there is one."""
-        text = self.document.newline.join(self.document.lines)
         cursor = len(self.get_text_range((0, 0), self.cursor_location))
-        index = text.find(query, cursor + 1)
+        index = self.text.find(query, cursor + 1)
         if index < 0:
-            index = text.find(query)
+            index = self.text.find(query)
         if index < 0:
             return False
-        before = text[:index].split("\n")
+        before = self.text[:index].split("\n")
         self.move_cursor((len(before) - 1, len(before[-1])), center=True)
         return True
 

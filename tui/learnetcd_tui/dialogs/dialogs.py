@@ -128,7 +128,7 @@ class Dialogs:
         except UserError as error:
             self._notify(str(error))
             return
-        preview = TextDialog(name, partial(preformatted, text), "Enter write it to a file")
+        preview = TextDialog(name, partial(preformatted, text.rstrip()), "Enter write it to a file")
         self._ask(preview, lambda _: self.host.perform("export", name))
 
     def _compare_with(self, branch: str) -> None:

@@ -114,7 +114,7 @@ def _storage_terms(state: ViewState, member: MemberView) -> Terms:
         if state.view.api == "v2":
             yield "etcd index", store("the first line of its v2 keys")
     if index := member.snapshot_index:
-        yield "snapshot", _locate(member, "members", "member", f"a snapshot up to entry {index}")
+        yield "snapshot", _locate(member, "log", "member", f"a snapshot up to entry {index}")
     v3 = member.v3_store(1)  # limited to one key, since no term needs the keys
     if v3.revision > 1:
         text = f"revision {v3.revision}"

@@ -73,10 +73,10 @@ def show_help(
 
 def all_keys(extra: Sequence[KeyHelp], width: int) -> list[Line]:
     """Draw each group of keys."""
-    lines = key_lines(extra, width)
+    lines = [*key_lines(extra, width), Line()] if extra else []
     for group, title in GROUPS.items():
         keys = [row for key in KEYS if key.group == group for row in _describe(key)]
-        lines += [Line(), Line(title, "title"), *key_lines(keys, width)]
+        lines += [Line(title, "title"), *key_lines(keys, width), Line()]
     return lines
 
 

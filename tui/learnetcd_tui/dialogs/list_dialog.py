@@ -25,7 +25,6 @@ class ListDialog(Picker[str]):
         super().__init__(title, "↑↓ move   Enter select", "type to search")
         if allows_free_text:
             self.field.placeholder = "type a command, or select one"
-            self.empty_message = "Enter submits what you typed."
         self.rows = rows
         self.allows_free_text = allows_free_text
         self.status_width = max((len(row.status) + 1 for row in rows if row.status), default=0)
@@ -43,8 +42,11 @@ class ListDialog(Picker[str]):
         return search(typed, self.rows, lambda row: f"{row.text} {row.group}")
 
     def choices(self) -> Iterable[Choice[str]]:
-        """List the rows that match."""
-        return (Choice(row.name, self._label(row), row.group) for row in self.find(self.typed))
+        """List any free text first, and then the rows that match."""
+        if self.allows_free_text and self.typed:
+            yield Choice(self.typed, Content(f" {printable(self.typed)}"), "")
+        for row in self.find(self.typed):
+            yield Choice(row.name, self._label(row), row.group)
 
     def _label(self, item: Row) -> Content:
         """Draw the status, the name and the description, each in its column."""
@@ -61,10 +63,3 @@ class ListDialog(Picker[str]):
     def name_width(self) -> int:
         """Return the width that the names need."""
         return self.longest_name
-
-    def submit(self) -> None:
-        """Prefer free text to the highlighted example, unless the user moved to that."""
-        if self.allows_free_text and self.typed and not self.has_moved:
-            self.dismiss(self.typed)
-        else:
-            super().submit()

@@ -80,8 +80,6 @@ class Picker(Dialog[Result]):
         """Any widgets below the list."""
         self.shown: dict[int, Result] = {}
         """The results by their position in the list, which also has headings."""
-        self.has_moved = False
-        """Whether the user has moved the highlight since the text last changed."""
 
     def choices(self) -> Iterable[Choice[Result]]:
         """Return the items that match the typed text, best first."""
@@ -125,7 +123,6 @@ class Picker(Dialog[Result]):
     def on_input_changed(self, event: Input.Changed) -> None:
         """Search."""
         event.stop()
-        self.has_moved = False
         self.fill()
 
     def fill(self) -> None:
@@ -150,7 +147,6 @@ class Picker(Dialog[Result]):
 
     def action_jump(self, number: int) -> None:
         """Highlight an item."""
-        self.has_moved = True
         self.options.highlighted = list(self.shown)[number]
         if number == 0:
             self.options.scroll_home(animate=False)  # show its heading too
@@ -160,12 +156,8 @@ class Picker(Dialog[Result]):
         return action != "jump" or bool(self.shown and not self.field.value)
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
-        """Handle Enter."""
-        event.stop()
-        self.submit()
-
-    def submit(self) -> None:
         """Select the highlighted item."""
+        event.stop()
         if self.highlighted is not None:
             self.pick(self.highlighted)
 

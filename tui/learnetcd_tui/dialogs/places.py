@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.lists import export_rows, profile_rows, scene_rows
+from learnetcd.controller.lists import Row, export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd_tui.tabs.catalog import SECTIONS
 
@@ -66,20 +66,14 @@ def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
 
 def library_places(controller: Controller) -> list[Place]:
     """What other keys list, so that a search finds it too."""
-    places = []
-    for row in export_rows(controller):
-        text = f"export {row.name}: {row.text}"
-        places.append(_unlisted("export", row.name, text, row.name))
+    places = [_unlisted("export", "export", row) for row in export_rows(controller)]
     for row in profile_rows(controller):
         if row.group == "profiles" and not (row.status or controller.session.is_live):
-            text = f"switch to the profile {row.name}: {row.text}"
-            places.append(_unlisted("profile", row.name, text, row.name))
-    for row in scene_rows(controller):
-        text = f"open the scene {row.name}: {row.text}"
-        keywords = " ".join([row.name, *row.keywords])
-        places.append(_unlisted("scene", row.name, text, keywords))
-    return places
+            places.append(_unlisted("profile", "switch to the profile", row))
+    return places + [_unlisted("scene", "open the scene", row) for row in scene_rows(controller)]
 
 
-def _unlisted(kind: Kind, name: str, text: str, keywords: str) -> Place:
-    return Place(Group.VIEWS, "", text, keywords, kind=kind, name=name, is_listed=False)
+def _unlisted(kind: Kind, verb: str, row: Row) -> Place:
+    text = f"{verb} {row.name}: {row.text}"
+    keywords = " ".join([row.name, *row.keywords])
+    return Place(Group.VIEWS, "", text, keywords, kind=kind, name=row.name, is_listed=False)

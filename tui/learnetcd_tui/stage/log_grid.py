@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from learnetcd.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
 from learnetcd.stage.palette import term_color
-from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd_tui.canvas import Line, Target, fill, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
 SIDE_WIDTH = 22
@@ -53,7 +53,7 @@ def draw_log_grid(
     if height - logs_height > len(below):
         below.insert(0, Line())
     above = [Line()] * ((height - logs_height - len(below)) // 2)
-    return [*above, *grid.lines(), *below, *[Line()] * height][:height]
+    return fill([*above, *grid.lines(), *below], height)
 
 
 def _lay_out(logs: LogGrid, width: int, height: int) -> _Layout:

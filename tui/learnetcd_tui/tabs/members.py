@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from learnetcd.figures.symbols import after_crash_text, role_label, timer_text, votes_text
 from learnetcd.session.views import Mark, MemberView, PeerView
-from learnetcd.text import count
 from learnetcd_tui.canvas import Line, Target
 from learnetcd_tui.tabs.page import Page
 from learnetcd_tui.tabs.subject import Subject
@@ -34,8 +33,9 @@ def draw_members(subject: Subject, page: Page) -> None:
         page.add(f"{member.name}: {role_label(member)}", "strong", target)
         for text in _knowledge(subject, member):
             page.add(text, "", target, label="  ")
-        for text in _anomalies(member):
-            page.add(text, "warn", target, label="  ")
+        if member.clock_rate != ACCURATE_CLOCK_RATE:
+            rate = member.clock_rate / ACCURATE_CLOCK_RATE
+            page.add(f"clock ×{rate:g}", "warn", target, label="  ")
         vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
         page.add(f"term {member.term}", "", Target("term", member.id, member.term), label="  ")
         page.add(vote, "", Target("vote", member.id), label="  ")
@@ -49,8 +49,6 @@ def _knowledge(subject: Subject, member: MemberView) -> list[str]:
         f"last index {member.last_index}, commit {member.commit_index}, "
         f"applied {member.applied_index}"
     ]
-    if member.snapshot_index:
-        texts.append(f"snapshot up to entry {member.snapshot_index}")
     if member.votes:
         tally = (f"{subject.name_of(voter)} {VOTES[vote]}" for voter, vote in member.votes)
         texts.append(f"{votes_text(member)}: {', '.join(tally)}")
@@ -68,17 +66,6 @@ def _peer_text(subject: Subject, peer: PeerView) -> str:
     if peer.mode != "replicate":
         text += f", {peer.mode}"
     return f"{text}, paused" if peer.paused else text
-
-
-def _anomalies(member: MemberView) -> list[str]:
-    texts = []
-    if member.clock_rate != ACCURATE_CLOCK_RATE:
-        texts.append(f"clock ×{member.clock_rate / ACCURATE_CLOCK_RATE:g}")
-    if member.own_parts:
-        texts.append(f"runs your {', '.join(member.own_parts)}")
-    if member.unsynced_records:
-        texts.append(f"{count(member.unsynced_records, 'record')} not synced yet")
-    return texts
 
 
 def draw_log(subject: Subject, page: Page) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.controller import display
-from learnetcd.figures.cluster_map import describe_partition, unchecked_reason
+from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.session.views import Narration
 from learnetcd_tui.canvas import Target, format_ms
 from learnetcd_tui.tabs.page import Page, with_arrows
@@ -91,7 +91,6 @@ def draw_settings(subject: Subject, page: Page) -> None:
         "step": f"{cluster.step} of {cluster.length}",
         "watched": display.format_watch_expression(subject.controller) or "nothing (press E)",
         "rules off": ", ".join(cluster.broken_rules),
-        "partition": describe_partition(cluster),
         "disks": "; ".join(cluster.faulty_disks),
         "your code": "; ".join(f"{one.name}: {', '.join(one.own_parts)}" for one in changed),
     }

@@ -76,9 +76,12 @@ def _parts(subject: Subject, page: Page) -> None:
     member = next((other for other in members if other.id == subject.member), None)
     if member is None:
         return
+    committed = f"committed up to entry {member.commit_index}"
+    if not member.commit_index:
+        committed = f"{member.status}, no commits yet"
     parts = {
         "HTTP": _http(subject, member) if member.up else "not listening",
-        "Raft": _raft(member) if member.up else member.status,
+        "Raft": committed if member.up else member.status,
         "WAL": _wal(subject, member),
         "Store": _store(subject, member) if member.up else "serves no reads",
         "Snapshot": f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet",
@@ -97,12 +100,6 @@ def _http(subject: Subject, member: Member) -> str:
     waiting = [client for client in clients if client.state == "waiting"]
     client = (waiting or clients)[-1]
     return f"{client.request}: {client.status}"
-
-
-def _raft(member: Member) -> str:
-    if not member.commit_index:
-        return f"{member.status}, no commits yet"
-    return f"committed up to entry {member.commit_index}"
 
 
 def _wal(subject: Subject, member: Member) -> str:
