@@ -204,6 +204,11 @@ class Room:
         return tuple(tally[option] for option in range(len(self.question.options)))
 
     @locked
+    def phone_votes(self) -> int:
+        """How many students voted on the last question, even if typed counts replace that."""
+        return sum(self.number in choices for choices in self.votes.values())
+
+    @locked
     def reveal(self, right: int, explanation: str, reasons: Sequence[str] = ()) -> None:
         """Close the question, and show everyone the counts, the correct answer and the reason.
 

@@ -69,6 +69,24 @@ def test_a_show_of_hands_is_explained_corrected_and_shown_with_the_answer():
     give(scenario, SHORT, position=2)
 
 
+def test_a_show_of_hands_says_that_it_replaces_the_votes_from_phones():
+    async def scenario(user, lecture):
+        assert lecture.room.vote("ann", lecture.room.number, 1) == ""
+        await user.type("3 5 12", "enter")
+        assert "These counts replace 1 vote from phones." in words(user.screen)
+
+    give(scenario, position=QUESTION)
+
+
+def test_a_detour_crashes_the_leader_unless_another_member_is_selected():
+    async def scenario(user, lecture):
+        await user.type("K")
+        members = lecture.controller.stage.view().beat.after.members
+        assert [member.name for member in members if not member.up] == ["S2"]
+
+    give(scenario, position=QUESTION + 3)
+
+
 def test_a_vote_stays_open_and_takes_counts_while_its_question_is_set_aside():
     async def scenario(user, lecture):
         question = user.screen

@@ -12,6 +12,7 @@ from __future__ import annotations
 from learnetcd.controller.controller import NEW_BRANCH
 from learnetcd.errors import UserError
 from learnetcd.session.explain.subjects import Explanation
+from learnetcd.text import count
 from learnetcd.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
     Cover,
@@ -112,8 +113,10 @@ class Presenter:
     def enter_counts(self, text: str) -> None:
         """Record a show of hands, such as `4 19 2`, or raise `UserError`."""
         self.presentation.enter_counts(_parse_counts(text))
-        self.controller.notice = ""
-        self._page_notice = ""
+        votes = self.presentation.room.phone_votes()
+        notice = f"These counts replace {count(votes, 'vote')} from phones." if votes else ""
+        self.controller.notice = notice
+        self._page_notice = notice
         self.publish()
 
     def _record_counts_from_page(self, text: str) -> None:

@@ -86,7 +86,8 @@ def _upcoming_lines(
     lines = []
     part = parts[position]
     if isinstance(part, QuestionPart):
-        hands = f"For a show of hands, type the counts, as in {hands_example(len(part.options))}."
+        example = hands_example(len(part.options))
+        hands = f"For a show of hands, type the counts, as in {example}, and Enter."
         lines += _labeled("wait", WAIT, "warn", width)[:-1]
         lines += _labeled("", hands, "warn", width)
     if note:

@@ -35,7 +35,7 @@ WINDOW_NOTES = {
 }
 COVER_NOTES = {
     "blank": "The projector is blank. Press b to restore it.",
-    "address": "The projector shows how phones connect. Press → to go on.",
+    "address": "The projector shows whether and how phones can connect. Press → to go on.",
 }
 FIRST_NOTE = "Move the browser's window to the projector, and press f there for full screen."
 
@@ -118,7 +118,9 @@ class LectureView:
         if answers := sum(presentation.room.counts()):
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
-        return f"The vote is open. For a show of hands, type the counts, as in {example}."
+        return (
+            f"The vote is open. For hands, type the counts, as in {example}, and Enter."
+        )
 
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         presentation = self._presentation

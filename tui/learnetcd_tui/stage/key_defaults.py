@@ -20,11 +20,8 @@ def default_member(members: tuple[Member, ...]) -> int:
 
 
 def target_member(controller: Controller, members: tuple[Member, ...]) -> int:
-    """The member that keys act on, which is running unless the user has selected it."""
-    running = [member.id for member in members if member.up]
-    if controller.follows_leader and controller.member not in running:
-        return default_member(members)
-    return controller.member
+    """The member that keys act on, which is the leader unless the user has selected another."""
+    return default_member(members) if controller.follows_leader else controller.member
 
 
 def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> None:
