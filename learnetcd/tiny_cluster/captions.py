@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from textwrap import shorten
 from typing import NamedTuple
 
 from learnetcd.tiny.raft import Entry
@@ -14,6 +15,7 @@ from learnetcd.tiny_cluster.world import Packet
 from learnetcd.verification.tiny.drawing import NOUNS, Animation, command_text
 
 MAX_TEXT_LENGTH = 20
+MAX_PROBLEM_LENGTH = 80
 
 REASONS: dict[Effect, str] = {
     "elected": "A candidate needs the votes of a majority: two of three, including its own.",
@@ -82,12 +84,8 @@ def _stop(step: Step) -> Words:
     names = [name for name, other in step.failures.items() if other == failure]
     verb = "stops" if len(names) == 1 else "stop"
     where = f" at {failure.location}" if failure.location else ""
-    summary = failure.problem
-    if len(summary.split()) > 6:
-        summary = summary.split(",")[0].split(":")[0] + "."
-    caption = f"{_listed(names)} {verb}{where}: {summary}"
-    if len(summary.split()) > 7:
-        caption = f"{_listed(names)} {verb}{where}."
+    problem = shorten(failure.problem, MAX_PROBLEM_LENGTH, placeholder=" …")
+    caption = f"{_listed(names)} {verb}{where}: {problem}"
     reasons = dict.fromkeys(map(str, step.failures.values()))
     return Words(caption, "\n".join(reasons), f"{step.name} stops")
 

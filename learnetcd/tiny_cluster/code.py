@@ -51,7 +51,8 @@ def _choose_call(step: Step, machine: Machine) -> CodeView:
     # A subclass's own methods matter most to its author.
     modules = machine.world.sources.paths.values()
     calls = [call for call in calls if call.path not in modules] or calls
-    for text in ASSIGNMENTS.get(step.effect, ()):
+    messages = [f"{type(packet.message.body).__name__}(" for packet in step.sent]
+    for text in (*ASSIGNMENTS.get(step.effect, ()), *messages):
         if found := [call for call in calls if _assigns(call, text)]:
             calls = found
             break

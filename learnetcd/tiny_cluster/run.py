@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from threading import current_thread
@@ -27,11 +28,18 @@ from learnetcd.tiny_cluster.world import Hook, World
 
 TITLE = "The tiny edition"
 LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
+MAX_OUTPUT_LINES = 10
 
 
 def open_run(folder: str | Path | None = None, seed: int = 1) -> TinyRun:
     """Start three members of the tiny edition, or of a copy of its folder."""
     return TinyRun(read_sources(folder), seed, title_of(folder))
+
+
+def _with_output(moment: Moment, output: str) -> Moment:
+    """Add what the student's code has printed to the reason, because the TUI has no stdout."""
+    lines = (moment.beat.why, "The code printed:", *output.splitlines()[-MAX_OUTPUT_LINES:])
+    return replace(moment, beat=replace(moment.beat, why="\n".join(lines)))
 
 
 def title_of(folder: str | Path | None, replacement: type | None = None) -> str:
@@ -88,6 +96,8 @@ class TinyRun:
         finally:
             world.hooks = ()
         self._engine = host, recorder
+        if host.output and not self.hooks:
+            moment = _with_output(moment, host.output)
         self.number += 1
         self.moments[self.number :] = [moment]
         print(host.output, end="")

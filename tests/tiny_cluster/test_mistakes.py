@@ -45,6 +45,23 @@ def test_a_mistake_stops_one_member_at_its_line(statement, problem, tmp_path):
     assert not run.view().beat.after.marks
 
 
+def test_the_caption_has_the_message_of_an_exception(tmp_path):
+    beat = open_run(with_mistake_in_s1(tmp_path, "self.naem")).next().beat
+    assert "AttributeError: 'Raft' object has no attribute 'naem'" in beat.caption
+
+
+def test_the_reason_has_what_the_code_printed(tmp_path):
+    beat = open_run(with_mistake_in_s1(tmp_path, "print('here', self.term)")).next().beat
+    assert beat.why.endswith("The code printed:\nhere 0")
+
+
+def test_a_committed_entry_that_was_never_synced_is_drawn_in_memory(tmp_path):
+    run = open_run(copy_with(tmp_path, "wal.py", {FSYNC: "pass"}))
+    play_until(run, "commits")
+    members = run.view().beat.after.members
+    assert {tile.state for member in members for tile in member.log} == {"memory"}
+
+
 def test_a_task_that_never_waits_stops_its_member(tmp_path):
     edits = {"await trio.sleep(TICK_SECONDS)\n            await self.inbox.send(Tick())": "pass"}
     run = open_run(copy_with(tmp_path, "member.py", edits))

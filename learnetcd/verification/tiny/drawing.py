@@ -142,9 +142,9 @@ class Animation:
         """Draw a member, without its timer. Its role may be "down"."""
 
         def tile(entry: Entry) -> stage.Tile:
-            state: EntryState = "disk" if is_saved(entry) else "memory"
-            if entry.index <= commit_index:
-                state = "committed"
+            state: EntryState = "committed" if entry.index <= commit_index else "disk"
+            if not is_saved(entry):
+                state = "memory"
             return stage.Tile(entry.index, entry.term, command_text(entry.command), state)
 
         last_index = log.entries[-1].index if log.entries else log.snapshot.index

@@ -118,9 +118,7 @@ class LectureView:
         if answers := sum(presentation.room.counts()):
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
-        return (
-            f"The vote is open. For hands, type the counts, as in {example}, and Enter."
-        )
+        return f"The vote is open. For hands, type the counts, as in {example}, and Enter."
 
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         presentation = self._presentation

@@ -47,7 +47,8 @@ def _reason(subject: Subject, page: Page) -> None:
         _explanation(subject.explanation, page)
         return
     beat = subject.view.beat
-    page.add(beat.why or beat.caption)
+    for line in (beat.why or beat.caption).split("\n"):
+        page.add(line)
     page.add(beat.citation, "comment")
     if clauses := [found for line in subject.code.lines for found in line.clauses]:
         page.begin_part()
