@@ -198,11 +198,6 @@ def preformatted(text: str, width: int, style: str = "") -> list[Line]:
     return [Line(part, style) for row in rows for part in split_to_width(row, width)]
 
 
-def paragraph(text: str, width: int, style: str = "", target: Target | None = None) -> list[Line]:
-    """Wrap text for a pane, with a margin of one column on each side."""
-    return [Line(f" {row}", style, target) for row in wrap(text, width - 2)]
-
-
 def split_to_width(text: str, width: int) -> list[str]:
     """Split text into pieces of at most `width` columns."""
     return chop_cells(text, width) if width_of(text) > width else [text]

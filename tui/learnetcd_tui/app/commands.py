@@ -272,8 +272,6 @@ class Commands:
             self.controller.do("take")
         elif target.kind == "step":
             self.controller.do("seek", str(target.index))
-        elif target.kind == "branch":
-            self.controller.do("branch", target.name)
         elif target.kind == "message":
             self.controller.do("deliver")
         else:

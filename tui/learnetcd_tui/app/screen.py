@@ -24,7 +24,7 @@ from textual.widgets import Static
 
 from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.key_footer import KeyFooter
-from learnetcd_tui.canvas import Line, paragraph, wrap
+from learnetcd_tui.canvas import Line, prose, wrap
 from learnetcd_tui.drawing import Drawing, to_text
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.keys import fit_keys
@@ -205,4 +205,4 @@ def _place(widget: Widget, width_beside: int, below: Widget | None) -> Widget | 
 
 
 def _draw_too_small(width: int, height: int) -> list[Line]:
-    return paragraph(f"Enlarge the terminal to at least {MIN_WIDTH}x{MIN_HEIGHT}.", width, "warn")
+    return prose(f"Enlarge the terminal to at least {MIN_WIDTH}x{MIN_HEIGHT}.", width, "warn")

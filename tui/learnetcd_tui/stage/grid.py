@@ -50,13 +50,13 @@ class Box(NamedTuple):
         """Its middle."""
         return self.x + self.width / 2, self.y + self.height / 2
 
-    def overlaps(self, other: Box, gap_x: int = 0, gap_y: int = 0) -> bool:
-        """Whether two boxes are closer than a gap."""
+    def overlaps(self, other: Box) -> bool:
+        """Whether two boxes share a cell."""
         return (
-            self.x < other.x + other.width + gap_x
-            and other.x < self.x + self.width + gap_x
-            and self.y < other.y + other.height + gap_y
-            and other.y < self.y + self.height + gap_y
+            self.x < other.x + other.width
+            and other.x < self.x + self.width
+            and self.y < other.y + other.height
+            and other.y < self.y + self.height
         )
 
 
