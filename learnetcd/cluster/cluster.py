@@ -291,7 +291,10 @@ class Cluster(BaseCluster):
         membership.promote(self._runner, self[learner]._id)
 
     def remove_member(self, member: Member | str) -> None:
-        """Remove a member, and shut it down. It remains in `members`."""
+        """Remove a member, and shut it down. It remains in `members`.
+
+        With an etcd profile, a paused member exits only when it resumes.
+        """
         membership.remove(self._runner, self[member]._id)
 
     def etcdctl(self, line: str) -> str:

@@ -69,7 +69,8 @@ def remove(runner: Runner, member: int) -> None:
         change = Change(ChangeKind.REMOVE, member)
         _require_allowed(runner, leader, change)
         _change_and_wait(runner, leader, change)
-        if runner.world.alive(member):
+        exits_on_resume = runner.world.setup.fidelity and runner.world.paused(member)
+        if runner.world.alive(member) and not exits_on_resume:
             runner.execute(Crash(member, is_clean=True))
 
 

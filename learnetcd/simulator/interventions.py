@@ -283,6 +283,7 @@ def _pause(world: World, member: int) -> None:
     machine = world.active_machine(member)
     world.begin_step(world.now)
     machine.paused = True
+    machine.paused_at = world.now
     silence.queue_pending(world, member)
     machine.update_next_due()
 

@@ -133,6 +133,7 @@ class Machine:
         "next_due",
         "origin",
         "paused",
+        "paused_at",
         "rate",
         "ready_index",
         "removed_ids",
@@ -141,6 +142,7 @@ class Machine:
         "syncs_after",
         "timer",
     )
+    NOT_STATE = ("paused_at",)  # attributes that `simulator.digest` leaves out
 
     def __init__(self, member_id: int, setup: Setup, disk: Disk) -> None:
         """Create a machine whose member has not started yet."""
@@ -181,6 +183,8 @@ class Machine:
         self.inputs = 0
         """The number of inputs fed to the member, across all incarnations."""
         self.paused = False
+        self.paused_at = 0
+        """When its latest pause began, on the cluster's clock."""
         self.held: frozenset[str] = frozenset()
         """The gates that are held."""
         self.rate = NORMAL_RATE

@@ -6,6 +6,7 @@ import pytest
 import trio
 
 from learnetcd import Cluster, OutcomeUnknownError, RequestError, UserError
+from learnetcd.controller.controller import Controller
 from learnetcd.prompt.prompt import Prompt
 from learnetcd.stage import Stage
 
@@ -65,6 +66,89 @@ def test_a_member_becomes_ready_under_a_steady_load():
     cluster.run(ms=500)
     follower.restart()
     assert follower.get("x", serializable=True) == "old"
+
+
+def led_by_s1():
+    cluster = ready_cluster()
+    enter(cluster, "move-leader 1", "sleep 1")
+    return cluster
+
+
+def test_etcdctl_waits_for_a_member_that_restarts():
+    cluster = led_by_s1()
+    enter(cluster, "crash S1", "put z 9 --endpoints=S1 --command-timeout=20s &", "sleep 3")
+    assert cluster.get("z") is None
+    assert enter(cluster, "start S1", "wait; get z") == "z\n9"
+
+
+@pytest.mark.parametrize("command", ["get x", "put x new", "lock a", "endpoint hashkv"])
+def test_etcdctl_dials_until_its_deadline(command):
+    cluster = led_by_s1()
+    cluster["S1"].crash()
+    before = cluster._runner.world.now
+    assert "deadline exceeded" in enter(cluster, f"{command} --endpoints=S1 --command-timeout=2s")
+    assert cluster._runner.world.now - before == 2000
+
+
+def test_etcdctl_fails_at_once_in_the_papers_profile():
+    cluster = Cluster(3)
+    cluster.put("x", "old")
+    cluster["S1"].crash()
+    before = cluster._runner.world.now
+    assert "connection refused" in enter(cluster, "get x --endpoints=S1")
+    assert cluster._runner.world.now - before < 100
+
+
+def test_a_crash_fails_a_write_in_flight_but_a_read_is_retried():
+    cluster = led_by_s1()
+    flags = "--endpoints=S1 --command-timeout=20s"
+    enter(cluster, "pause S2", "pause S3", f"put y 2 {flags} &", f"get x {flags} > got &")
+    assert "Unavailable desc = transport is closing" in enter(cluster, "crash S1")
+    assert enter(cluster, "resume S2", "resume S3", "start S1", "wait; cat got") == "x\nold"
+
+
+def test_a_refused_connection_names_the_members_address():
+    assert "dial tcp 127.0.0.1:2381:" in enter(ready_cluster(), "crash S2", "get x --endpoints=S2")
+
+
+@pytest.mark.parametrize(("seconds", "outcome"), [(1, "added as learner"), (6, "unhealthy")])
+def test_a_paused_member_counts_until_its_connection_times_out(seconds, outcome):
+    add = "member add S4 --peer-urls=http://127.0.0.1:2386 --learner"
+    assert outcome in enter(led_by_s1(), "pause S3", f"sleep {seconds}", add)
+
+
+REMOVE_S3 = {
+    "Python": lambda cluster: cluster.remove_member("S3"),
+    "prompt": lambda cluster: enter(cluster, "member remove 3"),
+}
+
+
+@pytest.mark.parametrize("front_end", REMOVE_S3)
+def test_a_removed_member_that_is_paused_exits_when_it_resumes(front_end):
+    cluster = led_by_s1()
+    enter(cluster, "pause S3", "sleep 6")
+    REMOVE_S3[front_end](cluster)
+    cluster.run(seconds=1)
+    assert len(cluster.leader.voters) == 2
+    assert cluster["S3"].paused
+    assert "permanently removed" in enter(cluster, "resume S3", "sleep 1", "logs S3 -n 1")
+    assert cluster["S3"].crashed
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_leader_logs_its_own_removal(seed):
+    cluster = ready_cluster(seed=seed)
+    name = cluster.leader.name
+    log = enter(cluster, f"member remove {name[1]} --endpoints={name}", f"logs {name}")
+    assert "permanently removed" in log
+    assert "received signal" not in log
+
+
+@pytest.mark.parametrize("command", ["add S4", "learner S4"])
+def test_the_menu_says_that_it_starts_a_member(command):
+    controller = Controller(ready_cluster()._runner.session)
+    controller.do("more", command)
+    assert "S4 starts by itself" in controller.notice
 
 
 SECOND_LEARNER = {

@@ -117,10 +117,13 @@ def _change_membership(controller: Controller, action: str, rest: str) -> None:
     rest = world_queries.expand_short_names(world, rest)
     if action == "remove":
         session.remove_member(parse_number(rest, "The member to remove"))
-    elif action == "learner":
-        session.add_learner(parse_number(rest, "The member to add"))
-    elif action == "add":
-        session.add_member(parse_number(rest, "The member to add"))
+    elif action in ("add", "learner"):
+        member = parse_number(rest, "The member to add")
+        was_down = not world.alive(member)
+        add = session.add_learner if action == "learner" else session.add_member
+        add(member)
+        if was_down and world.setup.fidelity and session.history.timeline.world.alive(member):
+            controller.notice = f"Here, S{member} starts by itself. In etcd, you must start it."
     else:
         member = parse_number(rest, "The learner to promote")
         leader = world_queries.leader_of_latest_term(world)

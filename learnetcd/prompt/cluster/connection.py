@@ -6,7 +6,7 @@ responds to the calls that only etcdctl makes, such as `Status`.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import cast
 
@@ -91,7 +91,20 @@ class Connection:
         if member in self.world.member_ids:
             self.member = member
         host, port = endpoint.address
-        raise ConnectionFailedError(f"dial tcp {host}:{port}: connect: connection refused")
+        address = f"{host}:{port}"
+        if member and self.world.setup.fidelity:  # a name such as `S1` has no port
+            address = endpoints.client_url(member).removeprefix("http://")
+        raise ConnectionFailedError(f"dial tcp {address}: connect: connection refused")
+
+    def wait_for_any(self, members: Sequence[int], deadline: int) -> Steps[bool]:
+        """Wait until one of some members accepts connections. Return whether that is in time."""
+
+        def is_listening() -> bool:
+            return any(map(self.world.alive, members))
+
+        if not is_listening():
+            yield Wait(is_listening, deadline)
+        return self.world.now < deadline
 
     def submit_http(
         self, member: int, submission: Submission, deadline: int | None

@@ -55,6 +55,7 @@ OTHER_ENDPOINT = (
 )
 SHORTCUTS = (AUTO_START, OTHER_ENDPOINT)
 """The hints that announce a shortcut, which a program must learn of too."""
+TRANSPORT_CLOSING = "rpc error: code = Unavailable desc = transport is closing"
 FOR_EACH_ENDPOINT = ("defrag", "endpoint status", "endpoint health", "endpoint hashkv")
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
@@ -222,6 +223,8 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         return "Create the folder first, with `mkdir -p`."
     if "no leader endpoint given" in error:
         return "Only the leader can hand over, so `--endpoints` must include it."
+    if TRANSPORT_CLOSING in error:
+        return f"{member_name(member)} went down without responding. The write may take effect."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
         hint = _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
         if name in ("get", "member list") and "reach a majority" in hint:

@@ -118,7 +118,9 @@ class Monitor:
             case MeasureDatabase(member, size) if world.load.has_started:
                 self._log(member, INFO, "defragmented", current_db_size_bytes=size)
             case Crash(member, is_clean=True):
-                if decision.is_removed or roster.is_removed(world, member):
+                # A leader applies its own removal before any peer knows of it.
+                knows = world.setup.fidelity and member in world.machine(member).removed_ids
+                if decision.is_removed or knows or roster.is_removed(world, member):
                     self._log(member, WARNING, "server error", error=REMOVED)
                 else:
                     self._log(member, INFO, "received signal; shutting down", signal="terminated")

@@ -1,4 +1,11 @@
-"""etcdctl's HTTP clients, with simulated members in place of sockets."""
+"""etcdctl's HTTP clients, with simulated members in place of sockets.
+
+With `Setup.fidelity`, the v3 client dials until its deadline while all of its endpoints are down.
+
+Source: etcd 3.4 clientv3/options.go (FailFast), clientv3/retry.go.
+
+Left out: gRPC's backoff, which delays a reconnection by a second or more.
+"""
 
 from __future__ import annotations
 
@@ -10,9 +17,10 @@ from typing import TYPE_CHECKING
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.ctl.exchange import Request, Response, StreamedResponse
+from learnetcd.ctl.failures import AllEndpointsFailedError, ConnectionFailedError
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.balancer import without_retries
-from learnetcd.prompt.cluster import endpoints, v2
+from learnetcd.prompt.cluster import endpoints, etcdctl_lines, v2
 
 if TYPE_CHECKING:
     from learnetcd.prompt.cluster.simulated_host import SimulatedHost
@@ -29,7 +37,37 @@ class SimulatedClient(EndpointClient):
         """Send a request. In an incident, it is not retried, as with a real etcdctl."""
         if self._host.connection.world.setup.is_strict:
             request = without_retries(request)
-        return super().send_request(request)
+        try:
+            return super().send_request(request)
+        except AllEndpointsFailedError as failure:
+            last = failure.errors[-1]
+            was_cut_short = last.is_connection_error and last.may_have_been_received
+            if was_cut_short and self._redials(request) and not request.is_repeatable:
+                raise ConnectionFailedError(etcdctl_lines.TRANSPORT_CLOSING) from None
+            raise
+
+    def _redials(self, request: Request) -> bool:
+        """Whether to wait for a connection. A watch or a brief attempt has its own retry loop."""
+        has_own_loop = request.waits or 0 < request.limit_s < self.settings.total_timeout
+        return self._host.connection.world.setup.fidelity > 0 and not has_own_loop
+
+    def _candidates(self, request: Request) -> Iterator[int]:
+        """Yield each endpoint. If all of them are down, start again as soon as one is up."""
+        deadline = self._deadline(request)
+        if deadline is None or not self._redials(request):
+            yield from self._endpoint_order()
+            return
+        host = self._host
+        members = [endpoints.member_at(endpoint) for endpoint in self.endpoints]
+        wait = partial(host.connection.wait_for_any, members, round(deadline * 1000))
+        while True:
+            are_all_down = True
+            for index in self._endpoint_order():
+                yield index
+                if host.is_alive(members[index]):
+                    are_all_down = False
+            if not are_all_down or not host.perform(wait):
+                return
 
     def _deadline(self, request: Request) -> float | None:
         if request.waits and not request.limit_s:
@@ -69,6 +107,10 @@ class SimulatedV2Client(SimulatedClient):
 
     def sync(self) -> None:
         """Keep the endpoints, as `--no-sync` does, so that the user can choose the member."""
+
+    def _redials(self, request: Request) -> bool:
+        """The v2 client tries each endpoint once."""
+        return False
 
     def probe(self, endpoint: Endpoint, request: Request) -> Response:
         """Send a request to one endpoint, and return a response of any status."""

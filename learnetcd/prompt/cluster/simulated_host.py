@@ -22,7 +22,7 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import CommandEnded, RequestError
+from learnetcd.ctl.failures import CommandEnded, DeadlineExceededError, RequestError
 from learnetcd.ctl.host import CURRENT_HOST, Host, MessageT
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.lookup import split_verb
@@ -208,6 +208,10 @@ class SimulatedHost(Host):
         leader = world_queries.leader_of_latest_term(self._scheduler.world)
         return leader if self.has_default_endpoints else 0
 
+    def is_alive(self, member: int) -> bool:
+        """Whether a member's process exists at this point of the command."""
+        return self.journal.once(lambda: self._scheduler.world.alive(member))
+
     def not_ready(self, members: Sequence[int]) -> list[int]:
         """The members that a client passes over, because they complete no handshake yet."""
         world = self._scheduler.world
@@ -219,11 +223,15 @@ class SimulatedHost(Host):
     ) -> MessageT:
         """Call a method of the first endpoint."""
         member = endpoints.member_at(client.endpoints[0])
-        deadline = self.now() + client.settings.total_timeout
+        deadline = round((self.now() + client.settings.total_timeout) * 1000)
 
         def call() -> Steps[Message]:
+            if self._scheduler.world.setup.fidelity:
+                is_in_time = yield from self.connection.wait_for_any([member], deadline)
+                if not is_in_time:
+                    raise DeadlineExceededError
             try:
-                return (yield from self.connection.call(member, request, round(deadline * 1000)))
+                return (yield from self.connection.call(member, request, deadline))
             except RpcError as error:
                 raise RequestError(error.status.message) from None
 

@@ -3,7 +3,10 @@
 The server's `check_change` decides. This module supplies what a real server knows from its flags
 and its connections.
 
-Left out: the age of a connection that a partition or a pause has interrupted.
+Source: etcd 3.4 etcdserver/api/rafthttp/peer.go (ConnReadTimeout).
+
+Left out: the age of a connection that a partition or a pause has interrupted, and the time that it
+takes to notice a partition.
 """
 
 from __future__ import annotations
@@ -22,6 +25,8 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.server import listings, routing
 from learnetcd.simulator.world import World
 
+READ_TIMEOUT_MS = 5_000
+"""How long a peer may be silent before etcd closes its connection."""
 ADVICE = {
     errors.UNHEALTHY: (
         "The change could cost the cluster its quorum. Only members that have been connected for "
@@ -87,7 +92,8 @@ def server_info(world: World, member: int) -> ServerInfo:
     is_checked = world.setup.rejects_unsafe_changes and flag.lower() in ("true", "t", "1")
 
     def connected_for_s(peer: int) -> float:
-        if peer not in world_queries.reachable_voters(world, member):
+        is_reachable = peer in world_queries.reachable_voters(world, member)
+        if not is_reachable and not _is_pause_unnoticed(world, member, peer):
             return 0
         # A connection is as old as its younger end. A member that began with the run counts as old.
         ends = [world.member(member), world.member(peer)]
@@ -97,3 +103,12 @@ def server_info(world: World, member: int) -> ServerInfo:
     return ServerInfo(
         name="", cluster_id=0, strict_changes=is_checked, connected_for_s=connected_for_s
     )
+
+
+def _is_pause_unnoticed(world: World, member: int, peer: int) -> bool:
+    """Whether a peer is paused, but its connection to a member has yet to time out."""
+    if not world.setup.fidelity or not world.paused(peer):
+        return False
+    blocked = world.cuts | world.network.mismatches
+    is_linked = blocked.isdisjoint({(member, peer), (peer, member)})
+    return is_linked and world.now - world.machine(peer).paused_at < READ_TIMEOUT_MS
