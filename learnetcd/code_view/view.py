@@ -137,10 +137,10 @@ def _unused_exercises(call: Call) -> dict[int, range]:
     """By their first line: the lines of each `if exercise := ...` branch that did not run."""
     folds = {}
     for node in ast.walk(call.definition):
-        match node:
-            case ast.If(test=ast.NamedExpr(target=ast.Name(id="exercise")), body=body):
-                if body[0] not in call.ran:
-                    folds[node.lineno] = range(node.lineno, (body[-1].end_lineno or 0) + 1)
+        if not isinstance(node, ast.If) or node.body[0] in call.ran:
+            continue
+        if "exercise :=" in ast.unparse(node.test):
+            folds[node.lineno] = range(node.lineno, (node.body[-1].end_lineno or 0) + 1)
     return folds
 
 

@@ -1,4 +1,4 @@
-"""The full edition's code, on the stage and in Inspect."""
+"""The full edition's code, on the stage and in the widgets."""
 
 import pytest
 
@@ -92,9 +92,12 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
     assert has_code({"code": False}) == (False, False)
 
 
-def test_an_exercise_that_did_not_run_is_folded():
-    view = code_of_first(Stage.open("one-write", api="scene"), "stored")
-    assert view.function == "append_entries"
+@pytest.mark.parametrize(
+    ("kind", "function"), [("stored", "append_entries"), ("commit", "advance_commit")]
+)
+def test_an_exercise_that_did_not_run_is_folded(kind, function):
+    view = code_of_first(Stage.open("one-write", api="scene"), kind)
+    assert view.function == function
     (folded,) = [line for line in view.lines if "exercise" in line.text]
     assert (folded.text.strip(), folded.ran, folded.value) == (FOLDED_EXERCISE, False, "")
     assert "return" not in view.lines[view.lines.index(folded) + 1].text
