@@ -11,7 +11,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.kubernetes.errors import ApiError
 from learnetcd.simulator.kubernetes.objects import ApiObject, key_of
 from learnetcd_lessons.checks.kubernetes import start_apiserver
-from learnetcd_lessons.content.chapter import chapter_by_number
+from tests.paths import ROOT
 from tests.real_kubernetes.programs import requests_of
 from tests.waiting import TIMEOUT_S, wait_until
 
@@ -110,9 +110,9 @@ def test_each_verb_makes_the_same_requests_and_has_the_same_outcome(kubernetes, 
     assert shapes(sent, our_names)[-1] == shapes(requests_of(kubernetes), real_names)[-1]
 
 
-def test_the_chapters_command_creates_the_same_chain_of_objects(kubernetes, kubectl):
-    chapter = chapter_by_number(20)
-    (command,) = re.findall(r"^kubectl (create .+)$", chapter.text("lesson.md"), re.M)
+def test_the_manuals_command_creates_the_same_chain_of_objects(kubernetes, kubectl):
+    manual = (ROOT / "docs" / "kubernetes.md").read_text("utf-8")
+    (command,) = re.findall(r"/kubectl (create deployment .+)$", manual, re.M)
     before = len(requests_of(kubernetes))
     kubectl(*shlex.split(command))
     wait_until(lambda: len(kubectl.json("get", "pods", "-l", "app=web")["items"]) == 2)
