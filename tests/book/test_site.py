@@ -87,7 +87,9 @@ def test_a_level_names_a_step_on_the_way_and_resumes_with_its_commands(lessons_d
         reply = send_request(cluster=1, hears={"stage": {"do": "run", "words": line}})
     resumed = send_request(cluster=2, tries="3.4", code=reply["code"], step=10**6)
     for stage in (reply["shown"]["stage"], resumed["shown"]["stage"]):
-        assert [line["text"] for line in stage["prompt"]["lines"]] == [f"$ {one}" for one in lines]
+        texts = [line["text"] for line in stage["prompt"]["lines"]]
+        assert texts.pop(4).startswith("This replaces the earlier cuts")
+        assert texts == [f"$ {one}" for one in lines]
         assert stage["goals"][0]["note"].startswith("S2 forgot its vote.")
         assert "forgot" in stage["beats"][-1]["caption"]
         assert "used 5 of 8" in stage["goals"][0]["note"]

@@ -15,7 +15,8 @@ def open_app():
 
 def test_rows_are_typed_one_by_one_and_why_offers_a_loss():
     text = screen_after(open_app(), "J1 2", "enter", "1", "enter", "1", "enter", "enter", "?")
-    assert "S1's entry 2 if S2" in text
+    assert "S1's entry 2 if" in text
+    assert "S2 wins." in text
     assert "●●│○ can win" in text
     assert "Y show me a loss" in text
 

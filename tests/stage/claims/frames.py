@@ -25,6 +25,7 @@ class Moment(NamedTuple):
     """The cluster after one step."""
 
     states: dict[int, State]
+    votes: dict[int, tuple[int, int]]
     commit_indexes: dict[int, int]
     cuts: frozenset[tuple[int, int]]
 
@@ -85,6 +86,7 @@ class Replay:
         rafts = [world.member(member).raft for member in world.alive_ids]
         self.moments[world.step] = Moment(
             {raft.id: State(raft.role.name, raft.term, raft.log.last_index) for raft in rafts},
+            {raft.id: (raft.term, raft.vote) for raft in rafts},
             {raft.id: raft.log.commit_index for raft in rafts},
             frozenset(world.cuts),
         )
@@ -182,7 +184,8 @@ def is_note_true(note, before, after):
         case "steps down":
             return old.role == "leader" != new.role
         case "votes":
-            return new.role == "follower" and old.term <= new.term
+            term, vote = after.votes[note.member]
+            return (term, vote) != before.votes[note.member] and note.text == f"votes for S{vote}"
         case "times out" | "campaigns":
             return "candidate" in new.role
         case "✓ commits" | "✓":
