@@ -151,7 +151,7 @@ class Application(StageApp[SessionPlayer]):
         return parts
 
     def page_widget(self) -> Widget | None:
-        """The text beside or below the picture: here, the open page of a lesson."""
+        """The open page of a lesson, which is next to the picture or below it."""
         if self.guide is None or not self.shows_page:
             return None
         if self._lesson_page is None:
@@ -172,7 +172,7 @@ class Application(StageApp[SessionPlayer]):
         return self._lesson_page is not None and self._lesson_page.display
 
     def pane_subject(self, state: StageState) -> Subject:
-        """The current beat, and the member that is selected or else the one that it is about."""
+        """The current beat, and the selected member or else the beat's subject."""
         from learnetcd_tui.tabs import Subject  # lazy: the first frame has no pane
 
         stage = self.player.stage
@@ -282,7 +282,7 @@ class Application(StageApp[SessionPlayer]):
         self.redraw()
 
     def on_console_paged_past_end(self) -> None:
-        """The text of an incident may go on."""
+        """An incident's text may be longer than its panel."""
         if self.incident:
             self.incident.read_on()
 

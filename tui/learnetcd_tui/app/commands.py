@@ -32,8 +32,20 @@ TABS |= {"exclamation_mark": "safety"}
 """The tab or section that each key opens."""
 
 COMMON_KEYS = (
-    *("left", "right", "up", "down", "pageup", "pagedown", "home", "space"),
-    *("plus", "equals_sign", "minus", "I", "j", "t"),
+    "left",
+    "right",
+    "up",
+    "down",
+    "pageup",
+    "pagedown",
+    "home",
+    "space",
+    "plus",
+    "equals_sign",
+    "minus",
+    "I",
+    "j",
+    "t",
 )
 """The keys that mean the same for every run."""
 
