@@ -18,6 +18,7 @@ from typing import Any
 
 from learnetcd.code_view.values import Note, Reader, short
 from learnetcd.core.tracing import Clause, Rule, Verdict
+from learnetcd.trace_function import set_trace
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 TraceFunction = Callable[[FrameType, str, Any], Any]
@@ -95,11 +96,11 @@ def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> I
     outer = sys.gettrace()
     chained = outer if isfunction(outer) or ismethod(outer) else None
     recorder = _Recorder(files, only, chained)
-    sys.settrace(recorder.on_call)
+    set_trace(recorder.on_call)
     try:
         yield recorder.calls
     finally:
-        sys.settrace(outer)
+        set_trace(outer)
         recorder.is_open = False
 
 

@@ -24,6 +24,7 @@ from learnetcd.errors import UserError
 from learnetcd.platforms import cpu_alarms, wall_clock_alarms
 from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.text import read_text
+from learnetcd.trace_function import set_trace
 
 ENDLESS_LOOP = "Endless loop"
 DEADLOCK = "Deadlock"
@@ -133,7 +134,7 @@ class Program:
         if self.counts_lines:
             self._lines = 0
             tracer = sys.gettrace()
-            sys.settrace(self._count_line)
+            set_trace(self._count_line)
         try:
             with self.around_call():
                 return function(*arguments)
@@ -148,7 +149,7 @@ class Program:
         finally:
             self._is_running = False
             if self.counts_lines:
-                sys.settrace(tracer)
+                set_trace(tracer)
             if was_collecting:
                 gc.enable()
 

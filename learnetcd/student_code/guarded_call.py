@@ -23,6 +23,8 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any
 
+from learnetcd.trace_function import set_trace
+
 MAX_STEPS = 500_000
 """The instruction limit for one call; logs in the lessons have only a few dozen entries."""
 
@@ -70,11 +72,11 @@ def count_steps(file: str, line: int) -> Iterator[StepCounter]:
     steps = StepCounter(file, line)
     outer = sys.gettrace()
     sys._getframe().f_trace_opcodes = True  # Python 3.12 needs one such frame before `settrace`
-    sys.settrace(steps.trace)
+    set_trace(steps.trace)
     try:
         yield steps
     finally:
-        sys.settrace(outer)
+        set_trace(outer)
 
 
 class StepCounter:

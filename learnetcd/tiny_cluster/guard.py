@@ -22,6 +22,7 @@ from typing import Any, NamedTuple
 from learnetcd.code_view.tracer import TraceFunction, parse_source
 from learnetcd.errors import unwrap_exception_group
 from learnetcd.tiny_cluster.sources import Sources, file_name
+from learnetcd.trace_function import set_trace
 
 MAX_LINES = 50_000
 """The lines that may run in one step."""
@@ -87,7 +88,7 @@ class Guard:
     def watch(self, tracer: TraceFunction | None) -> None:
         """Set a trace function that calls `trace`, or None. Python removes one that raises."""
         self.is_watching = tracer is not None
-        sys.settrace(tracer)
+        set_trace(tracer)
 
     @contextmanager
     def watching(self, tracer: TraceFunction | None) -> Iterator[None]:

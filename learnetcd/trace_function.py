@@ -1,0 +1,25 @@
+"""Setting a thread's trace function, while other threads may be setting theirs."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from types import FrameType
+from typing import Any
+
+
+def set_trace(function: Callable[[FrameType, str, Any], Any] | None) -> None:
+    """Do what `sys.settrace` does.
+
+    Python 3.11 guards against nested calls with one flag for all threads. If an audit hook or a
+    finalizer lets another thread run in the middle of a call, that thread's call fails too. The
+    failure clears the flag, so trying again succeeds.
+    """
+    while True:
+        try:
+            sys.settrace(function)
+        except RuntimeError as error:
+            if "while another trace function is being installed" not in str(error):
+                raise
+        else:
+            return
