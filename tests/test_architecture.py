@@ -36,7 +36,8 @@ A module belongs to the box with the longest name that its path begins with.
 IMPORTABLE_BY_ALL = {
     *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
     *("garbage_collection", "progress", "resource_limits", "text", "search", ""),
-    *("platforms", "source_lookup", "trace_function", "transcript_format", "versions", "yaml_files"),
+    *("platforms", "source_lookup", "trace_function", "transcript_format"),
+    *("versions", "yaml_files"),
 }
 """These modules, and `learnetcd` itself for its version. They import nothing of ours."""
 
