@@ -45,6 +45,9 @@ class Cluster(BaseCluster):
     Time passes only while you run it, and the same seed gives the same run. A duration is a number
     of milliseconds, or an inclusive range `(low, high)`. `loss` is a share from 0 to 1. Further
     keyword arguments set fields of `learnetcd.core.raft.Config`, such as `skip_terms`.
+
+    Election timeouts are multiples of 100 ms, or of 1 ms if you set `election_timeout_ms` or
+    `heartbeat_ms`.
     """
 
     __slots__ = ()
@@ -201,6 +204,9 @@ class Cluster(BaseCluster):
         """Return a `learnetcd.client.v3.Client` for `run_program`, which tries `member` first.
 
         It also has `pause()`, `resume()` and `crash()`, and `isolate`, `cut` and `heal` accept it.
+
+        The pictures show each request as its member saw it, without the client's latency. They
+        infer what a client believes from its requests and responses, not from your variables.
         """
         from learnetcd.cluster.programs.client import SimulatedClient  # lazy: it imports trio
 
@@ -283,6 +289,7 @@ class Cluster(BaseCluster):
         """Add a member, and return it once the leader has applied the change.
 
         With `start=False`, it is down until you call its `restart`, like one with a mistyped URL.
+        In a partition, it joins the larger side.
         """
         return self._runner.member(membership.add(self._runner, learner=learner, start=start))
 

@@ -185,7 +185,11 @@ class Member(ClientMethods):
         self._runner.execute(decisions.Restart(self._id))
 
     def pause(self) -> None:
-        """Freeze its process, as a long garbage collection would. Its clock keeps running."""
+        """Freeze its process, as a long garbage collection would. Its clock keeps running.
+
+        Messages and requests wait for it. With an etcd profile, it may then execute a request whose
+        client has given up.
+        """
         self._runner.execute(decisions.Pause(self._id))
 
     def resume(self) -> None:
