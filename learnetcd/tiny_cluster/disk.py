@@ -6,6 +6,8 @@
 
 A file's name is part of its directory, so a new file or a rename needs an fsync of the directory.
 `wal.py` gets a `SimulatedPath`, and the functions below in place of those in `os`.
+
+Left out: most functions of `os` and `pathlib` that `wal.py` does not use.
 """
 
 from __future__ import annotations

@@ -4,6 +4,8 @@ It counts the lines that run, which finds a loop at the same line in every repla
 interrupt a thread that is blocked, so the host notices that the count has stopped, and replays the
 run with a guard that raises `Blocked` at that line. The lab's guard uses signals instead, which
 only the main thread receives.
+
+Left out: a call that never releases Python's global lock, such as `sum(itertools.count())`.
 """
 
 from __future__ import annotations
