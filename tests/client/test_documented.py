@@ -11,8 +11,8 @@ from tests.processes import OURS, Process
 PAGE = (ROOT / "docs/clients.md").read_text(encoding="utf-8")
 EXPECTED_OUTPUTS = (
     r"mine\n/lock me 2\n",
-    r"set green (\d+)\n105: Key already exists .* \[\1\]\n101: .*\n.*\n\['green'\]\n",
     r"fencing token \d+ True\n",
+    r"set green (\d+)\n105: Key already exists .* \[\1\]\n101: .*\n.*\n\['green'\]\n",
 )
 """What each of them prints at a new member."""
 
