@@ -7,6 +7,10 @@
 An outcome is the kind of a line's error and the state of each member, once the cluster has
 settled. Timing and IDs are left out. So is who wins an election: after each line, both sides give
 the leadership of every cluster to the same member.
+
+The prompt follows etcd 3.6 in these cases, which are skipped or translated: `--bump-revision`, a
+linearizable `member list`, `endpoint health` during an alarm, adding a member while one of four is
+down, and updating a learner or saving its snapshot.
 """
 
 import re
@@ -154,7 +158,7 @@ class Simulation:
         return result_of(all(one.text != "exit 0" for one in printed), errors)
 
     def _differs_in_3_4(self, line):
-        """Whether the prompt follows a later etcd here (see docs/verification.md)."""
+        """Whether the prompt follows a later etcd here."""
         world, member = self.world, endpoint_of(line)
         if not world.alive(member):
             return False
