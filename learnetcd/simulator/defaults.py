@@ -11,6 +11,10 @@
 The columns are `CORRECTIONS`, `profile_settings` and `Setup.fidelity`. The last row cannot change,
 because recordings and scenes omit the settings that they leave at its values.
 
+`learnetcd.widgets.Cluster()` gets the same as `Session.open()`. With `--impl`, or with piped input
+for `--narrate`, the TUI's cluster has the corrections but no profile settings, so that its log
+indexes stay the same.
+
     setup = default_setup(5, seed=7)
     setup = with_timeouts(setup, election_timeout_ms=(150, 300), heartbeat_ms=75)
 """
