@@ -66,7 +66,7 @@ def run(args: Namespace) -> int:
             [
                 ("The folder", partial(measure_size, site)),
                 ("A page", partial(measure_page, browser, site)),
-                ("The stage", partial(measure_stage, browser, site)),
+                ("The player", partial(measure_stage, browser, site)),
             ]
         )
 

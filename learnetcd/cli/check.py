@@ -104,7 +104,7 @@ def format_baseline_result(caught: runner.MutantResult) -> str:
             f"{caught.sentence}"
         )
     if not caught.where:
-        return "The correct code was not checked, because no check detected a mutant."
+        return "The correct code was not checked, because no check detected a planted bug."
     return f"The correct code passes {caught.where} ({caught.seconds:.0f} s)."
 
 

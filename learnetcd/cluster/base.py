@@ -435,7 +435,7 @@ class BaseCluster(ClientMethods):
         return WhyResult(explanation.title, explanation.lines)
 
     def show(self, picture: str | None = None) -> None:
-        """Display the stage in a notebook, with a picture such as `store`, `history` or `disk`.
+        """Display the player in a notebook, with a picture such as `store`, `history` or `disk`.
 
         Outside a notebook, print the members and their logs.
         """

@@ -110,7 +110,7 @@ class LiveCluster(BaseCluster):
         return Cluster._of(self._runner.copy_session())
 
     def show(self, picture: str | None = None) -> None:
-        """Display the run so far. Without `autorun`, the stage steps the real members instead."""
+        """Display the run so far. Without `autorun`, the player steps the real members."""
         if self.autorun or self not in OPEN_CLUSTERS:
             self.fork().show(picture)
         else:

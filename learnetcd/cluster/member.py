@@ -241,15 +241,19 @@ class Member(ClientMethods):
     def hold(self, gate: str) -> None:
         """Queue one kind of input: `delivered`, `synced`, `committed` or `due`.
 
-        A real member also has the gate `received`, for the requests that arrive at its port.
+        A real member can also hold `received`, the requests that arrive at its port.
         """
         if gate == "received" and not self._runner.session.is_live:
-            raise UserError("Only real members have the gate 'received'. Send the request later.")
-        self._runner.execute(decisions.HoldGate(self._id, arguments.text("A gate", gate)))
+            raise UserError("Only real members can hold 'received'. Send the request later.")
+        self._runner.execute(
+            decisions.HoldGate(self._id, arguments.text("The kind of input", gate))
+        )
 
     def release(self, gate: str) -> None:
-        """Open a gate that `hold` has closed."""
-        self._runner.execute(decisions.OpenGate(self._id, arguments.text("A gate", gate)))
+        """Let the member process the kind of input that `hold` has queued."""
+        self._runner.execute(
+            decisions.OpenGate(self._id, arguments.text("The kind of input", gate))
+        )
 
     # -- helpers ----------------------------------------------------------------------------------
 

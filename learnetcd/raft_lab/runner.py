@@ -16,8 +16,9 @@ SHRINK_STEPS = 40_000
 """The steps that all replays of one failure may take together. Unlike time, this is repeatable."""
 MAX_EVENTS_FOR_PAIRS = 24
 NOT_REPEATABLE = (
-    "The same events give another result the second time, so there is no film. Take random numbers "
-    "only from `self.random`, read no clock, and keep no state in globals or class attributes."
+    "The same events give another result the second time, so the run cannot be replayed. Take "
+    "random numbers only from `self.random`, read no clock, and keep no state in globals or class "
+    "attributes."
 )
 
 

@@ -116,9 +116,9 @@ def intervention_sentence(world: World, decision: Decision) -> str:
         case decisions.Pause(member=member):
             return f"{member_name(member)} is paused: its process stops, but time keeps passing."
         case decisions.HoldGate(member=member, gate=gate):
-            return f"{member_name(member)} is held at the gate '{gate}': {GATES[gate]}."
+            return f"{member_name(member)} is held up at '{gate}': {GATES[gate]}."
         case decisions.OpenGate(member=member, gate=gate):
-            return f"{member_name(member)} is no longer held at the gate '{gate}'."
+            return f"{member_name(member)} is no longer held up at '{gate}'."
         case decisions.Resume(member=member):
             return f"{member_name(member)} resumes."
         case decisions.Skew(member=member, rate=rate):

@@ -243,7 +243,7 @@ class Stage:
         """Go to the end of a beat, by its position in `StageView.stops`."""
         stops = self.view().stops
         if not 0 <= number < len(stops):
-            raise UserError(f"There is no beat {number}: this run has 0 to {len(stops) - 1}.")
+            raise UserError(f"There is no step {number}: this run has 0 to {len(stops) - 1}.")
         self.session.seek(stops[number].step)
         return self.view()
 

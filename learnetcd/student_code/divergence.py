@@ -74,13 +74,13 @@ class Divergence:
     setup: Setup | None = None
     """The setup of the run; None if the difference was found in `cases`."""
     decisions: tuple[Decision, ...] = ()
-    """The decisions up to and including the one that triggered the call."""
+    """The simulator's steps, up to and including the one that triggered the call."""
     results: tuple[str, ...] = ()
     """What your function did and what the reference did, if both returned."""
 
     @property
     def contrast(self) -> dict[str, str] | None:
-        """The two results in a run, for the stage to show side by side."""
+        """The two results in a run, for the player to show side by side."""
         if not self.results or not self.decisions:
             return None
         last = self.decisions[-1]

@@ -41,7 +41,7 @@ class TinyCluster:
         cluster.leader.crash()
         assert cluster.get("x") == "1"
 
-    In a notebook, it is displayed as the stage, with the code that ran in each step.
+    In a notebook, it is displayed in the player, with the code that ran in each step.
     """
 
     def __init__(

@@ -106,7 +106,7 @@ class Cluster(ClusterMethods, HasStill, Widget):
         self.session.close()
 
     def still(self) -> list[Markup]:
-        """The beat that the stage shows, with its goals and the last lines of its prompt."""
+        """The step that the player shows, with its goals and the last lines of its prompt."""
         with self.lock:
             script = self.shown["stage"]
             if script.get("incident"):  # a picture would show the cause

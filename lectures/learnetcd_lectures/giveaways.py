@@ -29,7 +29,7 @@ def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -
     for before, after in zip(vote.members, reveal.members, strict=False):
         has_campaigned = after.term > before.term and after.vote == after.id
         if before.id == first_id and has_campaigned and _is_only_in_answer(before.name, answer):
-            yield f"the stage shows that {before.name}'s timer runs out first. Ask what follows."
+            yield f"the picture shows that {before.name}'s timer runs out first. Ask what follows."
 
 
 def is_conspicuous(answer: AnswerPart) -> bool:

@@ -39,7 +39,7 @@ from learnetcd_lectures.rehearsal import (
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.spoilers import Spoilers
 
-LEFT_LECTURE_NOTICE = "Detour: → or Page Down continues it; Backspace returns to the lecture."
+LEFT_LECTURE_NOTICE = "You left the lecture. → or Page Down continues; Backspace returns."
 ONLY_RAFT_NOTICE = "There is no other picture yet, because no client has sent a request."
 END_NOTICE = "This is the end of the lecture. Press q to quit."
 

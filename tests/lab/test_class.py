@@ -105,7 +105,7 @@ def test_three_phones_follow_a_lecture_through_a_restart(phones: list[Page], tmp
         expect(typed.locator("#place")).to_have_text("1 back")
         expect(typed.locator("#stage .candidate .name")).to_have_text("S2")
         typed.get_by_role("button", name="Latest").click()
-        typed.get_by_text("Inspect").click()
+        typed.get_by_text("Details").click()
         expect(typed.locator(".pane-ring svg")).to_contain_text("heartbeat fires")
     assert REQUESTED_URLS
     assert external_requests() == []

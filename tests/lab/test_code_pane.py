@@ -23,6 +23,6 @@ def test_the_code_is_one_click_away_and_follows_the_beats(page: Page, width: int
 
 def test_inspect_shows_the_lines_that_ran_once_its_pane_is_open(page: Page):
     stage = StagePage(page, Stage.open("first-leader", api="scene").session)
-    stage.press("Next", "Inspect")
+    stage.press("Next", "Details")
     page.locator(".pane-source summary").click()
     expect(page.locator(".pane-source .code-line.ran").first).to_be_visible()

@@ -70,7 +70,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     expect(prompt).to_have_value("add")
     expect(page.locator(".jp-Notebook .jp-Cell")).to_have_count(len(CELLS))
 
-    stage.get_by_role("button", name="Inspect").click()
+    stage.get_by_role("button", name="Details").click()
     cluster = page.locator(".learnetcd").first
     ring, announcement = cluster.locator(".pane-ring svg"), cluster.locator("[aria-live]")
     expect(ring).to_contain_text("no known leader")
@@ -110,7 +110,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
 
     # Real members: a cell asks one of them, and waits until somebody steps.
     run_cell(page, 2)
-    page.locator(".le-stage").nth(1).get_by_role("button", name="Inspect").click()
+    page.locator(".le-stage").nth(1).get_by_role("button", name="Details").click()
     live = page.locator(".learnetcd").nth(1)
     expect(live.locator(".notice")).to_contain_text("Real members at http://127.0.0.1:")
     run_cell(page, 3)
@@ -159,7 +159,7 @@ def test_a_widget_does_not_break_notebook_shortcuts(lab: str, page: Page, tmp_pa
     assert "widget-view" in (tmp_path / "home" / "run.ipynb").read_text()
 
     # The notebook would edit the cell on Enter, cut it on `x`, and delete it on `dd`.
-    stage.get_by_role("button", name="Inspect").click()
+    stage.get_by_role("button", name="Details").click()
     inspector.get_by_role("button", name="step", exact=True).press("Enter")
     expect(inspector.locator(".pane-ring")).to_contain_text("candidate")
     inspector.press("P")
@@ -170,7 +170,7 @@ def test_a_widget_does_not_break_notebook_shortcuts(lab: str, page: Page, tmp_pa
     page.keyboard.press("Control+s")
     page.wait_for_function(f"!{notebook}.context.model.dirty")
     page.keyboard.press("Escape")
-    page.get_by_role("button", name="Back to the stage").click()
+    page.get_by_role("button", name="Back to the picture").click()
     assert page.evaluate(f"{notebook}.content.widgets.length") == len(CELLS)
 
     stage.get_by_role("button", name="Next", exact=True).press("Shift+Enter")
@@ -230,7 +230,7 @@ def test_widget_steps_through_a_recorded_run_without_a_kernel(
     page.set_viewport_size({"width": width, "height": 1400})
     page.goto(book_page)
     page.get_by_text("Step through first-leader here").click()
-    for name in ("Next", "Next", "Back", "Back", "Inspect"):
+    for name in ("Next", "Next", "Back", "Back", "Details"):
         page.locator(".le-stage").get_by_role("button", name=name, exact=True).click()
     cluster = page.locator(".learnetcd")
     here, announcement = cluster.locator(".pane-head .here"), cluster.locator("[aria-live]")
@@ -339,7 +339,7 @@ def test_notebook_widget_is_accessible_to_screen_readers(page: Page):
 def test_book_widget_is_accessible_and_tab_skips_disabled_controls(page: Page, book_page: str):
     page.goto(book_page)
     page.get_by_text("Step through first-leader here").click()
-    page.get_by_role("button", name="Inspect").click()
+    page.get_by_role("button", name="Details").click()
     page.locator(".learnetcd").focus()
     for _ in range(4):  # with the next one the leader dies
         page.keyboard.press("n")

@@ -307,10 +307,10 @@ def test_inspect_and_the_scrubber_stay_at_the_same_step(still_page: Page):
     stops = Stage(view.session).view().stops
     view.stage.get_by_role("slider").fill("20")  # further than the browser has beats
     expect(view.stage.locator(".position")).to_have_text(f"21 of {len(stops)}")
-    view.press("Back", "Inspect")
+    view.press("Back", "Details")
     expect(still_page.locator(".pane-head .here")).to_contain_text(f"step {stops[19].step} of")
     still_page.keyboard.press("End")
-    still_page.get_by_role("button", name="Back to the stage").click()
+    still_page.get_by_role("button", name="Back to the picture").click()
     expect(view.stage.locator(".position")).to_have_text(f"{len(stops)} of {len(stops)}")
 
 

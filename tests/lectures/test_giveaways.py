@@ -60,7 +60,7 @@ def test_a_chapter_asks_a_quiz_before_the_scene_that_answers_it():
 
 def test_questions_about_the_shortest_timer_are_reported_but_still_open():
     first, second = rehearsed_lecture(SHORT).giveaways
-    assert first.startswith("line 18: the stage shows that S2's timer")
+    assert first.startswith("line 18: the picture shows that S2's timer")
     assert "S1's timer" in second
 
 

@@ -84,7 +84,7 @@ def test_the_walk_is_repeatable_and_leaves_nothing_changed():
 def test_every_format_shows_the_key_lines(line, capsys):
     assert main(["lesson", "film", "walk"]) == 0
     assert line in capsys.readouterr().out
-    assert main(["lesson", "18", "--text", "--section", "A walk"]) == 0
+    assert main(["lesson", "18", "--text", "--section", "line by line"]) == 0
     assert line in capsys.readouterr().out
     assert line in chapter_files(18)[f"{CHAPTER.slug}.typ"]
     assert line in Lesson(18).walk().page

@@ -166,7 +166,7 @@ def test_decisions_have_the_expected_text_form(decision, line):
     ],
 )
 def test_an_invalid_decision_line_is_rejected(line):
-    with pytest.raises(UserError, match=r"not a valid decision|Expected a link"):
+    with pytest.raises(UserError, match=r"not a valid step|Expected a link"):
         parse(line)
 
 

@@ -271,7 +271,7 @@ def test_a_recording_replays_up_to_an_unknown_decision(recorded):
     later = Recording.parse(replace(recorded, decisions=decisions, written_by="7.0").text())
     timeline, error = later.play_until_divergence()
     assert timeline.length == 300
-    assert "'teleport S1' is not a valid decision" in error
+    assert "'teleport S1' is not a valid step" in error
     assert "It was written by learnetcd 7.0" in error
-    with pytest.raises(UserError, match="'teleport S1' is not a valid decision"):
+    with pytest.raises(UserError, match="'teleport S1' is not a valid step"):
         later.play()

@@ -87,7 +87,7 @@ def test_back_and_seek_return_to_the_same_beats() -> None:
     assert stage.next() == third
     assert stage.seek(0).beat.kind == "start"
     assert stage.back().number == 0
-    with pytest.raises(UserError, match="no beat 99"):
+    with pytest.raises(UserError, match="no step 99"):
         stage.seek(99)
 
 

@@ -164,7 +164,7 @@ def test_the_search_reports_a_violation_caused_by_student_code(tmp_path, monkeyp
     assert cli.main(["check", "search", "--impl", "mine.py", "--minutes", "1"]) == 1
     output = capsys.readouterr().out
     assert "was violated in" in output
-    assert "With the reference instead of your code, the same decisions violate nothing." in output
+    assert "With the reference instead of your code, the same steps violate nothing." in output
     assert "learnetcd tui --recording search-own.recording --step" in output
     assert "--impl mine.py" in output
 

@@ -231,7 +231,7 @@ def test_the_command_reports_a_violation_and_writes_its_recording(
     assert main(["check", "model", "--broken", "vote-memory"]) == 0
     output = capsys.readouterr().out
     assert "was violated in" in output
-    assert "With the rule enabled, the same decisions violate nothing." in output
+    assert "With the rule enabled, the same steps violate nothing." in output
     session = Session.load("search-vote-memory.recording")
     assert session.view().violated
     session.seek(session.view().length - 1)

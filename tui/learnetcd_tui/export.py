@@ -58,7 +58,7 @@ def render_export(session: Session, request: ExportRequest, *, light: bool = Fal
     if request.form in STAGES:
         if request.picture:
             raise UserError(
-                f"The format {request.form} always shows the stage: leave out --picture."
+                f"The format {request.form} always shows the animated picture: leave out --picture."
             )
         export_step_range(session, request)  # rejects steps that the run does not have
         return STAGES[request.form](session, request.first, request.last, light=light)

@@ -19,7 +19,7 @@ from learnetcd_lessons.terminal.pages import played
 COVER_SCENE = "one-write"
 
 ABOUT = """\
-Every figure in this book is a frame from a run of a simulated cluster, and the code that it shows
+Every figure in this book comes from a run of a simulated cluster, and the code that it shows
 is the code that ran. The command below a figure plays the whole run, so that you can step through
 it, rewind it and break it.
 

@@ -49,7 +49,7 @@ def add_differences_options(parser: ArgumentParser) -> None:
 
 def add_mutants_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check mutants`."""
-    parser.add_argument("names", nargs="*", metavar="MUTANT", help="only these (default: all)")
+    parser.add_argument("names", nargs="*", metavar="MUTANT", help="only these bugs (default: all)")
 
 
 def add_swarm_options(parser: ArgumentParser) -> None:
@@ -278,8 +278,8 @@ learnetcd does, and why. The list comes from the `Differs:` notes in the source 
         summary="mutation testing: plant one known bug at a time, and verify that a check finds it",
         description="""\
 Plants one known bug in the code (for example, a member forgets its vote), and runs the
-checks until one of them fails. A mutant that passes them all reveals a gap in the checks,
-and the command then exits with status 1.
+checks until one of them fails. Code with such a bug is called a mutant. If it passes every
+check, that reveals a gap in the checks, and the command exits with status 1.
 """,
         examples="""\
   learnetcd check mutants                    all of them, one line each

@@ -100,7 +100,7 @@ def add_appearance_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--view",
         choices=("stage", "inspect"),
-        help="with inspect, start with the pane of details open",
+        help="inspect starts with the details open; stage (the default) without them",
     )
     parser.add_argument(
         "--no-animation",

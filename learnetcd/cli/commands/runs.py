@@ -51,7 +51,7 @@ def add_export_options(parser: ArgumentParser) -> None:
         dest="form",
         default="svg",
         metavar="FORMAT",
-        help="svg, animation (an animated SVG), html (the stage with its controls), text, dot, "
+        help="svg, animation (an animated SVG), html (a page with the player), text, dot, "
         "cast (asciinema) or shiviz (default: svg)",
     )
     parser.add_argument(
@@ -103,7 +103,7 @@ machine.
         name="replay",
         summary="replay a recording, or describe etcd's data files",
         description="""\
-Replays a recording. A recording contains only a run's decisions (this message arrived,
+Replays a recording. A recording lists only the simulator's steps (this message arrived,
 that timer fired, this disk was synced), which determine everything else. A colleague who
 replays it therefore sees exactly the same run. If the file is truncated, or this version
 behaves differently, the replay stops at that step.
@@ -135,7 +135,7 @@ clocks (ShiViz). The same run always gives the same output.
 """,
         examples="""\
   learnetcd export run.recording --from 1 --to 40 -o election.svg
-  learnetcd export run.recording --format html -o run.html  the animated stage, for slides
+  learnetcd export run.recording --format html -o run.html  the player, for slides
   learnetcd export run.recording --format text  the same as text
   learnetcd export run.recording --picture causes --of "becomes the leader" -o why.svg
   learnetcd export run.recording --picture operations --of x    is it linearizable?

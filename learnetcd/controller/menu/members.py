@@ -112,4 +112,6 @@ def gate_items(member: int, held: Collection[str] | None = None) -> Iterator[Men
         if held is None or gate not in held:
             yield item(f"hold {gate} {name}", f"hold up {name}: {effect}", "gate")
         if held is None or gate in held:
-            yield item(f"open {gate} {name}", f"open the gate '{gate}' of {name}", "release")
+            yield item(
+                f"open {gate} {name}", f"stop holding up {name}'s '{gate}' inputs", "release"
+            )

@@ -165,7 +165,7 @@ def _predict_delivery(world: World, key: PacketKey) -> list[Line]:
     if world.paused(packet.receiver):
         return [("-", f"it is waiting, because {receiver} is paused", "")]
     if world.is_delivery_suspended(packet.receiver):
-        return [("-", f"it is waiting, because {receiver} is held at a gate", "")]
+        return [("-", f"it is waiting, because {receiver} is being held up", "")]
     narrated = StepNarrator(world).narrate(Deliver(*key))
     # Minor sentences are left out unless there are no others.
     major = [item for item in narrated.sentences if not item.aside] or narrated.sentences

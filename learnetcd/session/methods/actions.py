@@ -85,7 +85,7 @@ class ActionMethods(SessionState):
         self._perform(decisions.HoldGate(member, gate))
 
     def open_gate(self, member: int, gate: str) -> None:
-        """Open a gate, admitting each blocked input when it is due."""
+        """Undo `hold_gate`, admitting each blocked input when it is due."""
         self._perform(decisions.OpenGate(member, gate))
 
     def skew(self, member: int, per_mille: int) -> None:

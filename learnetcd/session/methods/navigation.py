@@ -61,7 +61,7 @@ class NavigationMethods(SessionState):
 
     @locked
     def choose(self, choice: Choice | Decision) -> None:
-        """Execute exactly this decision next."""
+        """Execute exactly this step of the simulator next."""
         decision = choice.decision if isinstance(choice, Choice) else choice
         if not isinstance(decision, Decision):
             raise UserError("Select one of the events that can happen next.")
@@ -69,7 +69,7 @@ class NavigationMethods(SessionState):
 
     @locked
     def execute(self, decisions: Iterable[Decision], *, yields_to_jobs: bool = False) -> None:
-        """Execute some decisions as one move, which `back` or `undo` takes back as a whole.
+        """Execute some steps as one move, which `back` or `undo` takes back as a whole.
 
         With `yields_to_jobs`, it ends early if a job of the prompt acts, as to renew a lease.
         """
@@ -81,7 +81,7 @@ class NavigationMethods(SessionState):
 
     @locked
     def execute_each(self, decisions: Iterable[Decision]) -> None:
-        """Execute decisions as one move. Each may be computed from the world before it."""
+        """Execute steps as one move. Each may be computed from the world before it."""
         with self._stepper.move(StepSize.CHANGE):
             self._cursor.later_ms = 0
             first = self._timeline.step + 1

@@ -142,7 +142,7 @@ class QueryMethods(SessionState):
 
     @locked
     def why(self, subject: Subject) -> Explanation:
-        """Explain how the subject reached its current state."""
+        """Explain how `subject`, such as an entry or a vote, reached its current state."""
         vote_explanation = class_votes.explain_vote(self.history, subject)
         return vote_explanation or why.why(self._timeline, self.history.narrator, subject)
 

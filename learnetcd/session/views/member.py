@@ -117,7 +117,7 @@ class WorkView:
     tasks: tuple[TaskView, ...]
     """A tree, from the top."""
     gates: tuple[tuple[str, str], ...]
-    """(name of a gate, an input that waits there)."""
+    """Each input that `hold_gate` blocks, as (its kind, the input)."""
 
 
 @dataclass(frozen=True, slots=True)

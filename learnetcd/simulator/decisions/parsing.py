@@ -35,13 +35,13 @@ def parse(line: str) -> Decision:
     kind = _kinds_by_verb().get(verb)
     if kind is None or kind in (Cut, Submit):  # their forms are examples, not templates
         known = sorted({*_kinds_by_verb(), *VERBS})
-        message = f"{line!r} is not a valid decision."
+        message = f"{line!r} is not a valid step."
         if hint := did_you_mean(verb, known):
             message += f" {hint}"
         raise UserError(message)
     match = _pattern(verb).fullmatch(line)
     if match is None:
-        raise UserError(f"{line!r} is not a valid decision. Expected {kind.form!r}.")
+        raise UserError(f"{line!r} is not a valid step. Expected {kind.form!r}.")
     parsers = _field_parsers(verb)
     words = match.groupdict().items()
     return kind(**{name: parsers[name](word) for name, word in words if word is not None})
@@ -111,7 +111,5 @@ def _parse_submit(line: str) -> Submit:
         if decision.text() != line:
             raise ValueError(f"expected {decision.text()!r}")
     except (ValueError, KeyError, AssertionError, UserError) as error:
-        raise UserError(
-            f"{line!r} is not a valid decision: {str(error).removesuffix('.')}."
-        ) from None
+        raise UserError(f"{line!r} is not a valid step: {str(error).removesuffix('.')}.") from None
     return decision

@@ -97,7 +97,7 @@ class Connection:
     def decide(self, decision: Decision) -> None:
         """Execute one decision and record it."""
         if len(self.decisions) >= MAX_DECISIONS:
-            raise UserError(f"The run was stopped after {MAX_DECISIONS:,} decisions.")
+            raise UserError(f"The run was stopped after {MAX_DECISIONS:,} steps.")
         self.world.decide(decision)
         self.decisions.append(decision)
 

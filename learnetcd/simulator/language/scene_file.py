@@ -78,7 +78,7 @@ LINE_SYMBOLS = {
     "#": "a note",
     CAPTION: "a caption",
     LABEL: "a label",
-    SUBJECTS: "a list of subjects",
+    SUBJECTS: "a list of things to highlight",
     ">": "a state line",
     "|": "a sentence",
     "?": "a condition",
@@ -405,7 +405,7 @@ def _find_labels_of_unknown_members(
 
 
 def _names_in(line: SceneLine) -> Sequence[str]:
-    """The names that a label or a list of subjects refers to."""
+    """The names that a label or a list of things to highlight refers to."""
     if line.symbol == SUBJECTS:
         return parse_subjects(line.text)
     if line.symbol == LABEL:

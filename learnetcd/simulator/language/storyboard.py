@@ -176,7 +176,7 @@ class _StoryboardBuilder:
             self._warn(line, "its condition does not become true during the commands above it")
             return
         if text and last == self._beat_start:
-            self._warn(line, "nothing has happened since the previous beat")
+            self._warn(line, "nothing has happened since the previous caption")
         elif text:
             why = " ".join(self._notes)
             self.captions.append(Caption(self._beat_start + 1, last, text, why, is_decisive))

@@ -51,8 +51,8 @@ SKEW = Reason(
 )
 GATE = Reason(
     "gate",
-    "A closed gate holds back one kind of a member's work, as an overloaded machine might. That "
-    "work continues when the gate opens.",
+    "Holding up a member delays one kind of its work, as an overloaded machine might. That "
+    "work continues when it is released.",
 )
 PARTITION = Reason(
     "partition",

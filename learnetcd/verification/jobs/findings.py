@@ -2,7 +2,7 @@
 
     $ learnetcd check model --broken own-term
     ...
-    L1 current-term commit was broken, by 16 decisions (found with 41, in 0.9 s):
+    L1 current-term commit was broken, by 16 steps (found with 41, in 0.9 s):
 
        1  S1 starts an election ...
        ...
@@ -12,7 +12,7 @@
       learnetcd replay LE1-eNpV...
 
 Each finding is shrunk, described step by step, saved as a recording and given a share code. A
-control run then verifies that the same decisions violate nothing when the rule is enabled.
+control run then verifies that the same steps violate nothing when the rule is enabled.
 
 The exit code is 1 if a broken rule goes undetected, or if a violation is found with all rules
 enabled.
@@ -111,7 +111,7 @@ def search_each_broken_rule(args: Namespace) -> int:
         print(
             f"{rule.name:<24} {shrunk.invariant_label:<32} {statistics.elapsed:5.1f} s "
             f"{statistics.transitions:>9,} steps   {shrunk.original_length:>3} -> "
-            f"{len(shrunk.run.decisions):>3} decisions",
+            f"{len(shrunk.run.decisions):>3} steps",
             flush=True,
         )
     total = len(BROKEN_RULES)
@@ -178,7 +178,7 @@ def print_finding(
         print(f"\nDisabled: {rule.name}. {rule.sentence}")
     print(
         "\n"
-        f"{shrunk.invariant_label} was violated in {len(decisions)} decisions (minimized from "
+        f"{shrunk.invariant_label} was violated in {len(decisions)} steps (minimized from "
         f"{shrunk.original_length}):\n"
     )
     for number, sentences in enumerate(narrate(setup, decisions), 1):
@@ -214,8 +214,8 @@ def describe_control_run(setup: Setup, decisions: Sequence[Decision]) -> str:
     else:
         otherwise = "With the rule enabled"
     if replay_until_violation(replace(setup, broken_rules=(), parts=()), steps) is None:
-        return f"{otherwise}, the same decisions violate nothing."
-    return f"{otherwise}, the same decisions also violate an invariant. That is a bug in learnetcd."
+        return f"{otherwise}, the same steps violate nothing."
+    return f"{otherwise}, the same steps also violate an invariant. That is a bug in learnetcd."
 
 
 def save_for_replay(

@@ -187,7 +187,7 @@ def check_mutants(mutants: Sequence[Mutant], seconds: float) -> Iterator[MutantR
     only the checks that detected the selected mutants.
     """
     if not can_start_processes():
-        raise UserError("A mutant needs its own process, which a web page cannot start.")
+        raise UserError("A planted bug needs its own process, which a web page cannot start.")
     with ThreadPoolExecutor(PROCESSES) as threads:
         if len(mutants) == len(MUTANTS):
             # It takes longest, so it begins first.

@@ -117,7 +117,7 @@ export function openWalk(parent, walk, host) {
     show(edit?.script ?? { ...walk, number: left });
   };
   const remove = button("", () => showEdit(suggestion()), "remove");
-  const back = button("Back to the walk", () => showEdit(), "plain");
+  const back = button("Back to the original", () => showEdit(), "plain");
   const tools = div("code-tools", remove);
   const editing = div("code-tools editing");
   pane.append(status, tools, editing);

@@ -129,7 +129,7 @@ export class Stage {
     this.#onRest = onRest;
     this.#send = send;
     this.#undo.hidden = this.#startOver.hidden = this.#promptOffer.hidden = true;
-    if (inspect) this.#header.append(button("Inspect", () => this.#press(inspect), "plain inspect"));
+    if (inspect) this.#header.append(button("Details", () => this.#press(inspect), "plain inspect"));
     if (document.fullscreenEnabled) {
       const toggle = () =>
         document.fullscreenElement ? document.exitFullscreen() : this.element.requestFullscreen();

@@ -62,7 +62,7 @@ function render({ model, el }) {
   });
   const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");
   if (difference) stage.element.append(contrast(difference));
-  details.append(button("‹ Back to the stage", () => turn(false)));
+  details.append(button("‹ Back to the picture", () => turn(false)));
   const stopFollowingTheme = followTheme(el);
   el.append(stage.element, details);
 

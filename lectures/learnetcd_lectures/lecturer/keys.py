@@ -57,7 +57,7 @@ HELP = (
     ("PgDn PgUp", "advance or go back in the lecture, like → and ←"),
     ("4 19 2", "at a question: the counts of a show of hands, then Enter"),
     ("b Q", "blank the display, or show the QR code for phones"),
-    ("Backspace", "return from a detour"),
+    ("Backspace", "return to the lecture after trying something else"),
     ("J v", "open the projector page; switch between notes and lecture"),
 )
 LECTURE_HELP = (("Esc", "set a card or a question aside, so that the keys below work"),)

@@ -164,7 +164,7 @@ def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any
 def preview_next_screen(presentation: Presentation) -> dict[str, Any]:
     """For the lecturer: what the next press will show."""
     if presentation.record.is_away:
-        return {"kind": "message", "title": "The detour continues", "points": DETOUR_ADVICE}
+        return {"kind": "message", "title": "You have left the lecture", "points": DETOUR_ADVICE}
     match presentation.parts[presentation.position + 1 :]:
         case [Card(title=title, points=points), *_]:
             return {"kind": "card", "title": title, "points": points}

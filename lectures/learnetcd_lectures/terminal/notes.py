@@ -50,7 +50,7 @@ def note_lines(
     head = Line(rehearsed.lecture.title, "title")
     head.right(f"{time_left}   {position + 1} of {len(parts)}", width, "strong")
     if record.is_away:
-        detour = "A detour. → and ← step through it, and Backspace returns to the lecture."
+        detour = "You left the lecture. → and ← step through this run, and Backspace returns."
         return [head, Line(), *_labeled("now", detour, "warn", width)]
     lines = [head, Line()]
     if question := _current_question(parts, position):

@@ -103,7 +103,7 @@ class LectureView:
 
     def _mark(self) -> str:
         if self._presentation.record.is_away:
-            return "detour"
+            return "left the lecture"
         return "vote open" if self._presentation.is_voting and self.is_slide_aside else ""
 
     def _notice(self) -> str:

@@ -217,7 +217,7 @@ def resolve_id(requested_id: str | None, progress: Progress) -> str:
         return next_id
     if requested_id in TOPICS:
         raise UserError(
-            f"{requested_id} is a sheet of personal questions. It has no hints and no solution, "
+            f"{requested_id} is a set of personal questions. It has no hints and no solution, "
             "and only an assignment's folder can check it."
         )
     ids = ids_by_label()

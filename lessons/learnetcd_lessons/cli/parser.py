@@ -48,7 +48,7 @@ examples:
   learnetcd lesson check 3.2 --watch      check exercise 3.2 on every save
   learnetcd lesson errors                 look up etcd's error messages
   learnetcd lesson v2                     read the appendix on the v2 API
-  learnetcd lesson path operator          follow the path for operators
+  learnetcd lesson path operator          follow the route for operators
   learnetcd lesson assign --new hw1.toml  start an assignment
   learnetcd lesson results raft-*         grade several folders, as CSV"""
 
@@ -130,8 +130,13 @@ def _add_exercise_commands(command: _AddCommand) -> None:
 
     command("assemble", "combine your solutions into one member, raft.py", exercises.run_assemble)
 
-    add = command("film", "step through a failing Raft lab test, or the walk", run_film)
-    add("id", nargs="?", metavar="N", help="such as 18.a, or walk (default: the first to fail)")
+    add = command("film", "step through a failing Raft lab test, line by line", run_film)
+    add(
+        "id",
+        nargs="?",
+        metavar="N",
+        help="such as 18.a (default: the first to fail), or walk for a run of the finished code",
+    )
     add("--light", action="store_true", help="use a light color scheme")
 
 
@@ -140,8 +145,8 @@ def _add_reading_commands(command: _AddCommand) -> None:
     add("words", nargs="+", metavar="WORDS", help="everyday words, or an error message from etcd")
     add("--all", action="store_true", help="list all results, not only the best")
 
-    add = command("path", "list the learning paths, or select one", reading.run_path)
-    add("path", nargs="?", choices=PATHS, help="the path to follow")
+    add = command("path", "list the routes through the course, or select one", reading.run_path)
+    add("path", nargs="?", choices=PATHS, help="the route to follow")
 
     add = command("placement", "take a quiz to find your first chapter", reading.run_placement_quiz)
     add("answers", nargs="?", metavar="ABC", help="your answers (default: ask)")

@@ -116,7 +116,7 @@ def new_questions(id_: str, text: str, first_count: int, count: int) -> tuple[li
 def append_new_questions(result: ExerciseResult, blocks: dict[int, str]) -> ExerciseResult:
     """Add the text of the questions that are newer than the sheet to its feedback."""
     notes = [
-        f"Question {number} is new, and still open. Add its answer line to your sheet:\n\n{block}"
+        f"Question {number} is new, and still open. Add this to your answer sheet:\n\n{block}"
         for number, block in blocks.items()
     ]
     return replace(result, sentence="\n\n".join([result.sentence, *map(str.rstrip, notes)]))

@@ -179,7 +179,9 @@ class Lesson(Checker):
                 "Press Next for each step.", page=render_page(walk.script(), light=False)
             )
         except ImportError:
-            return CellOutput("The walk can't run in a browser. Open it on the chapter's web page.")
+            return CellOutput(
+                "This code can't run in a browser. Open it on the chapter's web page."
+            )
 
     def open(self, name: str) -> object:
         """An exercise's cluster. It shows its goal, and saves the run that reaches it."""

@@ -62,7 +62,7 @@ CALL = re.compile(r"lesson\.(\w+)\(.*\)")
 CAPTIONS = {
     "scene": "Run this cell to step through the scene.",
     "transcript": "Run this cell to try the commands.",
-    "walk": "Run this cell to step through the walk.",
+    "walk": "Run this cell to step through the code.",
     "quiz": "Run this cell to answer the question.",
     "predict": "Run this cell to make your prediction.",
     "form": "Run this cell to edit the configurations.",

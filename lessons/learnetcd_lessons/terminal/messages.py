@@ -156,7 +156,7 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
     path = PATHS.get(progress.path)
     number = chapter_by_id(next_id).number
     is_over = path is not None and next_id not in path.ids()
-    done = f"You have completed the {progress.path} path. " if is_over else ""
+    done = f"You have completed the {progress.path} route. " if is_over else ""
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
     return (
         f"{done}Next: {label_of(next_id)}, in {file}\n"
@@ -167,12 +167,12 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
 
 def format_course_path(path: CoursePath, progress: Progress | None) -> str:
     """The chapters of a path, with the progress in each."""
-    lines = [f"The {path.name} path, {path.audience}, takes an estimated {path.time}.", ""]
+    lines = [f"The {path.name} route, {path.audience}, takes about {path.time}.", ""]
     if path.story_minutes:
         lines += [
             "It is one night on call, which you play in a browser: run `learnetcd site DIR`,",
-            "and open evening.html. Here in the terminal, the path has a few exercises on the",
-            "same subjects, and these chapters go deeper:",
+            "and open evening.html. Here in the terminal, the route has a few exercises on",
+            "the same topics, and these chapters go deeper:",
             "",
         ]
     for chapter in path.chapters():

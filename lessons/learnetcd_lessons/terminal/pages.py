@@ -191,7 +191,7 @@ def pages(
                 yield from text_page(title, texts)
                 texts = [prose_markdown(answer_with_output(chapter, part))]
             case lesson.WalkPart():
-                texts.insert(1, "Press → to start the walk, and q to come back here.")
+                texts.insert(1, "Press → to step through the code, and q to come back here.")
                 yield Page(title, "\n\n".join(texts), command=walk.COMMAND)
                 texts = []
             case lesson.QuizPart(name):

@@ -51,7 +51,7 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
 def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, page: Page):
     page.goto(f"{site}/work.html")
     page.get_by_text("Step through first-leader here").click()
-    page.get_by_role("button", name="Inspect").click()
+    page.get_by_role("button", name="Details").click()
     cluster = page.locator(".learnetcd").first
 
     # A step in Inspect waits for Python.

@@ -332,7 +332,7 @@ def test_why_explains_a_message_at_a_held_gate():
     session.forward()
     session.hold_gate(1, "delivered")
     lines = sentences(session.why(Subject.message(2, 1, 1)))
-    assert lines[-1].startswith("- it is waiting, because S1 is held at a gate")
+    assert lines[-1].startswith("- it is waiting, because S1 is being held up")
 
 
 def test_why_explains_when_a_timer_fires_and_what_resets_it(elected: Session):

@@ -82,7 +82,7 @@ CONCERNS = [
     Concern("A backup is", "saved|restored", "SaveBackup RestoreBackup"),
     Concern("Forcing a new cluster", "removes all other", "ForceNewCluster"),
     Concern("measures time by", "clock", "Skew"),
-    Concern("A closed gate", "gate", "HoldGate OpenGate"),
+    Concern("Holding up a member", "held up", "HoldGate OpenGate"),
     Concern("may lose any message", "los[et]", "LoseNext"),
     Concern("durable only after fsync", "sync|to its WAL"),
     Concern("role is not stored|has only its disk", "starts", "MemberStarted"),
