@@ -1,9 +1,7 @@
 """The API reference: one page for each public module, generated from signatures and docstrings.
 
-`PUBLIC` defines the Python interface that later versions keep working (`docs/compatibility.md`), so
-adding a module to it is a promise. A module's public names are those in its `__all__`; without one,
-they are the names that it defines. A class is listed with its public members, including those that
-it inherits from other classes of learnetcd.
+`public_api.toml` lists the modules, their names and the members of their classes. The pages show
+exactly what it lists, so a new name in the source is internal until someone adds it there.
 
 Griffe reads the source without importing it. The docstrings are Markdown, so the pages are written
 as MyST with Sphinx's Python directives, rather than through autodoc, which expects rST.
@@ -12,53 +10,23 @@ as MyST with Sphinx's Python directives, rather than through autodoc, which expe
 from __future__ import annotations
 
 import re
+import tomllib
 from collections.abc import Iterator
-from fnmatch import fnmatchcase
 from pathlib import Path
 
 import griffe
 from griffe import ParameterKind
 
 import learnetcd
+from learnetcd.errors import UserError
 
-RECIPES = ("discovery", "pubsub", "balance", "coordinate", "lock", "queue", "election")
-PUBLIC = (
-    "learnetcd",
-    "learnetcd.events",
-    "learnetcd.client",
-    "learnetcd.client.v3",
-    *(f"learnetcd.recipes.{name}" for name in RECIPES),
-    "learnetcd.recipes.presence",
-    "learnetcd.widgets",
-    "learnetcd.session.session",
-    "learnetcd.session.views",
-    "learnetcd.student_code",
-    "learnetcd.core.raft",
-    "learnetcd.core.member.member",
-    "learnetcd.core.member.inputs",
-    "learnetcd.core.member.effects",
-)
+LIST = Path(__file__).with_name("public_api.toml")
 
-CONSTRUCTED = (
-    "learnetcd.Cluster",
-    "learnetcd.LiveCluster",
-    "learnetcd.TinyCluster",
-    "learnetcd.client.*Client",
-    "learnetcd.client.*Credentials",
-    "learnetcd.client.Mirror",
-    "learnetcd.client.v3.Files",
-    "learnetcd.client.v3.Key",
-    "learnetcd.recipes.balance.*",
-    "learnetcd.recipes.lock.Storage",
-    "learnetcd.recipes.presence.Presence",
-    "learnetcd.widgets.*",
-    "learnetcd.session.session.Subject",
-    "learnetcd.student_code.*",
-    "learnetcd.core.raft.Config",
-    "learnetcd.core.raft.Raft",
-    "learnetcd.core.member.*",
-)
-"""The classes whose constructors are shown. Programs only receive or catch the others."""
+PUBLIC: dict[str, dict[str, list[str]]] = tomllib.loads(LIST.read_text(encoding="utf-8"))
+"""For each public module, its public names, each with its public members."""
+
+CONSTRUCTOR = "__init__"
+"""Listed for the classes that programs construct. They only receive or catch the others."""
 
 READING_ORDER = re.compile(r"\n\n(Pages|Modules), in reading order:.*?(?=\n\n|\Z)", re.DOTALL)
 """The paragraph of a package's docstring that lists its internal modules."""
@@ -73,7 +41,7 @@ def reference_pages() -> dict[str, str]:
     source = Path(learnetcd.__file__).parents[1]
     package = griffe.load("learnetcd", search_paths=[source], allow_inspection=False)
     contents = "\n".join(["```{toctree}", ":maxdepth: 1", "", *PUBLIC, "```", ""])
-    texts = {f"{name}.md": module_page(package.modules_collection[name]) for name in PUBLIC}
+    texts = {f"{path}.md": module_page(lookup_module(package, path)) for path in PUBLIC}
     return {**texts, "lists/api.md": contents}
 
 
@@ -81,41 +49,58 @@ def module_page(module: griffe.Module) -> str:
     """Return the page of one module."""
     introduction = READING_ORDER.sub("", docstring(module))
     heading = f"# {module.path}\n\n```{{py:module}} {module.path}\n```"
-    entries = [definition_entry(module, definition) for definition in public_names(module)]
+    entries = [
+        definition_entry(lookup_name(module, name), members)
+        for name, members in PUBLIC[module.path].items()
+    ]
     return "\n\n".join([heading, introduction, *entries]) + "\n"
 
 
-def public_names(module: griffe.Module) -> list[Definition]:
-    """Return the definitions of a module's public names."""
-    if module.exports is None:
-        return [
-            member for member in module.members.values() if not member.is_alias and member.is_public
-        ]
-    exports = [lookup_export(module, str(name)) for name in module.exports]
-    return [export for export in exports if export.path not in PUBLIC]  # a module has its own page
+def lookup_module(package: Definition, path: str) -> griffe.Module:
+    """Look up a listed module."""
+    try:
+        module: griffe.Module = package.modules_collection[path]
+    except KeyError:
+        raise missing_name_error(path) from None
+    return module
 
 
-def lookup_export(module: griffe.Module, name: str) -> Definition:
-    """Look up an exported name. A function can hide the submodule that it was imported from."""
+def lookup_name(module: griffe.Module, name: str) -> Definition:
+    """Look up a listed name. A function can hide the submodule that it was imported from."""
+    if name not in module.members:
+        raise missing_name_error(f"{module.path}.{name}")
     path = module.imports.get(name)
     return module.members[name] if path is None else module.modules_collection[path]
 
 
-def definition_entry(module: griffe.Module, definition: Definition) -> str:
+def lookup_members(definition: Definition, names: list[str]) -> dict[str, Definition]:
+    """Look up the listed members of a class, which it may have inherited."""
+    members = definition.all_members
+    for name in names:
+        if name not in members:
+            raise missing_name_error(f"{definition.path}.{name}")
+    return {name: members[name] for name in names}
+
+
+def missing_name_error(path: str) -> UserError:
+    """Return the error for a listed name that the source does not define."""
+    return UserError(
+        f"{LIST.name} lists {path}, which does not exist. If it was renamed, list the new name, "
+        "and add the old one to learnetcd/old_names/."
+    )
+
+
+def definition_entry(definition: Definition, member_names: list[str]) -> str:
     """Return the directive for a class, function or constant, with the members of a class."""
+    members = lookup_members(definition, member_names)
     if definition.is_class:
-        members = [member_entry(member) for member in public_members(definition)]
-        body = "\n\n".join([docstring(definition), *members])
-        return directive("class", class_signature(module, definition), body, fence=6)
+        signature = class_signature(definition, members.pop(CONSTRUCTOR, None))
+        attributes_first = sorted(members.values(), key=lambda member: member.is_function)
+        body = "\n\n".join([docstring(definition), *map(member_entry, attributes_first)])
+        return directive("class", signature, body, fence=6)
     if definition.is_function:
         return function_entry("function", definition)
     return directive("data", definition.name, attribute_options(definition) + docstring(definition))
-
-
-def public_members(cls: Definition) -> list[Definition]:
-    """Return the attributes of a class, then its methods."""
-    members = [member for name, member in cls.all_members.items() if not name.startswith("_")]
-    return sorted(members, key=lambda member: member.is_function)
 
 
 def member_entry(member: Definition) -> str:
@@ -138,14 +123,12 @@ def function_entry(kind: str, function: Definition) -> str:
     return directive(kind, signature, f"{options}\n{docstring(function)}")
 
 
-def class_signature(module: griffe.Module, cls: Definition) -> str:
-    """Return the name of a class, with its constructor's parameters if programs call it."""
-    if not any(fnmatchcase(f"{module.path}.{cls.name}", pattern) for pattern in CONSTRUCTED):
+def class_signature(cls: Definition, constructor: Definition | None) -> str:
+    """Return the name of a class, with the parameters of its constructor if that is public."""
+    if constructor is None:
         return cls.name
-    constructor = cls.all_members.get("__init__")
-    target = resolve(constructor) if constructor else None
-    if not isinstance(target, griffe.Function):
-        return cls.name
+    target = resolve(constructor)
+    assert isinstance(target, griffe.Function)
     return f"{cls.name}({', '.join(format_parameters(target))})"
 
 

@@ -38,6 +38,8 @@ from learnetcd.client.failover import retry_through_outage
 from learnetcd.core.store.path import clean
 from learnetcd.recipes.presence import in_background
 
+__all__ = ["completed_rounds", "wait_at_barrier", "wait_until", "wait_until_naively"]
+
 WAITING = "waiting"
 LEFT = "left"
 PASSED = ""

@@ -1,4 +1,4 @@
-"""The API reference lists the whole public interface, as Python sees it at run time."""
+"""The API reference shows the names in `public_api.toml`, and no others."""
 
 import inspect
 import re
@@ -6,6 +6,7 @@ from importlib import import_module
 
 import pytest
 
+from learnetcd.errors import UserError
 from learnetcd.old_names.renamed import RENAMED
 from learnetcd_book import api_reference
 
@@ -20,36 +21,31 @@ def listed_names(page: str, kinds: str) -> set[str]:
 
 
 @pytest.mark.parametrize("name", api_reference.PUBLIC)
-def test_a_page_lists_what_its_module_exports(pages: dict[str, str], name: str):
+def test_a_page_shows_the_listed_names_which_include_all_exports(pages: dict[str, str], name: str):
     module = import_module(name)
     names = listed_names(pages[f"{name}.md"], "class|function|data")
-    assert names
+    assert names == set(api_reference.PUBLIC[name])
     assert all(hasattr(module, attribute) and not attribute.startswith("_") for attribute in names)
-    defined_here = {
-        attribute
-        for attribute, value in vars(module).items()
-        if (inspect.isclass(value) or inspect.isfunction(value))
-        and value.__module__ == name
-        and not attribute.startswith("_")
-    }
     names |= {page.removeprefix(f"{name}.") for page in api_reference.PUBLIC}
-    assert names >= set(getattr(module, "__all__", defined_here)) - set(RENAMED.get(name, ()))
+    assert names >= set(getattr(module, "__all__", ())) - set(RENAMED.get(name, ()))
+
+
+def test_only_the_listed_members_are_shown(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(api_reference, "PUBLIC", {"learnetcd": {"Cluster": ["put", "leader"]}})
+    page = api_reference.reference_pages()["learnetcd.md"]
+    assert listed_names(page, "class|function|data") == {"Cluster"}
+    assert listed_names(page, "method|attribute") == {"put", "leader"}  # both are inherited
 
 
 @pytest.mark.parametrize(
-    ("module", "name"), [("learnetcd.session.session", "Session"), ("learnetcd", "Cluster")]
+    "public",
+    [{"learnetcd.gone": {}}, {"learnetcd": {"gone": []}}, {"learnetcd": {"Cluster": ["gone"]}}],
+    ids=["module", "name", "member"],
 )
-def test_a_class_is_listed_with_the_methods_that_it_inherits(pages, module: str, name: str):
-    methods = {
-        attribute
-        for attribute, method in inspect.getmembers_static(
-            getattr(import_module(module), name), inspect.isfunction
-        )
-        if method.__module__.startswith("learnetcd.") and method.__name__ == attribute  # no alias
-    }
-    public = {attribute for attribute in methods if not attribute.startswith("_")}
-    assert len(public) > 10
-    assert public <= listed_names(pages[f"{module}.md"], "method")
+def test_a_listed_name_that_does_not_exist_fails_the_build(public, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(api_reference, "PUBLIC", public)
+    with pytest.raises(UserError, match=r"lists learnetcd\S*\.gone, which does not exist"):
+        api_reference.reference_pages()
 
 
 def test_a_method_has_its_signature_and_its_docstring(pages: dict[str, str]):
