@@ -21,9 +21,8 @@ from pathlib import Path
 from typing import ParamSpec, TypeVar
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import FILE_LIMITS, TEXT_FILE
 
-MAX_FILE_BYTES = 1_200_000_000
-"""The largest file that is read. A server stops recording once it has written 1 GiB."""
 UTF_16_MARKS = (b"\xff\xfe", b"\xfe\xff")
 
 Params = ParamSpec("Params")
@@ -43,12 +42,11 @@ def user_path(path: str | Path) -> Path:
 def read_text(path: Path, kind: str, *, accepts_utf_16: bool = False) -> str:
     r"""Read a text file and normalize line endings to "\n". Raise `UserError` if not UTF-8.
 
-    `kind` describes the expected file in error messages, for example "recording".
+    `kind` describes the expected file in error messages, for example "recording", and selects its
+    limit in `input_limits`.
     """
-    if path.is_dir():
-        raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
     try:
-        data = _read_limited(path, kind)
+        data = read_bytes(path, kind)
         if accepts_utf_16 and data.startswith(UTF_16_MARKS):
             with suppress(UnicodeDecodeError):
                 return normalize_newlines(data.decode("utf-16"))
@@ -57,19 +55,17 @@ def read_text(path: Path, kind: str, *, accepts_utf_16: bool = False) -> str:
         raise UserError(f"{path} does not fit into this computer's memory.") from None
 
 
-def _read_limited(path: Path, kind: str) -> bytes:
-    too_large = UserError(
-        f"{path} is too large: the {kind} may have at most {MAX_FILE_BYTES / 1e9:g} GB. "
-        "Check the name."
-    )
-    if path.stat().st_size > MAX_FILE_BYTES:
-        raise too_large
+def read_bytes(path: Path, kind: str) -> bytes:
+    """Read a file, or raise `UserError` if it is over the limit for its `kind`."""
+    if path.is_dir():
+        raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
+    limit = FILE_LIMITS.get(kind, TEXT_FILE)
+    limit.check(path.stat().st_size, path)
     data = BytesIO()
     with path.open("rb") as file:
         while chunk := file.read(1 << 20):  # a pipe has no size, and may never end
             data.write(chunk)
-            if data.tell() > MAX_FILE_BYTES:
-                raise too_large
+            limit.check(data.tell(), path)
     return data.getvalue()
 
 
@@ -176,6 +172,13 @@ def join_truncated(items: Sequence[Item], limit: int, describe: Callable[[Item],
 def shorten(text: str, length: int) -> str:
     """Limit text to a number of characters, the last of which is then an ellipsis."""
     return text if len(text) <= length else text[: max(0, length - 1)] + "…"
+
+
+def shorten_message(message: str) -> str:
+    """Leave out the middle of an error message that quotes a very long line."""
+    if len(message) <= 2_000:
+        return message
+    return f"{message[:200]}…{message[-1_000:]}"
 
 
 def printable(text: str) -> str:

@@ -28,11 +28,9 @@ from typing import Any, TypeVar
 
 import yaml
 
-ResultT = TypeVar("ResultT")
+from learnetcd.input_limits import MANIFEST, NESTING
 
-MAX_CHARACTERS = 50_000
-"""The default limit, which keeps a file from stalling the prompt. An alias counts as its value."""
-MAX_DEPTH = 30
+ResultT = TypeVar("ResultT")
 
 KEYWORDS = {
     r"y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON": True,
@@ -63,11 +61,12 @@ class YamlError(Exception):
 
 
 def documents(
-    text: str, *, max_characters: int = MAX_CHARACTERS, string_keys: Collection[str] = ()
+    text: str, *, max_characters: int = MANIFEST.maximum, string_keys: Collection[str] = ()
 ) -> Iterator[Any]:
     """Parse one document at a time. etcd and the kubelet never look beyond the first.
 
     Under one of `string_keys`, a word that only go-yaml converts, such as `y`, stays a string.
+    An alias counts toward `max_characters` as its value.
     """
     if len(text) > max_characters:
         raise YamlError(f"the file has more than {max_characters:,} characters", line=1)
@@ -105,8 +104,8 @@ class _Builder:
         assert isinstance(event, yaml.NodeEvent)
         if event.start_mark:
             self.line = event.start_mark.line + 1
-        if depth > MAX_DEPTH:
-            raise YamlError(f"it has more than {MAX_DEPTH} levels", self.line)
+        if depth > NESTING.maximum:
+            raise YamlError(f"it has more than {NESTING}", self.line)
         match event:
             case yaml.AliasEvent():
                 return self._resolve_alias(str(event.anchor))

@@ -37,7 +37,7 @@ IMPORTABLE_BY_ALL = {
     *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
     *("garbage_collection", "progress", "resource_limits", "text", "search", ""),
     *("platforms", "source_lookup", "trace_function", "transcript_format"),
-    *("versions", "yaml_files"),
+    *("versions", "yaml_files", "input_limits"),
 }
 """These modules, and `learnetcd` itself for its version. They import nothing of ours."""
 

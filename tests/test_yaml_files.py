@@ -54,7 +54,7 @@ DOUBLING = "- &a [x]\n" + "- &a [*a, *a]\n" * 60
         ("a: {{ b }}", "a key must not"),
         ("<<: 1", "expected a map"),
         ("  a: 1\nb: 2", "line 2"),
-        ("[" * 99, "levels"),
+        ("[" * 199, "levels"),
         pytest.param(DOUBLING, "aliases repeat", id="doubling"),
         pytest.param("#" * 50_001, "characters", id="long"),
     ],

@@ -16,6 +16,7 @@ from string import ascii_uppercase
 from typing import Any
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.text import printable
 
 KEYWORD = "class-vote"
@@ -48,7 +49,8 @@ class ClassVote:
     def parse(line: str) -> ClassVote:
         """Parse a class-vote line, raising `UserError` if it is corrupt."""
         try:
-            return ClassVote.from_dict(json.loads(line.removeprefix(f"{KEYWORD} ")))
+            text = line.removeprefix(f"{KEYWORD} ")
+            return ClassVote.from_dict(parse_nested(json.loads, text, "A class vote"))
         except (ValueError, TypeError, KeyError, AttributeError):
             raise UserError(f"{line[:60]!r} is not a valid class vote.") from None
 

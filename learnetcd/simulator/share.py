@@ -21,6 +21,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import SHARED_BYTES, SHARED_STEPS
 from learnetcd.simulator.decisions import Decision, ImpossibleDecisionError, parse
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
@@ -72,10 +73,13 @@ ZLIB_DICTIONARY = "\n".join(
 
 
 def make_share_code(setup: Setup, decisions: Iterable[Decision]) -> str:
-    """Encode a run as a share code."""
-    lines = [*setup.lines(), "run", *(decision.text() for decision in decisions)]
+    """Encode a run as a share code. Raise `UserError` if `read_code` would not open it."""
+    steps = [decision.text() for decision in decisions]
+    SHARED_STEPS.check(len(steps), "This run")
+    data = "\n".join([*setup.lines(), "run", *steps]).encode()
+    SHARED_BYTES.check(len(data), "This run")
     packer = zlib.compressobj(zlib.Z_BEST_COMPRESSION, zdict=ZLIB_DICTIONARY)
-    packed = packer.compress("\n".join(lines).encode()) + packer.flush()
+    packed = packer.compress(data) + packer.flush()
     return PREFIX + base64.urlsafe_b64encode(packed).decode().rstrip("=")
 
 
@@ -116,7 +120,11 @@ def _unpack(code: str) -> list[str] | None:
     try:
         # `urlsafe_b64decode` would skip invalid characters instead of rejecting them.
         packed = base64.b64decode(letters + padding, altchars="-_", validate=True)
-        text = (unpacker.decompress(packed) + unpacker.flush()).decode()
+        data = unpacker.decompress(packed, max_length=SHARED_BYTES.maximum + 1)
+        SHARED_BYTES.check(len(data), "This run")
+        _, _, steps = data.partition(b"\nrun")
+        SHARED_STEPS.check(steps.count(b"\n"), "This run")
+        text = data.decode()
     except (ValueError, binascii.Error, zlib.error):
         return None
     return text.split("\n") if unpacker.eof else None

@@ -23,8 +23,10 @@ import psutil
 from platformdirs import user_state_path
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.platforms import replace_file
 from learnetcd.simulator.class_vote import ClassVote
+from learnetcd.text import read_text
 
 # The file extensions. Recordings are written by `class_recordings`.
 RECORD = ".json"
@@ -102,7 +104,7 @@ class ClassRecord:
     def read(path: Path) -> ClassRecord:
         """Read a record; raise `UserError` if the file is not a valid one."""
         try:
-            data = json.loads(path.read_text("utf-8"))
+            data = parse_nested(json.loads, read_text(path, "class record"), path)
             votes = {line: ClassVote.from_dict(vote) for line, vote in data["votes"].items()}
             names = {declared.name for declared in fields(ClassRecord)}
             arguments = {name: value for name, value in data.items() if name in names}

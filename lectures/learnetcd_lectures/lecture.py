@@ -43,10 +43,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import MISTAKES
 from learnetcd.simulator.language import scene_file
 from learnetcd.simulator.language.stage_lines import parse_caption
 from learnetcd.simulator.setup import V3
-from learnetcd.text import normalize_newlines
+from learnetcd.text import normalize_newlines, shorten_message
 from learnetcd_lectures.lecture_lines import (
     HEADER_KEYWORDS,
     SCENE_KEYWORDS,
@@ -78,9 +79,8 @@ class InvalidLectureError(UserError):
     """An invalid lecture. The message says what was found and expected on each bad line."""
 
     def __init__(self, name: str, errors: list[tuple[int, str]]) -> None:
-        super().__init__(
-            "\n".join(f"Lecture {name}, line {number}: {message}" for number, message in errors)
-        )
+        lines = [f"Lecture {name}, line {at}: {shorten_message(text)}" for at, text in errors]
+        super().__init__("\n".join(lines))
 
 
 def parse(name: str, text: str) -> Lecture:
@@ -92,6 +92,9 @@ def parse(name: str, text: str) -> Lecture:
         try:
             parser.add_line(number, line)
         except UserError as error:
+            if len(errors) == MISTAKES.maximum:
+                errors.append((number, str(MISTAKES.error("This lecture"))))
+                raise InvalidLectureError(name, errors) from None
             errors.append((number, str(error)))
     errors += parser.omissions(last_line=len(lines))
     if errors:

@@ -35,6 +35,7 @@ from time import monotonic
 from typing import Any
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.session.lock import RLock, locked
 from learnetcd.session.session import Session
 from learnetcd.text import read_text
@@ -331,6 +332,6 @@ def read_events(file: Path) -> list[RoomEvent]:
     if complete_lines != text:
         file.write_text(complete_lines, encoding="utf-8")
     try:
-        return [json.loads(line) for line in complete_lines.split("\n")[:-1]]
+        return [parse_nested(json.loads, line, file) for line in complete_lines.split("\n")[:-1]]
     except ValueError:
         raise UserError(f"{file} is not a valid room file. Delete it to start over.") from None

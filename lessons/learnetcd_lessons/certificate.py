@@ -28,6 +28,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
+from learnetcd.input_limits import SAVED_WORK, parse_nested
 from learnetcd.platforms import require_unix
 from learnetcd.text import printable, read_text
 from learnetcd.versions import upgrade_advice
@@ -154,7 +155,10 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
     today = date.today().isoformat()
     titles = current_titles(solutions)
     work = CertificateData(solutions, answers, printable(name), today, titles=titles)
-    folder.write(out, render_page(work, {id_: titles[id_] for id_ in solutions}))
+    page = render_page(work, {id_: titles[id_] for id_ in solutions})
+    if len(page.encode(errors="replace")) > SAVED_WORK.maximum:  # `verify` would not open it
+        raise UserError(f"A certificate can hold at most {SAVED_WORK}. Shorten the largest answer.")
+    folder.write(out, page)
     return len(solutions)
 
 
@@ -320,7 +324,7 @@ def _parse_embedded_data(page: str) -> CertificateData:
     match = EMBEDDED_DATA.search(page)
     if match is None:
         raise ValueError("it has no embedded data")
-    payload = json.loads(match[1])
+    payload = parse_nested(json.loads, match[1], "The certificate")
     solutions = {
         id_: {extension: str(contents) for extension, contents in files.items()}
         for id_, files in payload["solutions"].items()

@@ -386,7 +386,7 @@ def test_an_unchanged_handout_is_graded(tmp_path: Path):
         ({"hw1.rar": ""}, "hw1.rar"),
         ({"hw1.zip": zipped({PLACE: WORK})[:50]}, "corrupt"),
         ({f"a/{PLACE}": WORK, f"b/{PLACE}": "x = 1"}, "different versions"),
-        ({"hw1.zip": zipped({PLACE: "#" * (5 << 20)})}, "limit of 4 MB"),
+        ({"hw1.zip": zipped({PLACE: "#" * (5 << 20)})}, "limit of 4 MiB"),
         ({"a.zip": zipped({"b.zip": zipped({"c.zip": zipped({"d.zip": ""})})})}, "3 nested"),
     ],
 )

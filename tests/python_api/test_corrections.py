@@ -4,8 +4,8 @@ import pytest
 
 from learnetcd import Cluster, RequestError, UserError
 from learnetcd.controller.controller import Controller
+from learnetcd.input_limits import RECORDING
 from learnetcd.session.session import Session
-from learnetcd.text import MAX_FILE_BYTES
 
 EVERY_PROFILE = pytest.mark.parametrize("profile", ["paper", "etcd-3.5"])
 EVERY_WAY_TO_ADD = pytest.mark.parametrize(
@@ -179,8 +179,8 @@ def test_a_loaded_run_keeps_renewing_its_lock(tmp_path):
 def test_a_huge_file_is_rejected_with_the_limit(tmp_path):
     path = tmp_path / "huge.recording"
     with path.open("wb") as file:
-        file.truncate(MAX_FILE_BYTES + 1)  # sparse, so it takes no space
-    with pytest.raises(UserError, match=r"at most 1\.2 GB"):
+        file.truncate(RECORDING.maximum + 1)  # sparse, so it takes no space
+    with pytest.raises(UserError, match="limit of 1,200 MB"):
         Cluster.load(path)
 
 

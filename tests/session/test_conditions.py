@@ -132,7 +132,7 @@ def test_every_condition_example_parses():
         ("S1 or S2 leads", "'S1' is not a valid condition"),
         ("500", "'500' is not a valid condition"),
         ("quiet and S1.trem > 1", "'trem'"),
-        ("not " * 60 + "quiet", "nested at most"),
+        ("not " * 110 + "quiet", "limit of 100 levels"),
     ],
 )
 def test_an_invalid_condition_is_explained(elected: Session, text: str, expected: str):

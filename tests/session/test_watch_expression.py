@@ -70,8 +70,8 @@ def test_an_expression_without_a_value_does_not_hold(elected: Session):
         ("[one for one in members] == 1", "can't contain"),
         ("S1.__class__ == 1", "'__class__'"),
         ("f'{S1}' == 1", "can't contain"),
-        ("(" * 150 + "1" + ")" * 40, "nested at most"),
-        ("1 + " * 100 + "1", "at most 200 characters; this one has 401"),
+        ("(" * 150 + "1" + ")" * 40, "limit of 100 levels"),
+        ("1 + " * 100 + "1", "limit of 200 characters"),
     ],
 )
 def test_an_invalid_expression_is_rejected_with_an_explanation(

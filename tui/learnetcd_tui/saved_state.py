@@ -14,7 +14,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.controller.score import Score
+from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.platforms import replace_file
+from learnetcd.text import read_text
 
 
 class Preferences:
@@ -58,8 +61,8 @@ class SavedScore(Score):
 
 
 def _read(path: Path) -> dict[str, object]:
-    with suppress(OSError, ValueError, TypeError):
-        return dict(json.loads(path.read_text("utf-8")))
+    with suppress(OSError, ValueError, TypeError, UserError):
+        return dict(parse_nested(json.loads, read_text(path, "settings file"), path))
     return {}
 
 

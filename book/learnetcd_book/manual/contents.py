@@ -76,6 +76,7 @@ PARTS = (
             "scenes": "the prepared scenarios, and the language for writing your own",
             "../api": "the public Python interface",
             "../error_messages": "why a member won't start, and what its warnings mean",
+            "limits": "the largest files, share codes and tables that learnetcd reads",
             "differences": "every deliberate difference from etcd",
             "compatibility": "what keeps working in later versions, and the file formats",
             "performance": "speed and memory use, compared with etcd",

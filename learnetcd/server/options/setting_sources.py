@@ -24,6 +24,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.input_limits import TEXT_FILE
 from learnetcd.server.options.environment_file import from_environment_file
 from learnetcd.server.options.flag_values import DURATION, InvalidValueError, ValueKind
 from learnetcd.server.options.flags import FLAG_OF_NAME, FLAGS, Flag, FlagSupport
@@ -253,7 +254,6 @@ def config_file_entries(path: str, text: str) -> list[tuple[str, str, object]]:
 
 HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
 """A line such as `ETCD_NAME=...`, even if it is commented out."""
-MAX_CONFIG_CHARACTERS = 10_000_000
 STRING_SETTINGS = {
     flag.name for flag in FLAGS if flag.kind.in_yaml in (str, list) and flag.kind is not DURATION
 }
@@ -268,7 +268,7 @@ def load_yaml(path: str, text: str) -> dict[str, object]:
         hint = " Is it an environment file? Use --environment-file for it."
     # Differs: a configuration file may have `name: y` or `name: 1e3`. etcd requires quotes there.
     documents = yaml_files.documents(
-        text, max_characters=MAX_CONFIG_CHARACTERS, string_keys=STRING_SETTINGS
+        text, max_characters=TEXT_FILE.maximum, string_keys=STRING_SETTINGS
     )
     try:
         loaded = next(documents, None)

@@ -24,6 +24,7 @@ from functools import partial
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.input_limits import NESTING
 from learnetcd.simulator import load
 from learnetcd.simulator import world_queries as queries
 from learnetcd.simulator.histories import informed_clients, leased_keys
@@ -375,7 +376,6 @@ BOUNDARY = re.compile(
     re.IGNORECASE | re.VERBOSE,
 )
 """Where an expression may end, and the strings in which it cannot."""
-MAX_NESTING = 50
 
 
 class _ConditionParser:
@@ -408,8 +408,7 @@ class _ConditionParser:
         return lambda world: all(test(world) for test in tests)
 
     def parse_unary(self, depth: int) -> Predicate:
-        if depth > MAX_NESTING:
-            raise UserError(f"A condition can be nested at most {MAX_NESTING} levels deep.")
+        NESTING.check(depth, "This condition")
         if self.accept("not"):
             test = self.parse_unary(depth + 1)
             return lambda world: not test(world)

@@ -22,6 +22,7 @@ from learnetcd.errors import suggest_examples
 MAX_EDITS = 3
 MAX_CANDIDATES = 500
 MAX_WORDS = 30
+MAX_CHARACTERS = 2_000
 """The search is bounded, so that a long line is rejected as quickly as a short one."""
 
 EDITS: tuple[tuple[str, str | Callable[[re.Match[str]], str]], ...] = (
@@ -87,6 +88,8 @@ def extract_keywords(patterns: Iterable[str]) -> list[str]:
 
 def explain(line: str, grammar: Grammar) -> str:
     """What follows "LINE is not valid": the wrong word, and a correction or examples."""
+    if len(line) > MAX_CHARACTERS:
+        return f". {suggest_examples(line[:MAX_CHARACTERS], grammar.examples)}"
     if corrected := find_correction(line, grammar):
         return f": {describe_difference(line, corrected)}. Did you mean {corrected!r}?"
     fault = _describe_fault(line, grammar)
@@ -107,7 +110,7 @@ def _describe_fault(line: str, grammar: Grammar) -> str:
 
 def find_correction(line: str, grammar: Grammar) -> str:
     """The accepted line that is the fewest edits away; empty if there is none."""
-    if len(line.split()) > MAX_WORDS:
+    if len(line) > MAX_CHARACTERS or len(line.split()) > MAX_WORDS:
         return ""
     for candidate in islice(_generate_edits(line, grammar.keywords), MAX_CANDIDATES):
         if grammar.accepts(candidate):

@@ -45,6 +45,7 @@ from collections.abc import Callable, Container, Mapping
 from itertools import pairwise
 from typing import Any
 
+from learnetcd import input_limits
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
@@ -53,9 +54,6 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.database_file import estimate_bytes_in_use
 from learnetcd.simulator.incidents import health
 from learnetcd.simulator.world import World
-
-MAX_LENGTH = 200
-"""The maximum length of an expression, in characters."""
 
 EXAMPLE = "Try S1.term > 3 and not leader."
 
@@ -288,10 +286,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Expression:
     If `members` is given, the expression may refer only to those members.
     """
     text = text.strip()
-    if len(text) > MAX_LENGTH:
-        raise UserError(
-            f"An expression can have at most {MAX_LENGTH} characters; this one has {len(text)}."
-        )
+    input_limits.EXPRESSION.check(len(text), "This text")
     # Try the text as typed first, so that typographic characters within strings are kept.
     for source in (text, text.translate(TYPOGRAPHY)):
         try:

@@ -47,6 +47,7 @@ from operator import itemgetter
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.input_limits import MISTAKES, TEXT_FILE
 from learnetcd.simulator.incidents import variants
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.language.free_text import is_blank, without_comment
@@ -68,7 +69,7 @@ from learnetcd.simulator.language.stage_lines import (
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
-from learnetcd.text import normalize_newlines, printable
+from learnetcd.text import normalize_newlines, printable, shorten_message
 
 CAPTION = '"'
 LABEL = "@"
@@ -162,13 +163,15 @@ class InvalidSceneError(UserError):
 
     def __init__(self, name: str, number: int, message: str, *others: tuple[int, str]) -> None:
         errors = [(number, message), *others]
-        super().__init__("\n".join(f"Scene {name}, line {at}: {text}" for at, text in errors))
+        lines = [f"Scene {name}, line {at}: {shorten_message(text)}" for at, text in errors]
+        super().__init__("\n".join(lines))
 
 
 class _ErrorCollector:
     """Collects the mistakes, so that one message names them all."""
 
-    def __init__(self) -> None:
+    def __init__(self, name: str) -> None:
+        self.name = name
         self.errors: list[tuple[int, str]] = []
 
     @contextmanager
@@ -177,13 +180,16 @@ class _ErrorCollector:
         try:
             yield
         except UserError as error:
+            if len(self.errors) == MISTAKES.maximum:
+                self.errors.append((number, str(MISTAKES.error("This scene"))))
+                self.raise_if_any()
             self.errors.append((number, str(error)))
 
-    def raise_if_any(self, name: str) -> None:
+    def raise_if_any(self) -> None:
         """Raise `InvalidSceneError` if any errors were collected."""
         if self.errors:
             first, *others = _omit_repeated_choices(sorted(self.errors, key=itemgetter(0)))
-            raise InvalidSceneError(name, *first, *others)
+            raise InvalidSceneError(self.name, *first, *others)
 
 
 def _omit_repeated_choices(errors: Iterable[tuple[int, str]]) -> Iterator[tuple[int, str]]:
@@ -200,10 +206,11 @@ def _omit_repeated_choices(errors: Iterable[tuple[int, str]]) -> Iterator[tuple[
 
 def parse(name: str, text: str, seed: int = 1) -> Scene:
     """Parse a seed's variant of a scene. An `InvalidSceneError` lists every invalid line."""
+    TEXT_FILE.check(len(text), f"Scene {name}")
     source = _split_clean_lines(text)
     lines = _choose_variant(name, source, seed)
     begin, end = _header_range(lines)
-    errors = _ErrorCollector()
+    errors = _ErrorCollector(name)
     header = Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
         with errors.at(number):
@@ -218,7 +225,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
     if not errors.errors:
         errors.errors += _find_misplaced_captions(body)
         errors.errors += _find_labels_of_unknown_members(setup, start, body)
-    errors.raise_if_any(name)
+    errors.raise_if_any()
     return Scene(
         name=name,
         claim=header.values["claim"],
@@ -298,10 +305,9 @@ def _ends_header(line: str) -> bool:
     if line.partition(":")[0] in KEYS:
         return False
     try:
-        scene_commands.parse(line)
+        return scene_commands.try_parse(line) is not None
     except UserError:
         return False
-    return True
 
 
 def _expand_table(header: Header, errors: _ErrorCollector) -> None:

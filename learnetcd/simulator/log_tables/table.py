@@ -15,10 +15,10 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import TABLE, TABLE_LOG
 from learnetcd.simulator.log_tables.model import Log, Logs
 from learnetcd.simulator.log_tables.notation.entries import (
     EXPECTED,
-    MAX_ENTRIES,
     read_entries,
     without_indexes,
 )
@@ -32,7 +32,6 @@ from learnetcd.simulator.log_tables.notation.structure import (
 )
 
 MAX_MEMBERS = 7
-MAX_CHARACTERS = 5_000
 
 IDENTIFIER = re.compile(r"(?<![\w=/])S[1-7](?![\w=/])")
 """A member in a sentence, but not in a key or a value."""
@@ -101,10 +100,7 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
     """Read a table from text or from lists of terms, or raise `UserError`."""
     if not isinstance(source, str):
         return _build_exact_table(_read_lists(source))
-    if len(source) > MAX_CHARACTERS:
-        raise UserError(
-            f"A table must be from 1 to {MAX_CHARACTERS:,} characters long, found {len(source):,}."
-        )
+    TABLE.check(len(source), "This text")
     rows, heading = find_members([read_row(line) for line in read_lines(source)])
     has_log = any(row.words or row.is_name_closed or member_number(row.name) for row in rows)
     if rows and rows[0].name and not has_log:
@@ -161,7 +157,7 @@ def _build_table(rows: list[Row], heading: Row | None) -> Table:
     commands = {}
     for member, words in enumerate(without_indexes([row.words for row in rows]), 1):
         entries = read_entries(words, f"row {rows[member - 1].name or member}")
-        _check_length(assumed + len(entries))
+        TABLE_LOG.check(assumed + len(entries), f"Row {member}")
         logs.append((1,) * assumed + tuple(entry.term for entry in entries))
         for index, entry in enumerate(entries, assumed + 1):
             if entry.command:
@@ -176,11 +172,3 @@ def _own_names(rows: list[Row]) -> tuple[str, ...]:
         if row.name and not re.match(rf"S?{member}\b", row.name, re.IGNORECASE):
             return tuple(row.name for row in rows)
     return ()
-
-
-def _check_length(length: int) -> None:
-    if length > MAX_ENTRIES:
-        raise UserError(
-            f"Found a log of {length} entries, but the limit is {MAX_ENTRIES}. "
-            "Leave out some of the entries that all members share."
-        )

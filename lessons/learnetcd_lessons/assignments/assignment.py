@@ -23,6 +23,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.input_limits import parse_nested
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.roster import Roster, is_valid_name, read_roster
@@ -107,7 +108,8 @@ def template() -> str:
 def read_assignment(path: Path) -> Assignment:
     """Read and validate a file; raise `UserError` if it is invalid."""
     try:
-        return parse_assignment(tomllib.loads(read_text(path, "assignment")), path.parent)
+        settings = parse_nested(tomllib.loads, read_text(path, "assignment"), "The file")
+        return parse_assignment(settings, path.parent)
     except FileNotFoundError:
         raise UserError(
             f"{path} does not exist. Create it with `learnetcd lesson assign --new {path}`."

@@ -22,6 +22,7 @@ from tempfile import TemporaryDirectory
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.text import read_text
 from learnetcd.versions import upgrade_advice
 from learnetcd_lessons.assignments import predictions, services
@@ -201,7 +202,7 @@ def read_handout(lessons_dir: Path) -> Handout | None:
         return None
     version = ""
     try:
-        data = json.loads(read_text(path, "assignment"))
+        data = parse_nested(json.loads, read_text(path, "assignment"), path)
         version = str(data.get("version", ""))
         points = dict(parse_points(data["points"]))
         return Handout(
@@ -211,7 +212,7 @@ def read_handout(lessons_dir: Path) -> Handout | None:
             fault_seed=str(data["fault_seed"]),
             version=version,
         )
-    except (UserError, ValueError, TypeError, AttributeError, LookupError, RecursionError) as error:
+    except (UserError, ValueError, TypeError, AttributeError, LookupError) as error:
         if advice := upgrade_advice(version):
             raise UserError(f"Cannot read {FILE}. {advice}") from None
         if isinstance(error, UserError):

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.text import is_utf_16, normalize_newlines
+from learnetcd.text import is_utf_16, normalize_newlines, read_bytes
 
 HEADINGS = {
     "email": r"(student|school|campus|university|primary)?e?mail(ad+res+e?)?",
@@ -238,7 +238,7 @@ def is_total(table: Table, row: Row) -> bool:
 def decode(path: Path) -> tuple[str, bool]:
     """Return the text, and whether its encoding is certain."""
     try:
-        data = path.read_bytes()
+        data = read_bytes(path, "roster")
     except OSError as error:
         raise UserError(f"Cannot read the roster {path}: {error.strerror}.") from None
     if data.startswith(WORKBOOK_SIGNATURES):

@@ -205,7 +205,7 @@ def _read_lab(copy: Path, ids: Sequence[str]) -> tuple[str, bytes] | None:
 def saved_progress(copy: Path) -> Progress:
     """Read the progress if possible. It only adds the hints and the tries."""
     progress = Progress(copy)
-    with suppress(UserError, OSError, RecursionError):
+    with suppress(UserError, OSError):
         progress.refresh()
     return progress
 

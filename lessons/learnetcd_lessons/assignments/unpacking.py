@@ -25,6 +25,7 @@ from io import SEEK_SET, BytesIO, RawIOBase
 from pathlib import Path, PurePosixPath
 from typing import IO, cast
 
+from learnetcd import input_limits
 from learnetcd.errors import UserError
 from learnetcd_lessons.assignments.sender import split_platform_name
 
@@ -37,13 +38,13 @@ IGNORED = re.compile(
     r"\..*|__MACOSX|__pycache__|site-packages|venv|node_modules|Thumbs\.db|desktop\.ini"
 )
 ENVIRONMENT_MARKERS = ("pyvenv.cfg", "conda-meta")
-MAX_ARCHIVE_BYTES = 2 << 30
-MAX_FILE_BYTES = 4 << 20
-MAX_TOTAL_BYTES = 64 << 20
+MAX_ARCHIVE_BYTES = input_limits.SUBMITTED_ARCHIVE.maximum
+MAX_FILE_BYTES = input_limits.SUBMITTED_FILE.maximum
+MAX_TOTAL_BYTES = input_limits.SUBMISSION.maximum
 MIN_FILE_BYTES = 8 << 10
 """Each file and folder counts as at least this much, which limits their number."""
-MAX_FOLDER_DEPTH = 16
-MAX_ARCHIVE_DEPTH = 3
+MAX_FOLDER_DEPTH = input_limits.SUBMITTED_FOLDERS.maximum
+MAX_ARCHIVE_DEPTH = input_limits.SUBMITTED_ARCHIVES.maximum
 DAMAGE = (
     zipfile.BadZipFile,
     tarfile.TarError,
@@ -251,7 +252,7 @@ def _exceeded_limit(size: int, is_archive: bool, depth: int) -> str:
 
 def _megabytes(size: int) -> str:
     megabytes = size >> 20
-    return f"{megabytes} MB"
+    return f"{megabytes:,} MiB"
 
 
 def split_entry(entry: str) -> tuple[str, ...]:

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.text import read_text
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm
 from learnetcd_lessons.belief_test.question import BeliefOption
@@ -41,7 +42,7 @@ class Answers:
         if not path.is_file():
             return Answers(folder)
         try:
-            data = json.loads(read_text(path, "answer file"))
+            data = parse_nested(json.loads, read_text(path, "answer file"), path)
             by_form = {form: dict(answers) for form, answers in data.items()}
         except (ValueError, TypeError, AttributeError):
             raise UserError(

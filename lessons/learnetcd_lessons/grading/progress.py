@@ -16,6 +16,7 @@ from pathlib import Path
 from types import NoneType
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import parse_nested
 from learnetcd.platforms import lock_folder
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import can_run_here
@@ -85,7 +86,7 @@ class Progress:
         """Read the file again: a command in another terminal may have changed it meanwhile."""
         path = self.folder / PROGRESS_FILE
         try:
-            stored = json.loads(read_text(path, "progress file"))
+            stored = parse_nested(json.loads, read_text(path, "progress file"), path)
             cells = stored.pop("cells", {}).items()
             self.cells = {id_: (str(code), bool(passed)) for id_, (code, passed) in cells}
             # Keys that start with a digit are exercise IDs, and only those remain in `stored`.

@@ -7,8 +7,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
+from learnetcd.input_limits import TABLE_LOG
 
-MAX_ENTRIES = 30
 MAX_TERM = 40
 
 EXAMPLE = "1 1 2 / 1 1 / 1 3"
@@ -95,7 +95,7 @@ def _counts_up(pairs: Pairs) -> bool:
         return True
     indexes = [index for index, _ in pairs]
     increases = all(earlier < later for earlier, later in pairwise(indexes))
-    return increases and indexes[0] == 1 and indexes[-1] <= MAX_ENTRIES
+    return increases and indexes[0] == 1 and indexes[-1] <= TABLE_LOG.maximum
 
 
 def _skips_an_index(pairs: Pairs) -> bool:
