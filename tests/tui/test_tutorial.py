@@ -1,0 +1,70 @@
+"""Follows `docs/tutorial.md` as its reader does: presses its keys, and compares what it quotes."""
+
+import re
+import subprocess
+import sys
+
+import pytest
+
+from tests.paths import ROOT
+from tests.tui.screen_helpers import SMALL, new_app
+from tests.tui.terminal_user import use
+
+IN_THE_TUI, IN_PYTHON = (ROOT / "docs/tutorial.md").read_text("utf-8").split("## A hook\n")
+
+INSTRUCTION = re.compile(
+    r"""\b[Pp]ress\s`(?P<key>[^`]+)`(?:\s(?P<times>twice|three\stimes|four\stimes|until))?
+      |\b[Tt]ype\s`(?P<text>[^`]+)`
+      |^>\s(?P<quote>[^\n]+)
+      |^```text\n(?P<listing>.*?)```""",
+    re.M | re.S | re.X,
+)
+TIMES = {"": 1, "twice": 2, "three times": 3, "four times": 4}
+KEYS = {"→": "right", "←": "left", "Enter": "enter", "Esc": "escape"}
+MAX_PRESSES = 20
+
+
+def shows(user, text):
+    return " ".join(text.split()) in " ".join(user.screen.split())
+
+
+async def follow(user):
+    repeated_key = None
+    for instruction in INSTRUCTION.finditer(IN_THE_TUI):
+        assert not user.app._exit, instruction[0]
+        key = KEYS.get(instruction["key"], instruction["key"])
+        times = " ".join((instruction["times"] or "").split())
+        if times == "until":
+            repeated_key = key
+        elif key:
+            await user.type(*[key] * TIMES[times])
+        elif instruction["text"]:
+            await user.type(instruction["text"])
+        else:
+            lines = (instruction["quote"] or instruction["listing"]).splitlines()
+            for _ in range(MAX_PRESSES):
+                if repeated_key and not shows(user, lines[0]):
+                    await user.type(repeated_key)
+            repeated_key = None
+            for line in lines:
+                assert shows(user, line), f"{line}\n{user.screen}"
+    assert user.app._exit
+
+
+@pytest.mark.parametrize(("size", "is_new"), [(SMALL, True), ((120, 40), False)])
+def test_the_tui_shows_what_the_tutorial_quotes(size, is_new):
+    use(new_app(is_new=is_new), follow, size)
+
+
+def test_the_program_prints_what_the_tutorial_shows(tmp_path):
+    program = output = ""
+    blocks = re.findall(r"^```(\w*)\n(.*?)^```", IN_PYTHON, re.M | re.S)
+    assert [language for language, _ in blocks] == ["python", "sh", "", "python", ""]
+    for language, text in blocks:
+        if language == "python":
+            program += text
+        elif not language:
+            output += text
+            (tmp_path / "hook.py").write_text(program)
+            command = [sys.executable, "hook.py"]
+            assert subprocess.check_output(command, cwd=tmp_path, text=True) == output
