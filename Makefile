@@ -238,7 +238,8 @@ picture: $(VENV)/installed-dev
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
 	$(BIN)/python tests/tui/readme_picture.py
-	$(BIN)/python -m tests.widgets.readme_picture
+	$(BIN)/python -m tests.widgets.example_animation
+	$(PYTEST) tests/lab/readme_pictures.py
 
 tables: $(VENV)/installed-dev
 	$(BIN)/python -m learnetcd_book.manual.tables docs/*.md

@@ -24,7 +24,7 @@
 | | `old_names/` | aliases that keep programs for earlier releases working |
 
 The terminal application, the lessons, the lectures and the site are separate packages.
-`docs/architecture.md` shows the layers and gives a reading order.
+`docs/architecture.md` shows the layers, and `docs/tour.md` follows one write through them.
 """
 
 import os

@@ -305,29 +305,9 @@ def misplaced_library_imports(root: Path) -> list[str]:
 
 
 def reading_order(root: Path) -> list[str]:
-    """The pages of the numbered list in `docs/architecture.md`."""
-    listed = section(root, "The reading order")
-    return re.findall(r"^\d+\. \[`(learnetcd/[\w/]+\.py)`\]\(\.\./\1\)", listed, re.M)
-
-
-def missing_reading_order_names(root: Path) -> list[str]:
-    """Names that the reading order mentions, but that the module doesn't contain."""
-    entries = re.findall(
-        r"^\d+\. \[`(\S+)`\]\S+:(.*(?:\n +.*)*)", section(root, "The reading order"), re.M
-    )
-    assert [path for path, _ in entries] == reading_order(root)
-    return [
-        f"{path}: {name}"
-        for path, text in entries
-        for name in re.findall(r"`(\w+)`", text)
-        if not re.search(rf"\b{name}\b", (root / path).read_text(encoding="utf-8"))
-    ]
-
-
-def section(root: Path, heading: str) -> str:
-    """One section of `docs/architecture.md`."""
-    text = (root / "docs/architecture.md").read_text(encoding="utf-8")
-    return text.partition(f"## {heading}\n")[2].partition("\n## ")[0]
+    """The modules of `docs/tour.md`, in the order in which it first links to them."""
+    tour = (root / "docs/tour.md").read_text(encoding="utf-8")
+    return list(dict.fromkeys(re.findall(r"\]\(\.\./(learnetcd/[\w/]+\.py)", tour)))
 
 
 def next_module(root: Path, path: str) -> str | None:
@@ -418,18 +398,9 @@ def test_every_exempt_module_exists():
     assert [path for path in EXEMPT if not (ROOT / path).exists()] == []
 
 
-def test_the_reading_order_has_twenty_modules_and_each_names_the_next():
-    assert len(reading_order(ROOT)) == 20
+def test_each_module_of_the_tour_names_the_next():
+    assert reading_order(ROOT)
     assert wrong_next_modules(ROOT) == []
-
-
-def test_the_reading_order_agrees_with_each_package_and_names_what_exists():
-    assert missing_reading_order_names(ROOT) == []
-    for first, second in pairwise(map(Path, reading_order(ROOT))):
-        if first.parent == second.parent:
-            text = (ROOT / first.parent / "__init__.py").read_text(encoding="utf-8")
-            listed = text.partition("in reading order")[2]
-            assert listed.index(f"`{first.stem}`") < listed.index(f"`{second.stem}`")
 
 
 def test_no_folder_has_too_many_modules():
@@ -452,7 +423,7 @@ def test_a_wrong_next_module_and_an_incomplete_list_are_detected(tmp_path: Path)
     write(tmp_path, "learnetcd/core/raft/roles.py", '"""Roles."""')
     paths = ["learnetcd/core/raft/log.py", "learnetcd/core/raft/roles.py"]
     module_paths = "".join(f"1. [`{path}`](../{path}): x\n" for path in paths)
-    write(tmp_path, "docs/architecture.md", f"## The reading order\n{module_paths}")
+    write(tmp_path, "docs/tour.md", module_paths)
     assert wrong_next_modules(tmp_path) == ["learnetcd/core/raft/log.py names store, not roles"]
     assert wrong_module_lists(tmp_path) == ["learnetcd/core/raft/__init__.py: roles"]
 

@@ -12,5 +12,5 @@ member. That is why a run can be recorded, replayed, rewound and searched for mi
     wire/       etcd's own messages, byte for byte
     tracing/    trace events, by which a run explains itself, and rules that explain their decisions
 
-Read `learnetcd/tiny/` first. `docs/architecture.md` then gives a reading order for this package.
+Read `learnetcd/tiny/` first. `docs/tour.md` then follows one write through this package.
 """

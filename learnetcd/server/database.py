@@ -11,7 +11,7 @@ together with the matching v3 store. A failed write stops the member.
 
 Source: etcd 3.4 mvcc/backend/backend.go.
 
-Read next: `etcd.disk.recovery`.
+Read next: `core.member.snapshots`.
 """
 
 from __future__ import annotations

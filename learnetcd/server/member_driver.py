@@ -19,6 +19,8 @@ through the `applier`, and the timer fires every millisecond while there is a ba
 **Gates** let a user pause the member (`gates`). Otherwise `run_or_queue(action)` calls the action.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
+
+Read next: `core.member.member`.
 """
 
 from __future__ import annotations

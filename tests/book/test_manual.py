@@ -14,7 +14,7 @@ from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
 from learnetcd.simulator.invariants.checker import catalogue
 from learnetcd.simulator.language import conditions, scene_commands
-from learnetcd_book.manual import command_reference, contents, tables
+from learnetcd_book.manual import command_reference, contents, source_links, tables
 from learnetcd_book.manual.pages import LINK, adapt_links, manual_pages
 from learnetcd_book.workspace import Workspace
 from tests.paths import ROOT
@@ -37,6 +37,10 @@ def test_a_page_that_no_part_lists_is_still_in_the_menu(root: Path):
     assert pages["manual/new-topic.md"].endswith("# A new topic\n")
     assert "\nnew-topic\n" in pages["manual/more.md"]
     assert "manual/more" in pages["lists/manual_menu.md"]
+
+
+def test_every_page_belongs_to_a_part():
+    assert contents.parts(ROOT) == contents.PARTS
 
 
 def test_the_pages_list_everything_that_the_code_has():
@@ -132,4 +136,20 @@ def test_every_link_leads_to_a_file_and_a_heading(path):
             continue
         linked = page.parent / target.path if target.path else page
         assert linked.exists(), link[0]
-        assert not target.fragment or target.fragment in anchors_of(linked), link[0]
+        if target.fragment and not source_links.SOURCE_LINK.fullmatch(link[0]):
+            assert target.fragment in anchors_of(linked), link[0]
+
+
+def test_links_into_the_source_lead_to_their_definitions():
+    for path in ROOT.glob("docs/*.md"):
+        text = path.read_text("utf-8")
+        assert source_links.update_links(text) == text, f"{path.name}: run `make tables`"
+
+
+def test_a_link_into_the_source_follows_its_definition():
+    link = "[`replication.propose`](../learnetcd/core/raft/replication.py#L{})"
+    lines = (ROOT / "learnetcd/core/raft/replication.py").read_text("utf-8").splitlines()
+    (line,) = (number for number, text in enumerate(lines, 1) if text.startswith("def propose("))
+    assert source_links.update_links(link.format(1)) == link.format(line)
+    with pytest.raises(UserError, match="no_such_function"):
+        source_links.update_links(link.format(1).replace("propose", "no_such_function"))

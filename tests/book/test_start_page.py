@@ -5,7 +5,7 @@ import pytest
 from learnetcd.stage import Beat
 from learnetcd.stage.sentence import Noun
 from learnetcd_book import start_page
-from tests.widgets.readme_picture import PICTURE, REFRESH, story, words_in
+from tests.widgets.example_animation import PICTURE, REFRESH, story, words_in
 
 
 @pytest.fixture(scope="module")
@@ -59,5 +59,5 @@ def test_the_last_sentence_points_at_the_lost_value(acts: list[list[Beat]]):
     assert Noun("42", "fault", ("entry-2-1", "entry-3-1")) in acts[4][-1].sentence
 
 
-def test_the_animation_in_the_readme_has_the_current_text(acts: list[list[Beat]]):
+def test_the_animation_in_the_manual_has_the_current_text(acts: list[list[Beat]]):
     assert words_in(PICTURE.read_text(encoding="utf-8")) == words_in(story(acts)), REFRESH

@@ -1,4 +1,4 @@
-"""The README's picture of a stepped `kubectl create`, from the real programs.
+"""The manual's picture of a stepped `kubectl create`, from the real programs.
 
 PYTHONPATH=tests/tui python -m tests.real_kubernetes.picture
 """

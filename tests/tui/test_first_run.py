@@ -24,7 +24,7 @@ from learnetcd_tui.stage import tour
 from tests.tui.screen_helpers import SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 
-README_KEYS = (
+COMMON_KEYS = (
     *("right right right", "left", "space space", "? ? right", "P enter", "right " * 4, "K"),
     *("$ get space x enter escape", "I I", "$ put space y space 2 enter escape", "? escape"),
     *("C enter", "1 right"),  # some that a curious user adds
@@ -60,8 +60,8 @@ def test_the_tour_can_be_followed_by_its_own_instructions_and_comes_only_once(tm
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_the_tour_survives_the_readmes_keys_in_any_order(seed: int):
-    groups = README_KEYS[:9] if seed == 0 else random.Random(seed).sample(README_KEYS, 7)
+def test_the_tour_survives_common_keys_in_any_order(seed: int):
+    groups = COMMON_KEYS[:9] if seed == 0 else random.Random(seed).sample(COMMON_KEYS, 7)
 
     async def scenario(user):
         for group in groups:

@@ -1,13 +1,12 @@
-"""The manual's four parts, and the files that they consist of.
+"""The manual's parts, and the files that they consist of.
 
 Every Markdown file in `docs/` becomes a page. To choose its part, add it to `PARTS`; until then, it
-is listed under "More pages".
-
-Source: Daniele Procida, Diátaxis, for the four kinds of documentation.
+is listed under "More pages". `make tables` writes the same list into `docs/README.md`.
 """
 
 from __future__ import annotations
 
+import posixpath
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,11 +15,12 @@ from learnetcd.extras import REPOSITORY_ROOT
 
 INSTALLED_FOLDER = "learnetcd_manual"
 """Where a wheel has the files, next to the packages (`packaging/build_hook.py`)."""
+INDEX = "docs/README.md"
 
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One kind of documentation."""
+    """A group of pages for one kind of reader."""
 
     name: str
     """The name of its own page."""
@@ -33,64 +33,74 @@ class Part:
 PARTS = (
     Part(
         "tutorials",
-        "Tutorials",
-        "Follow these from start to end, to see learnetcd work.",
+        "Start here",
+        "Read these from start to end.",
         {
-            "getting-started": "install learnetcd, and step through your first cluster",
+            "getting-started": "what learnetcd is, and its three main uses",
+            "README": "all pages of the manual, and learnetcd's ten terms",
+            "tutorial": "an election, a write, a fault and a hook, in twenty minutes",
             "tiny": "run, read and change the smallest complete etcd",
-            "kubernetes": "step through the writes of a real control plane",
-            "examples": "write a view of your own, a property test and a load balancer",
+            "tour": "follow one write through the full edition, function by function",
         },
     ),
     Part(
         "how-to",
-        "How-to guides",
-        "Use these when you have a particular task.",
+        "Learning and teaching",
+        "These pages use simulated clusters.",
         {
-            "installing": "install from a clone, a git URL or a wheel, with optional extras",
+            "installing": "install from a clone, a git URL or a wheel",
+            "using-the-screen": "step, rewind and break a cluster in the terminal",
+            "prompt": "type etcdctl commands at a cluster, and repair incidents",
+            "scenes": "play the prepared runs, and write your own",
+            "log-tables": "ask whether some logs can happen, who can win, and what can be lost",
             "lessons": "take the course, and keep your work",
             "notebooks": "solve exercises and script clusters in Jupyter",
-            "python": "step, observe and break a cluster from Python, with hooks",
-            "log-tables": "ask whether some logs can happen, who can win, and what can be lost",
-            "publishing": "build the book, the PDF and the site, and host them",
+            "python": "step, observe and break a cluster from a program, with hooks",
+            "examples": "a view of your own, a property test and a load balancer",
             "teaching": "give and write lectures",
-            "grading": "hand out assignments, and grade a class",
             "syllabus": "plan a unit of two or six weeks",
-            "server": "run, monitor and record real members",
-            "data-files": "look inside the files of a real member",
-            "security": "set up TLS, users and roles",
+            "grading": "hand out assignments, and grade a class",
+            "publishing": "build the website and the PDF, and host them",
+        },
+    ),
+    Part(
+        "running",
+        "Running real members",
+        "These pages use real processes, ports and files.",
+        {
+            "server": "run, monitor and record members",
             "clients": "use the command-line clients, the Python client, and recipes such as locks",
-            "writing-a-chapter": "add a chapter with exercises",
-            "contributing": "set up a clone, run the tests, and follow the style",
-            "reporting-a-vulnerability": "what to report, and how",
+            "security": "set up TLS, users and roles",
+            "kubernetes": "step through the writes of a real control plane",
+            "data-files": "look inside the data directory of your own etcd",
         },
     ),
     Part(
         "reference",
         "Reference",
-        "Look up a command, a key, a format or a figure.",
+        "Look up what you can rely on.",
         {
             "commands/index": "every command and option",
-            "using-the-screen": "the panes, symbols and keys of the TUI",
-            "prompt": "type etcdctl commands at a simulated cluster",
-            "scenes": "the prepared scenarios, and the language for writing your own",
             "../api": "the public Python interface",
             "../error_messages": "why a member won't start, and what its warnings mean",
             "limits": "the largest files, share codes and tables that learnetcd reads",
             "differences": "every deliberate difference from etcd",
             "compatibility": "what keeps working in later versions, and the file formats",
             "performance": "speed and memory use, compared with etcd",
-            "changelog": "what is new in each version",
+            "changelog": "what is new in each version, and how to upgrade",
+            "reporting-a-vulnerability": "what to report, and how",
         },
     ),
     Part(
         "explanation",
-        "Explanation",
-        "Read these to understand how learnetcd is built, and why.",
+        "Changing learnetcd",
+        "These pages are for maintainers and contributors.",
         {
-            "architecture": "the packages, the write path, and the modules to read first",
+            "contributing": "set up a clone, run the tests, and follow the style",
+            "architecture": "the packages, their layers, and where to find what",
             "decisions": "the reasons for the design",
             "verification": "what each check proves, and how to read a failure",
+            "writing-a-chapter": "add a chapter with exercises",
         },
     ),
 )
@@ -132,9 +142,29 @@ def page_names(root: Path) -> dict[str, str]:
 
 
 def parts(root: Path) -> tuple[Part, ...]:
-    """Return the four parts, and a fifth if some pages belong to none of them."""
+    """Return the parts, and one more if some pages belong to none of them."""
     listed = {name for part in PARTS for name in part.summaries}
     others = {name: "" for name in page_names(root).values() if name not in listed}
     if not others:
         return PARTS
     return (*PARTS, Part("more", "More pages", purpose="", summaries=others))
+
+
+def index(root: Path) -> str:
+    """Return the lists of `docs/README.md`. They omit the pages that only the site has."""
+    paths = {name: path for path, name in page_names(root).items() if path != INDEX}
+    sections = []
+    for part in parts(root):
+        items = [
+            f"- {_link(root, name, paths[name])}: {summary}."
+            for name, summary in part.summaries.items()
+            if name in paths
+        ]
+        sections += [f"## {part.title}", "\n".join(items)]
+    return "\n\n".join(sections)
+
+
+def _link(root: Path, name: str, path: str) -> str:
+    heading = (root / path).read_text("utf-8").partition("\n")[0]
+    title = TITLES.get(name, heading.removeprefix("# "))
+    return f"[{title}]({posixpath.relpath(path, 'docs')})"

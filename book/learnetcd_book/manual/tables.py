@@ -17,6 +17,8 @@ from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.simulator.invariants.checker import catalogue
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.language.form import CommandForm
+from learnetcd_book.manual import contents
+from learnetcd_book.manual.source_links import update_links
 
 MARKED_TABLE = re.compile(r"^<!-- table: ([\w ]+) -->$.*?^<!-- end table -->$", re.M | re.S)
 
@@ -87,6 +89,7 @@ TABLES: dict[str, Callable[[], str]] = {
     "conditions": lambda: form_tables(conditions.GROUPS),
     "differences": differences.markdown,
     "keys": key_tables,
+    "pages": lambda: contents.index(contents.find_root()),
     "invariants": _invariant_table,
     "broken rules": broken_rule_table,
 }
@@ -94,4 +97,4 @@ TABLES: dict[str, Callable[[], str]] = {
 
 if __name__ == "__main__":
     for path in map(Path, sys.argv[1:]):
-        path.write_text(update_tables(path.read_text("utf-8")), "utf-8")
+        path.write_text(update_links(update_tables(path.read_text("utf-8"))), "utf-8")

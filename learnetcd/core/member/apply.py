@@ -15,6 +15,8 @@ the v3 store (`v3_apply`). A command that the store rejects still counts as appl
 member rejects it in the same way.
 
 Source: Raft Figure 2, rules for all servers; etcd 2.3 etcdserver/server.go, apply.
+
+Read next: `core.member.api_v3.v3_apply`.
 """
 
 from __future__ import annotations

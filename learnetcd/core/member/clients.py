@@ -22,6 +22,8 @@ Source: etcd 2.3 etcdserver/server.go, Do; Thesis §6.4 for the read index.
 
 Left out: detecting duplicate requests (in Raft §8, clients assign serial numbers). Clients that
 must not repeat a write can use the v2 API's compare-and-swap.
+
+Read next: `core.member.api_v3.v3_clients`.
 """
 
 from __future__ import annotations

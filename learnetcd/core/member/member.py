@@ -30,7 +30,7 @@ in arrival order.
 
 Source: etcd 2.3 etcdserver/server.go, the loop in run; one goroutine there, one function here.
 
-Read next: `core.member.api_v3.v3_clients`.
+Read next: `core.member.clients`.
 """
 
 from __future__ import annotations

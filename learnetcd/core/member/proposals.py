@@ -38,6 +38,8 @@ Differs: an etcd leader appends each proposal separately, and drops proposals th
 leadership transfer. Ours appends pending proposals as a batch, and forwards them to the next
 leader. etcd also accepts a write of nearly 10 MiB and then cannot read its own log on restart; we
 reject such a write.
+
+Read next: `core.raft.raft`.
 """
 
 from __future__ import annotations

@@ -8,6 +8,8 @@ An invalid request is rejected before it writes anything. These functions only r
 `KeySpace.finish` ends the transaction and advances the revision.
 
 Source: etcd 3.4 etcdserver/apply.go (Put, DeleteRange), mvcc/kvstore_txn.go (put, delete).
+
+Read next: `server.database`.
 """
 
 from __future__ import annotations

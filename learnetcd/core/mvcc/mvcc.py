@@ -20,7 +20,7 @@ the caller lacks permission (`access`).
 
 Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore_txn.go.
 
-Read next: `server.database`.
+Read next: `core.mvcc.mutations`.
 """
 
 from __future__ import annotations

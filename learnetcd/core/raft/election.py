@@ -12,8 +12,6 @@ Source: Raft §5.2, §5.4.1, Figure 2; Thesis §9.6 for pre-vote, §6.2 for chec
 
 Without these rules, one term could have two leaders, or a leader could lack a committed entry.
 There is a scene for each. Left out: priorities.
-
-Read next: `core.raft.send_after_sync`.
 """
 
 from __future__ import annotations

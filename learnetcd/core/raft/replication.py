@@ -12,7 +12,7 @@ entries of its own term. Older entries are committed along with those.
 Source: Raft §5.3, §5.4.2, Figure 2; etcd/raft for separate heartbeat messages, the window of
 in-flight appends, and moving next_index back by whole terms.
 
-Read next: `core.raft.rules`.
+Read next: `core.raft.send_after_sync`.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ rule (`broken_rules`), and the reader watches a run violate an invariant. A memb
 clients rejects broken rules. The rules for reads, membership changes, expiry and WAL records are in
 `feature_rules`.
 
-Read next: `core.raft.election`.
+Read next: `core.member.apply`.
 """
 
 from __future__ import annotations

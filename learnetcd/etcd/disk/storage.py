@@ -42,7 +42,7 @@ then may the log before it be deleted (etcd #10219).
 
 Source: etcd 3.4 etcdserver/storage.go, wal/repair.go.
 
-Read next: `server.http.connection`.
+Read next: `etcd.disk.recovery`.
 """
 
 from __future__ import annotations

@@ -35,7 +35,7 @@ Left out: preparing the next segment in the background, which makes a cut cheap 
 
 Source: etcd 3.4 wal/wal.go Create, Save, cut; wal/file_pipeline.go.
 
-Read next: `core.member.api_v3.v3_apply`.
+Read next: `core.raft.rules`.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ expiry.
 
 Source: etcd 3.4 etcdserver/server.go, applyEntryNormal; etcdserver/apply.go, quotaApplierV3.
 
-Read next: `core.mvcc.mvcc`.
+Read next: `core.member.api_v3.v3_execution`.
 """
 
 from __future__ import annotations

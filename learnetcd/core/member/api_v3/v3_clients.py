@@ -8,7 +8,7 @@ rejected before they cost a log entry. Permissions are checked when the entry is
 
 Source: etcd 3.4 etcdserver/v3_server.go, etcdserver/quota.go.
 
-Read next: `core.raft.raft`.
+Read next: `core.member.proposals`.
 """
 
 from __future__ import annotations

@@ -6,6 +6,8 @@ Execution depends only on its arguments, and usually happens while the member ap
 an entry that deletes 100,000 keys, a server instead executes it in advance, in a thread and on a
 fork of the store, and passes in the result with `ApplyDue`. The member's effects are the same
 either way, so a recording need not distinguish the two.
+
+Read next: `core.mvcc.mvcc`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The animation at the top of the README: `make picture`."""
+"""The example of an animation in `docs/teaching.md`: `make picture`."""
 
 from dataclasses import replace
 from xml.etree import ElementTree
