@@ -2,6 +2,7 @@
 
 import pytest
 
+from learnetcd.controller.controller import Controller
 from learnetcd.prompt import Prompt
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, Subject
@@ -203,3 +204,14 @@ def test_a_promotion_is_not_shown_as_an_addition():
     labels = {flight.message.label for beat in beats for flight in beat.flights}
     assert "promote S4" in labels
     assert "add S4" not in labels
+
+
+def test_a_step_that_is_only_an_fsync_says_so():
+    stage = play("elect S1; settle; put S1 x=1")
+    controller = Controller(stage.session)
+    captions = []
+    for _ in range(5):
+        controller.do("effect")
+        captions.append(controller.stage.view().beat.caption)
+    assert [caption for caption in captions if "nothing changes" in caption] == []
+    assert "S2's disk finishes syncing, so what it wrote now survives a crash." in captions

@@ -6,13 +6,14 @@ from itertools import takewhile
 
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
-from learnetcd.core.tracing import member_name, replication
+from learnetcd.core.tracing import member_name, replication, storage
 from learnetcd.core.tracing.elections import ElectionNotStarted
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
+from learnetcd.stage.captions.replication import sync_caption
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
@@ -52,6 +53,9 @@ def idle_caption(span: Span) -> Caption:
     if arrivals:
         messages = messages_noun("messages", arrivals)
         return say("The last {messages} arrive and change nothing.", NO_REASON, messages=messages)
+    events = (event for step in span.steps for event in step.events)
+    if synced := [member for member, event in events if isinstance(event, storage.LogSynced)]:
+        return sync_caption(CaptionSubject(synced[-1]), span.after)
     reason = elections.LEADERLESS
     if world_queries.has_leader(span.after):
         reason = leases.countdown(span.after)

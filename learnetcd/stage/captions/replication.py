@@ -234,14 +234,19 @@ def _storage_caption(event: TraceEvent, who: CaptionSubject, world: World) -> Ca
         case storage.SnapshotSaved(index=index):
             template = "{who} {who:save} a snapshot of everything up to entry {index}."
             return say(template, reasons.SNAPSHOT, who=who, index=index)
-        case storage.LogSynced() if disks.is_lying(world, who.members[0]):
-            template = "{who:'s} disk reports a sync, but has saved nothing."
-            return say(template, disks.lying_disk(who.members[0]), who=who)
         case storage.LogSynced():
-            template = "{who:'s} disk finishes syncing, so what it wrote now survives a crash."
-            return say(template, disks.SYNC, who=who)
+            return sync_caption(who, world)
         case _:
             return None
+
+
+def sync_caption(who: CaptionSubject, world: World) -> Caption:
+    """The caption for the end of an fsync."""
+    if disks.is_lying(world, who.members[0]):
+        template = "{who:'s} disk reports a sync, but has saved nothing."
+        return say(template, disks.lying_disk(who.members[0]), who=who)
+    template = "{who:'s} disk finishes syncing, so what it wrote now survives a crash."
+    return say(template, disks.SYNC, who=who)
 
 
 def _status(world: World, member: int, index: int) -> EntryStatus | None:
