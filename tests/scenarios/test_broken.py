@@ -18,6 +18,21 @@ SCRIPT = Path(__file__).parent / "broken_members.py"
 PAIRS = [(name, broken) for name in scene_names() for broken in load_scene(name).fails_under]
 RULE_PAIRS = [(name, broken[5:]) for name, broken in PAIRS if broken.startswith("rule ")]
 
+BLUNT_MUTANTS = {
+    "B05": {"equal-log-wins"},
+    "B06": {"vote-before-disk"},
+    "B07": {"ack-after-sync", "all-crash", "crash-durability", "one-write", "torn-tail"},
+    "B35": {"vote-per-term"},
+    "B36": {"all-crash", "alone", "commit-by-followers", "one-write"},
+    "S25": {"commit-by-followers"},
+}
+"""The mutants that upset almost any election or write, and the scenes that are about their rule."""
+
+
+@pytest.mark.parametrize("mutant", BLUNT_MUTANTS)
+def test_a_mutant_that_fails_almost_every_scene_is_named_only_by_those_about_its_rule(mutant):
+    assert {name for name, broken in PAIRS if broken == mutant} == BLUNT_MUTANTS[mutant]
+
 
 def test_scenes_name_only_existing_mutants_and_rules():
     known = {mutant.id for mutant in MUTANTS} | {f"rule {rule}" for rule in BROKEN_RULES}

@@ -44,7 +44,6 @@ def test_a_scene_has_a_title_notes_expectations_and_a_citation(name):
     assert "|" in symbols, "it has a sentence that a member says"
     assert {">", "?", "="} & set(symbols), "it has something to look at"
     assert "!" in symbols, "it has a verdict"
-    assert scene.fails_under, "it says which broken member would show"
     assert len(scene.claim) <= 100, "its claim is a short sentence"
     assert scene.claim.endswith(".")
     assert scene.citation

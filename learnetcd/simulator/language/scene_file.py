@@ -4,7 +4,6 @@
     claim: A leader needs two votes of three; it does not wait for the third.
     cites: Raft §5.2
     topic: elections
-    fails-under: B05
     setup: timer S1 14; timer S2 11; timer S3 18
 
     # S2 has the shortest timer.

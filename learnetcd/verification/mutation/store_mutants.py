@@ -64,6 +64,7 @@ STORE_MUTANTS = (
         old="    return store\n",
         new="    store.deadlines = type(store.deadlines)()\n    return store\n",
         hint="snapshots",
+        tests=("tests/core/member/test_expiry.py",),
     ),
     Mutant(
         "S31",

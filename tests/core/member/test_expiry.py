@@ -158,3 +158,19 @@ def test_ttl_deadlines_survive_a_crash_of_all_members(make_cluster):
     run_until(cluster, cluster.now + 2500)
     assert cluster.members[1].store.etcd_index == 2
     assert all(member.node_at("/x") is None for member in cluster.members.values())
+
+
+def test_a_key_that_was_restored_from_a_snapshot_still_expires(make_cluster):
+    cluster = make_cluster((1,), snapshot_entries=2, keep_entries=1)
+    cluster.elect(1)
+    put_key(cluster, ttl=30)
+    for number in range(5):
+        cluster.put(1, "/other", str(number))
+        cluster.settle()
+    cluster.crash(1)
+    cluster.start(1)
+    assert cluster.members[1].node_at("/x"), "it comes from the snapshot, not from the log"
+    cluster.settle()
+    cluster.elect(1)
+    run_until(cluster, cluster.now + 31_000)
+    assert cluster.members[1].node_at("/x") is None
