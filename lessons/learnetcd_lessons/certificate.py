@@ -273,6 +273,9 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
                 not_run += 1
             else:
                 verdict = grade_solution(Path(work_dir), id_, work.solutions[id_], sandbox)
+            if verdict.is_inconclusive and grading_executes_code(id_):
+                why = headline(verdict.sentence)
+                raise UserError(f"{label_of(id_)} {title_of(id_)} could not be checked. {why}")
             if note := added_test_note(verdict, work.version):
                 outdated.append(f"{label_of(id_)} {title_of(id_)}: {note}")
             elif not verdict.passed:

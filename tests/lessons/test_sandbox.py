@@ -117,7 +117,7 @@ def test_a_class_with_broken_submissions_is_graded(
         "ann": [5, 1, 2, 4, 12],
         "bob": [3, 1, 2, 0, 6],
         "cy": [5, 0, 2, 0, 7],
-        "dee": [5, 0, 0, 0, 5],
+        "dee": [5, 0, None, 0, 5],
         "eve": [5, None, 2, 0, 7],
         "gus": [None] * 5,
         "hal": [None] * 5,

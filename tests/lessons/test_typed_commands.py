@@ -68,3 +68,21 @@ def test_a_file_whose_start_wrote_to_the_v2_store_keeps_its_meaning(tmp_path):
     header = chapter.stub_header(exercise).replace("api v3", "api v2")
     path.write_text(f"{header}restart S2\nrestart S3\nrun until S3 applied x=1\n")
     assert grade_exercise(chapter, exercise, path).passed
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        "restart S2\nAnn$ start S1\nsleep 5\n",
+        "Ann$ restart S2; systemctl start etcd@S1; sleep 5\n",
+        "restart S2\nAnn$ stop S2\nAnn$ start S2\nAnn$ start S1  # empty\nsleep 5\n",
+    ],
+)
+def test_start_at_the_prompt_erases_a_disk_only_in_a_file_from_0_4_0(tmp_path, commands):
+    chapter = chapter_by_number(6)
+    exercise, path = chapter.exercise("worst_disk"), tmp_path / "worst_disk.txt"
+    header = chapter.stub_header(exercise)
+    path.write_text(header.replace("; corrections on", "") + commands)
+    assert grade_exercise(chapter, exercise, path).passed
+    path.write_text(header + commands)
+    assert not grade_exercise(chapter, exercise, path).passed

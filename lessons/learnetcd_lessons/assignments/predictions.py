@@ -17,7 +17,6 @@ import textwrap
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from string import ascii_uppercase
 from typing import TypeVar
 
 from learnetcd.core.raft.seeded_random import draw
@@ -27,7 +26,7 @@ from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import Option, Round
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
 from learnetcd_lessons.grading import answer_sheet
 
 Item = TypeVar("Item")
@@ -292,12 +291,13 @@ def grade_sheet(path: Path, questions: Sequence[Question]) -> ExerciseResult:
     if not path.is_file():
         return ExerciseResult(False, f"predictions/{path.name} is missing.")
     try:
-        text = read_text(path, "answer sheet")
+        option_counts = [len(question.round.options) for question in questions]
+        answers = answer_sheet.parse_answers(read_text(path, "answer sheet"), option_counts)
     except UserError as error:
-        return ExerciseResult(False, str(error).replace(str(path), path.name))
+        return result_from_error(path, error)
     correct = sum(
-        answer_sheet.has_answer(text, number, ascii_uppercase[question.correct_index()])
-        for number, question in enumerate(questions, 1)
+        answer == question.correct_index()
+        for answer, question in zip(answers, questions, strict=True)
     )
     score = f"{correct} of {len(questions)}"
     return ExerciseResult(correct == len(questions), f"{score} answers are correct.", score=score)

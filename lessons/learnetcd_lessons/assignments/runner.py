@@ -18,7 +18,7 @@ from pathlib import Path
 from learnetcd_lessons.assignments import submission_process
 from learnetcd_lessons.assignments.sandbox import Sandbox
 from learnetcd_lessons.assignments.submission_process import OUT_OF_TIME
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.checks.verdict import ExerciseResult, headline, unchecked_result
 
 STARTUP_S = 120
 """The time allowed for loading the course, on a machine that is busy with other submissions."""
@@ -34,9 +34,19 @@ class CheckedExercise:
     is_graded: bool = True
 
     @staticmethod
+    def from_result(result: ExerciseResult, flags: tuple[str, ...] = ()) -> CheckedExercise:
+        """Wrap a result. An inconclusive one counts only if some tests had passed by then."""
+        if not result.is_inconclusive:
+            return CheckedExercise(result, flags)
+        reason = headline(result.sentence).removesuffix(".")
+        if result.score:
+            return CheckedExercise(result, (*flags, reason))
+        return CheckedExercise.not_graded(reason, flags)
+
+    @staticmethod
     def not_graded(reason: str, flags: Sequence[str] = ()) -> CheckedExercise:
         """Return the result of an exercise that may or may not be solved."""
-        result = ExerciseResult(False, f"Not graded: {reason}.")
+        result = unchecked_result(f"Not graded: {reason}.")
         return CheckedExercise(result, (*flags, f"not graded: {reason}"), is_graded=False)
 
 
@@ -105,15 +115,6 @@ def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercis
         try:
             report = json.loads(line.removeprefix(token))
             result = ExerciseResult(**report["result"])
-            yield report["id"], _checked_exercise(result, tuple(report["flags"]))
+            yield report["id"], CheckedExercise.from_result(result, tuple(report["flags"]))
         except (ValueError, TypeError, KeyError):
             return  # the process was killed in the middle of the line
-
-
-def _checked_exercise(result: ExerciseResult, flags: tuple[str, ...]) -> CheckedExercise:
-    """Wrap a result. A check that ran out of time counts only if some tests had passed by then."""
-    if result.sentence != OUT_OF_TIME:
-        return CheckedExercise(result, flags)
-    if result.score:
-        return CheckedExercise(result, (*flags, OUT_OF_TIME))
-    return CheckedExercise.not_graded(OUT_OF_TIME, flags)

@@ -129,8 +129,12 @@ def grade_lessons_folder(
     progress = saved_progress(copy)
     ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
     checked = check_exercises(sandbox, copy, ids)
+    unread = [str(path) for path, data in files.items() if data is None]
     grades = []
     for id_ in ids:
+        name_in_folder = path_of(copy, id_).relative_to(copy).as_posix()
+        if skipped := [path for path in unread if path.startswith(name_in_folder)]:
+            checked[id_] = CheckedExercise.not_graded(f"{skipped[0]} could not be read")
         grade = award(id_, checked[id_], weight=1, progress=progress)
         if grade.result.passed:
             grade = replace(grade, points=1)
@@ -158,7 +162,7 @@ def grade_assignment(
         elif id_ in TOPICS:
             questions = handout.personal_questions(assignment, sender.handout, id_)
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
-            checked[id_] = CheckedExercise(result)
+            checked[id_] = CheckedExercise.from_result(result)
         grade = award(id_, checked[id_], weight, progress)
         flags = (*grade.flags, *work_by_id[id_].flags, *_version_flags(grade, files))
         grades.append(replace(grade, flags=flags))

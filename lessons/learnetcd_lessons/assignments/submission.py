@@ -52,6 +52,8 @@ NOT_WORK = re.compile(
     r"|\.(json|html|recording|before[-\d]*)$"
 )
 """The other files of a handout, and those that its checks write."""
+NOT_PLAIN_TEXT = re.compile(r"\0|\A(\{\\rtf|%PDF)")
+"""Matches a binary file, such as a word processor's or a picture, and RTF and PDF."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,6 +160,8 @@ def stage_exercise(
         versions |= shared_programs(id_, texts, slots)
     nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
     work = choose_version(id_, versions, nearby)
+    if work.path and NOT_PLAIN_TEXT.search(versions[work.path]):
+        work = Work(None, f"{work.path.name} is not a plain text file")
 
     target = handout.file_of(copy, id_)
     if work.path:
@@ -262,7 +266,7 @@ def rank(path: PurePosixPath) -> Rank:
 def is_edited(id_: str, text: str) -> bool:
     """Whether a file has more than it had in the handout."""
     if handout.is_sheet(id_):
-        return any(answer.strip() for _, answer in answer_sheet.ANSWER.findall(text))
+        return any(answer.strip() for _, answer in answer_sheet.answer_lines(text))
     comments = re.compile(r'""".*?"""|#[^\n]*', re.DOTALL)
     stubs = folder.stub_versions(folder.stub(*exercise_by_id(id_)))
     words = comments.sub("", text).split()

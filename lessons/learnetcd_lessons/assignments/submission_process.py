@@ -36,7 +36,7 @@ from learnetcd_lessons.assignments.originality import Review, review_program
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.checks.lab import run_each_test
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.checks.verdict import ExerciseResult, unchecked_result
 from learnetcd_lessons.content.chapter import exercise_or_none
 from learnetcd_lessons.grading import grader_process
 from learnetcd_lessons.grading.folder import path_of
@@ -87,7 +87,7 @@ def main() -> None:
             review = review_exercise(job, id_)
         except (RecursionError, MemoryError):
             review = Review()
-            result = ExerciseResult(False, "The program is nested too deeply.")
+            result = unchecked_result("The program is nested too deeply.")
         else:
             if review.rejection:
                 result = ExerciseResult(False, review.rejection)
@@ -147,7 +147,7 @@ def _grade_for_partial_credit(
         return result
     passed_count = count_passing_tests(job, id_, stage, deadline - time.monotonic())
     if time.monotonic() >= deadline:
-        result = ExerciseResult(False, OUT_OF_TIME)
+        result = unchecked_result(OUT_OF_TIME)
     if passed_count == 0:
         return result
     return replace(result, score=f"{passed_count} of {len(test_names(stage.name))}")
@@ -166,8 +166,9 @@ def grade_in_child(job: Job, id_: str, share_s: float) -> ExerciseResult:
                 folder, id_, lambda _, code, path: grader_process.grade_in_process(code, path)
             )
         except Exception as error:  # a submission may contain anything
-            result = ExerciseResult(False, f"The check failed: {type(error).__name__}: {error}")
-        details = json.dumps([result.sentence.replace(f"{folder}/", ""), result.acts, result.score])
+            result = unchecked_result(f"The check failed: {type(error).__name__}: {error}")
+        sentence = result.sentence.replace(f"{folder}/", "")
+        details = json.dumps([sentence, result.acts, result.score, result.is_inconclusive])
         yield tokens[result.passed] + details.encode()
 
     exit_code, written = run_in_child(job, id_, check, min(timeout_s, share_s))
@@ -176,13 +177,15 @@ def grade_in_child(job: Job, id_: str, share_s: float) -> ExerciseResult:
             _, _, details = written.partition(token)
             return parse_result(passed, details, is_program=runs_code(id_))
     if exit_code is None and share_s < timeout_s:
-        return ExerciseResult(False, OUT_OF_TIME)
+        return unchecked_result(OUT_OF_TIME)
     if exit_code is None:
-        return ExerciseResult(False, f"Stopped after {timeout_s} s. Is it waiting for something?")
+        return unchecked_result(f"Stopped after {timeout_s} s. Is it waiting for something?")
+    if exit_code == -signal.SIGKILL:  # as the kernel does when the whole machine runs short
+        return unchecked_result("The check was killed. Did it run out of memory?")
+    if not runs_code(id_):  # only our own code was running
+        return unchecked_result(f"The check ended early, with exit code {exit_code}.")
     if exit_code == -signal.SIGXCPU:
         return ExerciseResult(False, f"Stopped after {cpu_s} s. Is there an infinite loop?")
-    if exit_code == -signal.SIGKILL:
-        return ExerciseResult(False, "The program was killed. Did it run out of memory?")
     return ExerciseResult(False, "The program exited before the check finished.")
 
 
@@ -276,10 +279,12 @@ def copy_files(submission: Path, scratch: Path, id_: str, user: str) -> None:
 def parse_result(passed: bool, details: bytes, is_program: bool) -> ExerciseResult:
     """Read what follows the token. A program may have changed it, so it cannot carry points."""
     try:
-        sentence, acts, score = json.loads(details)
+        sentence, acts, score, is_inconclusive = json.loads(details)
     except (ValueError, TypeError, RecursionError):
         return ExerciseResult(False, "The program interfered with its check.")
-    result = ExerciseResult(passed, str(sentence)[:MAX_FEEDBACK_CHARS])
+    result = ExerciseResult(
+        passed, str(sentence)[:MAX_FEEDBACK_CHARS], unchecked=bool(is_inconclusive)
+    )
     return result if is_program else replace(result, acts=acts, score=score)
 
 

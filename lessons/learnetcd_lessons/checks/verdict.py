@@ -27,6 +27,13 @@ class ExerciseResult:
     """For code that differs from the reference in a run: `Divergence.contrast`."""
     timed_out: bool = False
     """Whether the check reached a time limit, as a correct solution can on a busy machine."""
+    unchecked: bool = False
+    """Whether the work could not be read, or the check itself broke down."""
+
+    @property
+    def is_inconclusive(self) -> bool:
+        """Whether the work may be correct although it did not pass, so that it must not score 0."""
+        return self.timed_out or self.unchecked
 
     @property
     def status(self) -> str:
@@ -46,17 +53,27 @@ def result_from_timeout(sentence: str, printed: str = "") -> ExerciseResult:
     return ExerciseResult(False, f"{sentence} {advice}", printed=printed, timed_out=True)
 
 
+def unchecked_result(sentence: str) -> ExerciseResult:
+    """The result for work that could not be read, or whose check broke down."""
+    return ExerciseResult(False, sentence, unchecked=True)
+
+
 def mismatch(call: str, result: object, expected: object) -> str:
     """Return feedback on a function: its input, its result and the expected result."""
     return f"Wrong result.\n  Input:    {call}\n  Returned: {result!r}\n  Expected: {expected!r}"
 
 
 def result_from_error(path: Path, error: UserError) -> ExerciseResult:
-    """The result for a file that cannot be judged; it names the file once."""
+    """The result for a file that cannot be judged."""
+    return unchecked_result(describe_error(path, error))
+
+
+def describe_error(path: Path, error: UserError) -> str:
+    """Return an error's message, which names the file once."""
     message = str(error).replace(str(path), path.name)
     if not message.startswith(path.name):
         message = f"{path.name}: {message}"
-    return ExerciseResult(False, message)
+    return message
 
 
 def headline(text: str) -> str:

@@ -49,6 +49,8 @@ ANSWER = re.compile(
     re.MULTILINE | re.IGNORECASE,
 )
 """`answer 1: B`, in any case and with any spacing."""
+LETTER_BELOW = re.compile(r"^answer (\d{1,9}):\s*\n\s*\(?([a-z])[.)]?[^\S\n]*$", re.M | re.I)
+"""A blank answer, followed by a line that has only a letter."""
 QUESTION = re.compile(r"^question (\d{1,9}):", re.MULTILINE)
 FIRST_EDITION = ("# The text before it: learnetcd", "One letter after each `answer`, then:")
 """Text that only the first edition's sheets contain."""
@@ -73,7 +75,7 @@ def parse_answers(
 
     `options` says how many options each question has. The questions in `omitted` may be missing.
     """
-    lines = ANSWER.findall(text)
+    lines = answer_lines(text)
     indexes: list[int | None] = []
     for number, count in enumerate(options, 1):
         given = [answer for label, answer in lines if int(label) == number]
@@ -86,6 +88,11 @@ def parse_answers(
             raise UserError(f"Question {number} has conflicting answers, {both}. Keep only one.")
         indexes.append(letters.index(selected.pop()) if selected else None)
     return tuple(indexes)
+
+
+def answer_lines(text: str) -> list[tuple[str, str]]:
+    """Return the number and the text of each answer on a sheet, even if it is blank."""
+    return [*ANSWER.findall(text), *LETTER_BELOW.findall(text)]
 
 
 def is_first_edition(text: str) -> bool:
@@ -115,8 +122,12 @@ def read_letter(typed: str, letters: str, subject: str) -> str:
 
 def has_answer(text: str, number: int, letter: str) -> bool:
     """Whether the sheet gives this answer to a question, and no other."""
-    typed = [answer for label, answer in ANSWER.findall(text) if int(label) == number]
-    return {answer.partition("#")[0].strip(" \t().").upper() for answer in typed} == {letter}
+    typed = [answer for label, answer in answer_lines(text) if int(label) == number]
+    try:
+        given = {read_letter(answer, ascii_uppercase, "Answer") for answer in typed}
+    except UserError:
+        return False
+    return given - {""} == {letter}
 
 
 def with_answer(text: str, number: int, letter: str) -> str:

@@ -5,9 +5,10 @@ The run may come from a file, the TUI or a notebook. It must keep the exercise's
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
@@ -21,8 +22,8 @@ from learnetcd.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run
-from learnetcd_lessons.checks.typed_commands import read_run
-from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
+from learnetcd_lessons.checks.typed_commands import may_erase_disks, read_run
+from learnetcd_lessons.checks.verdict import ExerciseResult, describe_error, result_from_error
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX, open_in_tui_command
 
@@ -39,17 +40,29 @@ def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> 
         verdicts.insert(0, grade_run_file(chapter, exercise, recording))
     passing = [verdict for verdict in verdicts if verdict.passed]
     if not passing:
-        return verdicts[0]
+        # The solution may be in the file that could not be read.
+        return next((verdict for verdict in verdicts if verdict.unchecked), verdicts[0])
     return min(passing, key=lambda verdict: verdict.acts or 0)
 
 
 def grade_run_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
-    """Grade one run. A failure names the rules that blocked progress."""
+    """Grade one run. A file from 0.4.0 or earlier may also pass with the meaning it had then."""
+    if may_erase_disks(path):
+        earlier = _grade_reading(chapter, exercise, path, partial(read_run, start_erases=True))
+        if earlier.passed:
+            return earlier
+    return _grade_reading(chapter, exercise, path, read_run)
+
+
+def _grade_reading(
+    chapter: Chapter, exercise: MakeIt | BreakIt, path: Path, read: Callable[[Path, str], Run]
+) -> ExerciseResult:
+    """Grade the run that `read` finds in a file. A failure names the rules that blocked it."""
     try:
-        run = read_run(path, exercise.hidden_rule)
+        run = read(path, exercise.hidden_rule)
     except CommandFailedError as error:
         verdict = grade_run(chapter, exercise, error.run)
-        return verdict if verdict.passed else result_from_error(path, error)
+        return verdict if verdict.passed else ExerciseResult(False, describe_error(path, error))
     except UserError as error:
         return result_from_error(path, error)
     verdict = replace(grade_run(chapter, exercise, run), printed=run.printed)
