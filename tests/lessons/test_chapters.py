@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from learnetcd_lessons.authoring.lint import MIN_WRONG_SOLUTIONS, lint
+from learnetcd_lessons.authoring.lint import lint
 from learnetcd_lessons.checks.exercise import Code, Commands
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from tests.tiers import IS_LONG
@@ -25,7 +25,7 @@ def lint_sample(chapter: Chapter) -> list[str]:
         solution, *others = all_attempts(chapter, exercise)
         wrong = [attempt for attempt in others if "/wrong/" in attempt.path]
         if isinstance(exercise, Commands):  # each attempt starts a cluster
-            others = wrong[:MIN_WRONG_SOLUTIONS]
+            others = [attempt for attempt in others if "/second" not in attempt.path]
         elif isinstance(exercise, Code):  # a correct attempt runs every test
             others = wrong
         return iter([solution, *others])

@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.checks.servers import Servers
+from learnetcd_lessons.checks.server_commands import filter_lines
+from learnetcd_lessons.checks.servers import Servers, SetupError
 
 
 @pytest.mark.parametrize(
@@ -139,6 +140,19 @@ def test_curl_shows_the_metrics_of_a_slow_disk_and_reads_only_from_running_serve
         assert command.startswith("$ curl http://127.0.0.1:2379/metrics")
         assert int(fast.split()[-1]) == 0 < int(total.split()[-1])
         assert servers.error.startswith("Command 3 failed: expected a path on a running server")
+
+
+def test_the_filters_after_curl_apply_in_order():
+    pipe = ["|", "grep", "-i", "A", "|", "grep", "[0-9]", "|", "head", "-n", "2"]
+    assert filter_lines("a\nb1\na2\nA3\na4", pipe) == "a2\nA3"
+
+
+def test_a_setup_that_fails_is_not_the_learners_mistake():
+    def prepare(_: Servers) -> None:
+        raise OSError("refused")
+
+    with pytest.raises(SetupError, match="refused"), Servers("", prepare=prepare):
+        pass
 
 
 def test_a_dollar_sign_in_an_offline_command_needs_no_server():

@@ -250,6 +250,8 @@ class Commands(Exercise):
     """Corrupts files in the exercise's folder after `before` has run."""
     prepare: Callable[[Servers], None] | None = field(default=None, kw_only=True)
     """Causes the incident on the running servers, just before the learner's commands."""
+    must_keep_quorum: bool = field(default=False, kw_only=True)
+    """Whether it is a mistake to lose the quorum, even until the next command."""
 
 
 @dataclass(frozen=True, slots=True)

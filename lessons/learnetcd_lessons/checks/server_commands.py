@@ -48,6 +48,10 @@ DEFAULTS = {
     "initial-advertise-peer-urls": "http://127.0.0.1:2380",
 }
 MAX_COMMANDS = 20
+CURL_USAGE = (
+    "In an exercise, curl takes one URL and optional filters, as in "
+    "curl http://127.0.0.1:2379/metrics | grep fsync | head -n 4"
+)
 
 
 def parse_commands(ports: PortMapping, *texts: str) -> list[list[list[str]]]:
@@ -134,6 +138,8 @@ def _require_allowed(args: list[str]) -> list[str]:
     match args:
         case ["etcdctl", verb, *_] if verb in V3_VERBS:
             return args
+        case ["etcdctl", "compact", *rest]:  # as etcd's documentation abbreviates it
+            return ["etcdctl", "compaction", *rest]
         case ["learnetcd", "serve", *_]:
             return with_default_addresses(args)
         case ["learnetcd", "ctl", verb, *_] if verb in VERBS:
@@ -202,18 +208,36 @@ def endpoints_flag(endpoints: str) -> str:
 
 def validate_curl(arguments: Sequence[str]) -> list[str]:
     """Return a `curl` command without its harmless flags, or raise `UserError`."""
-    match [arg for arg in arguments if arg not in ("-s", "-E")]:
-        case [url] | [url, "|", "grep", _] as words if not url.startswith("-"):
-            words[0] = with_scheme(url)
-            try:
-                re.compile(words[-1])
-            except re.error as error:
-                raise UserError(f"{words[-1]!r} is not a valid pattern: {error}.") from None
-            return ["curl", *words]
-    raise UserError(
-        "In an exercise, curl takes one URL and an optional filter, as in "
-        f"curl http://127.0.0.1:2379/metrics | grep fsync; found {' '.join(arguments)!r}."
-    )
+    match [arg for arg in arguments if not re.fullmatch(r"-[sSLE]+|--silent", arg)]:
+        case [url, *pipe] if not url.startswith("-"):
+            filter_lines("", pipe)
+            return ["curl", with_scheme(url), *pipe]
+    raise UserError(f"{CURL_USAGE}; found {' '.join(arguments)!r}.")
+
+
+def filter_lines(text: str, pipe: Sequence[str]) -> str:
+    """Pass text through the `grep` and `head` commands after a `curl`, or raise `UserError`."""
+    lines = text.splitlines()
+    while pipe:
+        match pipe:
+            case ["|", "grep", "-i", pattern, *pipe]:
+                lines = _grep(f"(?i){pattern}", lines)
+            case ["|", "grep", pattern, *pipe]:
+                lines = _grep(pattern, lines)
+            case ["|", "head", "-n", number, *pipe] if number.isdecimal():
+                lines = lines[: int(number)]
+            case ["|", "head", *pipe]:
+                lines = lines[:10]
+            case _:
+                raise UserError(f"{CURL_USAGE}; found {' '.join(pipe)!r}.")
+    return "\n".join(lines)
+
+
+def _grep(pattern: str, lines: list[str]) -> list[str]:
+    try:
+        return [*filter(re.compile(pattern).search, lines)]
+    except re.error as error:
+        raise UserError(f"{pattern!r} is not a valid pattern: {error}.") from None
 
 
 def with_scheme(url: str) -> str:

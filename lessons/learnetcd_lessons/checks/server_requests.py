@@ -1,7 +1,7 @@
 """HTTP requests to the servers of an exercise: a judge's v3 calls, and a learner's `curl`.
 
     post_v3(url, "kv/put", key=b"x", value=b"1")    a call to the JSON gateway
-    curl(url + "/metrics", "fsync")                 curl URL | grep fsync
+    fetch(url + "/metrics")                         curl URL
 
 Both are written in Python, so that the exercises need no other program.
 """
@@ -9,7 +9,6 @@ Both are written in Python, so that the exercises need no other program.
 from __future__ import annotations
 
 import json
-import re
 import urllib.error
 import urllib.request
 from base64 import b64encode
@@ -28,12 +27,6 @@ def post_v3(url: str, method: str, **fields: object) -> dict[str, Any]:
     }
     response: dict[str, Any] = json.loads(fetch(f"{url}/v3/{method}", json.dumps(body).encode()))
     return response
-
-
-def curl(url: str, pattern: str = "") -> str:
-    """Return the lines of a page that match a pattern."""
-    lines = fetch(url).splitlines()
-    return "\n".join(line for line in lines if re.search(pattern, line))
 
 
 def fetch(url: str, body: bytes | None = None, timeout_s: float = TIMEOUT_S) -> str:

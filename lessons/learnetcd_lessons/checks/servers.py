@@ -4,10 +4,10 @@
     learnetcd ctl member remove $m3     is sent to the first server; $m3 is the ID of member m3
     etcdctl put x 1                     the same with the v3 API; `learnetcd ctl` executes it
     etcdctl defrag --endpoints=URL      is sent to another of the exercise's servers
-    curl URL | grep WORD                shows a page of a running server, such as /metrics
+    curl URL | grep WORD | head         shows a page of a running server, such as /metrics
     learnetcd certs pki --check         works on certificates
     stop m1                             stops a server
-    cp, mv, rm                          operate on the files
+    cp, mv, rm                          operate on the files, which `*` can match
 
     with Servers(text) as servers:
         servers.request(0, "/v2/members")  the first server's response
@@ -32,6 +32,7 @@ from base64 import b64decode
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
+from glob import glob
 from http.client import HTTPException
 from pathlib import Path
 from tempfile import NamedTemporaryFile, TemporaryDirectory
@@ -44,7 +45,14 @@ from learnetcd.etcd.disk.recovery import RecoveredState, recover
 from learnetcd.platforms import require_unix
 from learnetcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.checks import server_commands
-from learnetcd_lessons.checks.server_requests import DIRECT_OPENER, curl, post_v3
+from learnetcd_lessons.checks.server_requests import DIRECT_OPENER, fetch, post_v3
+from learnetcd_lessons.checks.server_state import (
+    Server,
+    explain_outage,
+    lost_quorum,
+    port_of,
+    urls_in,
+)
 
 TIMEOUT_S = 40
 """How long to wait for the servers to agree. On an idle machine, they take three seconds."""
@@ -56,21 +64,6 @@ OFFLINE = (["backup"], ["restore"], ["snapshot", "restore"], ["snapshot", "statu
 """The client commands that work on files, without a server."""
 MAX_OUTPUT_CHARS = 2_000
 """How many characters of one command's output are shown."""
-
-
-@dataclass(frozen=True, slots=True)
-class Server:
-    """A running server."""
-
-    name: str
-    url: str
-    """Its address for clients."""
-    process: subprocess.Popen[bytes]
-    log_path: Path
-
-    def last_line(self) -> str:
-        """The last line that it wrote, without the time."""
-        return last_log_line(self.log_path)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,17 +90,20 @@ class Servers:
         before: str = "",
         corrupt_files: Callable[[Path], None] | None = None,
         prepare: Callable[[Servers], None] | None = None,
+        must_keep_quorum: bool = False,
     ) -> None:
         """Parse the commands.
 
         `before` holds the exercise's setup commands, and `corrupt_files` corrupts the resulting
-        files. `prepare` may then use the running servers.
+        files. `prepare` may then use the running servers. With `must_keep_quorum`, a command
+        that loses the quorum is an error, even if a later one would bring it back.
         """
         require_unix("Running real members")
         self._ports = server_commands.PortMapping()
         self._before, self._commands = server_commands.parse_commands(self._ports, before, text)
         self._corrupt_files = corrupt_files
         self._prepare = prepare
+        self._must_keep_quorum = must_keep_quorum
         self._cleanup = ExitStack()
         self._client_ports: dict[str, Server] = {}
         """For each client port, the last server that was started on it."""
@@ -174,18 +170,24 @@ class Servers:
         """Run `check` once all servers respond, and return its complaint or why they did not."""
         deadline = time.monotonic() + timeout_s
         while True:
-            for server in self.running:
-                if server.process.poll() is not None:
-                    return f"{server.name} exited: {self._ports.restore_ports(server.last_line())}"
+            if problem := self._describe_exit() or explain_outage(self.running):
+                return problem
             try:
                 if all(responds_at_url(server) for server in self.running):
                     return check()
                 failure = "another process uses its port"
-            except (OSError, ValueError) as error:
+            except (OSError, ValueError, HTTPException) as error:
                 failure = str(error)
             if time.monotonic() > deadline:
                 return f"A server did not respond within {timeout_s:.0f} s: {failure}."
             time.sleep(0.2)
+
+    def _describe_exit(self) -> str:
+        """Quote the last line of a server that has exited by itself, or return ""."""
+        for server in self.running:
+            if server.has_exited:
+                return f"{server.name} exited: {self.restore_ports(last_log_line(server.log_path))}"
+        return ""
 
     def restore_ports(self, text: str) -> str:
         """Translate the ports in a message back to those that the learner wrote."""
@@ -203,7 +205,10 @@ class Servers:
             self._corrupt_files(self.folder)
         if self._prepare is not None:
             self._wait_for_health()
-            self._prepare(self)
+            try:
+                self._prepare(self)
+            except (OSError, HTTPException) as error:
+                raise SetupError(f"The exercise's setup failed: {error}.") from error
 
     def _run_learner_commands(self) -> None:
         for number, args in enumerate(self._commands, 1):
@@ -211,6 +216,11 @@ class Servers:
             self._add_to_transcript(args, result.output.strip())
             if result.error:
                 self.error = f"Command {number} failed: {self.restore_ports(result.error)}"
+                return
+            if self._must_keep_quorum and (quorum := lost_quorum(self.running)):
+                # Earlier versions objected only to a fourth voter.
+                rule = "Keep a quorum after every command. " if quorum.voter_count <= 3 else ""
+                self.error = f"{rule}Command {number} loses the quorum: {quorum}."
                 return
 
     def _add_to_transcript(self, args: Sequence[str], output: str) -> None:
@@ -231,8 +241,7 @@ class Servers:
             case ["learnetcd", "certs", *command]:
                 return self._run_certs(command)
             case ["curl", url, *pipe]:
-                pattern = pipe[-1] if pipe else ""
-                return self._curl(url, pattern)
+                return self._curl(url, pipe)
             case ["stop", name]:
                 return self._stop(name)
             case _:
@@ -259,11 +268,26 @@ class Servers:
                 endpoints.append(server_commands.with_scheme(endpoint))
         if not endpoints:
             return _Result(error=f"no server is running at {given}.")
-        self._wait_for_health()
-        args = ["--endpoints", ",".join(endpoints), *self._substitute_member_ids(command)]
-        return self._retry_ctl(args, api)
+        return self._ask_cluster(command, ",".join(endpoints), api)
 
-    def _curl(self, url: str, pattern: str) -> _Result:
+    def _ask_cluster(self, command: list[str], endpoints: str, api: int) -> _Result:
+        """Send a command to running servers. If they cannot serve it, say why."""
+        self._wait_for_health()
+        outage = explain_outage(self.running)  # before the command can add an entry to a log
+        command = self._substitute_member_ids(command)
+        unknown = [arg for arg in command if arg.startswith("$")]
+        if command[0] == "member" and unknown and not outage:
+            name = unknown[0].removeprefix("$")
+            return _Result(f"no member is named {name}. A member gets its name when it starts.")
+        result = self._retry_ctl(["--endpoints", endpoints, *command], api, retries=not outage)
+        is_unavailable = any(excerpt in result.error for excerpt in (*TIMED_OUT, *NOT_READY))
+        if outage and result.error:
+            return _Result(f"{outage} {self._describe_exit()}".strip(), result.output)
+        if is_unavailable and (exited := self._describe_exit()):
+            return _Result(exited, result.output)
+        return result
+
+    def _curl(self, url: str, pipe: Sequence[str]) -> _Result:
         url = url.replace("//localhost:", "//127.0.0.1:")
         urls = [server.url.replace("//localhost:", "//127.0.0.1:") for server in self.running]
         if not any(url.startswith(f"{server_url}/") for server_url in urls):
@@ -271,17 +295,22 @@ class Servers:
             return _Result(error=f"expected a path on a running server ({choices}).")
         self._wait_for_health()
         try:
-            return _Result(output=curl(url, pattern))
+            return _Result(output=server_commands.filter_lines(fetch(url), pipe))
         except (OSError, ValueError, HTTPException) as error:
             return _Result(error=str(error))
 
     def _start(self, flags: Sequence[str]) -> _Result:
         given = from_command_line(flags)
         name = str(given["name"].value) if "name" in given else "default"
-        urls = [*map(str, given["listen-client-urls"].value)]  # type: ignore[call-overload]  # a list
+        data_dir = str(given["data-dir"].value) if "data-dir" in given else f"{name}.etcd"
+        urls = urls_in(given, "listen-client-urls")
+        for url in urls:
+            other = self._client_ports.get(port_of(url))
+            if other is not None and not other.has_exited:
+                return _Result(f"{other.name} is still running, and already listens at {url}.")
         log_path = self.folder / f"{name}.journal"
         process = start_learnetcd(["serve", *flags], self.folder, log_path)
-        server = Server(name, urls[0], process, log_path)
+        server = Server(name, process, log_path, self.folder / data_dir, given)
         self.running.append(server)
         for url in urls:
             self._client_ports[port_of(url)] = server
@@ -296,9 +325,13 @@ class Servers:
         return _Result(error=f"no server named {name} is running.")
 
     def _run_file_command(self, args: Sequence[str]) -> _Result:
+        program, *patterns = args
+        expanded = [program]
+        for pattern in patterns:  # as in a shell, one without a match stays as it is
+            expanded += sorted(glob(pattern, root_dir=self.folder)) or [pattern]
         try:
             process = subprocess.run(
-                args,
+                expanded,
                 cwd=self.folder,
                 env=environment(),
                 stdin=subprocess.DEVNULL,
@@ -319,7 +352,7 @@ class Servers:
             return _Result(error=_timeout_message())
         return _Result(error_line(code, output), output)
 
-    def _retry_ctl(self, args: Sequence[str], api: int) -> _Result:
+    def _retry_ctl(self, args: Sequence[str], api: int, retries: bool = True) -> _Result:
         """Retry a `learnetcd ctl` command until the cluster is ready for it.
 
         A cluster rejects a new member until all existing members have been connected for five
@@ -334,7 +367,7 @@ class Servers:
                 return _Result(_timeout_message(), output)
             error = error_line(code, output)
             is_temporary = any(excerpt in error for excerpt in NOT_READY)
-            if not is_temporary or time.monotonic() > deadline:
+            if not (retries and is_temporary) or time.monotonic() > deadline:
                 return _Result(error, output)
             time.sleep(0.5)
 
@@ -366,8 +399,9 @@ class Servers:
         if not self.running or not any("$" in arg for arg in args):
             return list(args)
         ids = {}
-        with suppress(OSError):
-            ids = {f"${member['name']}": str(member["id"]) for member in self.members()}
+        for number in reversed(range(len(self.running))):  # a new member knows its name first
+            with suppress(OSError):
+                ids |= {f"${member['name']}": str(member["id"]) for member in self.members(number)}
         return [ids.get(arg, arg) for arg in args]
 
     def _stop_all(self) -> None:
@@ -405,11 +439,6 @@ def last_log_line(path: Path) -> str:
     """The last line of a server log, without the time."""
     lines = path.read_text("utf-8", "replace").strip().split("\n")
     return lines[-1].split(" | ")[-1]
-
-
-def port_of(url: str) -> str:
-    """The port in a URL that has no path."""
-    return url.rstrip("/").rpartition(":")[2]
 
 
 def error_line(code: int, output: str) -> str:

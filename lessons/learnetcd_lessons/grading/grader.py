@@ -25,7 +25,12 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.checks.servers import TIMED_OUT, Servers, SetupError
-from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error, result_from_timeout
+from learnetcd_lessons.checks.verdict import (
+    ExerciseResult,
+    result_from_error,
+    result_from_timeout,
+    unchecked_result,
+)
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
     MEMBER_FILE,
@@ -105,12 +110,18 @@ def grade_commands(exercise: Commands, path: Path) -> ExerciseResult:
     """Execute a file's commands, and query the servers."""
     try:
         text = read_text(path, "command file")
-        servers = Servers(text, exercise.before, exercise.corrupt_files, exercise.prepare)
+        servers = Servers(
+            text,
+            exercise.before,
+            exercise.corrupt_files,
+            exercise.prepare,
+            exercise.must_keep_quorum,
+        )
     except UserError as error:
-        return ExerciseResult(False, str(error))
+        return unchecked_result(str(error))
     try:
         with servers:
-            mistake = servers.error or exercise.check_servers(servers)
+            mistake = servers.error or servers.restore_ports(exercise.check_servers(servers))
     except SetupError as error:
         return result_from_timeout(str(error))
     if any(excerpt in mistake for excerpt in TIMED_OUT):

@@ -18,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.server_state import find_wrong_client_url, find_wrong_peer_url
 from learnetcd_lessons.checks.servers import Servers
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -200,20 +201,14 @@ def check_advertised_urls(servers: Servers) -> str:
     """Three servers form one cluster, and each responds at the client URLs that it advertises."""
     if len(servers.running) != 3:
         return f"Expected 3 running servers at the end, but found {len(servers.running)}."
-    listening = {server.url: server.name for server in servers.running}
+    if mistake := find_wrong_client_url(servers.running) or find_wrong_peer_url(servers.running):
+        return mistake
 
     def check() -> str:
         ids = [{member["id"] for member in servers.members(number)} for number in range(3)]
         if len(ids[0]) != 3 or not ids[0] == ids[1] == ids[2]:
             return "The servers are running, but they are not one cluster of three members."
         servers.request(0, "/v2/keys/lesson", "kept")  # raises until the cluster can commit
-        for member in servers.members():
-            for url in member["clientURLs"]:
-                if (listener := listening.get(url, "no member")) != member["name"]:
-                    return servers.restore_ports(
-                        f"{member['name']} advertises {url} to clients, but {listener} listens "
-                        "there."
-                    )
         return ""
 
     return servers.wait(check)

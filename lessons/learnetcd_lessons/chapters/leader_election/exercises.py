@@ -21,6 +21,7 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.checks.goals import has_crash_or_pause, votes
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.server_state import find_wrong_client_url, find_wrong_peer_url
 from learnetcd_lessons.checks.servers import Servers
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -198,6 +199,10 @@ def check_three_member_cluster(servers: Servers) -> str:
     """Three servers form one cluster and replicate a write."""
     if (count := len(servers.running)) != 3:
         return f"Expected three servers, found {count}."
+    if mistake := find_wrong_peer_url(servers.running):
+        return mistake
+    if mistake := find_wrong_client_url(servers.running):
+        return f"Each member must advertise its own client URL: {mistake}"
 
     def check() -> str:
         for number in range(3):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from learnetcd.core.raft.configuration import ConfigChange, apply_config_change
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -19,7 +18,8 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.server_commands import serve_command
-from learnetcd_lessons.checks.servers import Servers, read_data_dir
+from learnetcd_lessons.checks.server_state import configurations, find_wrong_peer_url, longest_log
+from learnetcd_lessons.checks.servers import Servers
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
@@ -178,41 +178,34 @@ rm -r m3.etcd
 
 
 def voter_counts(servers: Servers) -> list[int]:
-    """The number of voters after each membership change in m1's log."""
-    stored = read_data_dir(servers.folder, "m1").stored
-    configuration = stored.snapshot.configuration
-    counts = [len(configuration.voters)]
-    for entry in stored.entries:
-        if isinstance(entry.payload, ConfigChange):
-            configuration = apply_config_change(configuration, entry.payload)
-            counts.append(len(configuration.voters))
-    return counts
+    """The number of voters after each membership change in the longest log of m1 and m2."""
+    log = longest_log([server for server in servers.running if server.name in ("m1", "m2")])
+    return [len(configuration.voters) for configuration in configurations(log)]
 
 
 def check_member_replaced_safely(servers: Servers) -> str:
-    """m3 was removed and replaced, and the quorum never exceeded the two surviving members."""
+    """m3 was removed, and a new member votes in its place."""
     if not {"m1", "m2"} <= {server.name for server in servers.running}:
         return "Keep m1 and m2 running."
+    counts = voter_counts(servers)
+    if not any(after < before for before, after in pairwise(counts)):
+        return "m3 was never removed. A member that has lost its disk must not keep its ID."
+    if mistake := find_wrong_peer_url(servers.running):
+        return mistake
 
     def check() -> str:
         if (count := len(servers.members())) != 3:
             return f"Expected 3 members at the end, but found {count}."
+        if len(servers.running) == 2:
+            return "The new member was added, but never started."
         if len(servers.running) != 3:
             return f"Expected 3 running servers at the end, but found {len(servers.running)}."
-        counts = voter_counts(servers)
-        if not any(after < before for before, after in pairwise(counts)):
-            return "m3 was never removed. A member that has lost its disk must not keep its ID."
-        if (max_voters := max(counts)) > 3:
-            quorum = max_voters // 2 + 1
-            return (
-                f"For a while, there were {max_voters} voters and a quorum of "
-                f"{quorum}, with only two running. If the new member had failed to "
-                "start, the cluster would be stuck."
-            )
         if counts[-1] != 3:
             return "The new member is still a learner. Promote it."
-        for number in range(3):
-            servers.v3_value(number, "lesson", serializable=False)  # raises until it has caught up
+        for number, server in enumerate(servers.running):
+            # The read raises until the member has caught up.
+            if servers.v3_value(number, "lesson", serializable=False) is None:
+                return f"{server.name} has started a cluster of its own, instead of joining."
         return ""
 
     return servers.wait(check)
@@ -246,6 +239,7 @@ stands for the ID of the member named m3:
     ),
     check_servers=check_member_replaced_safely,
     before=ONE_FAILED,
+    must_keep_quorum=True,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------

@@ -4,6 +4,8 @@ One function causes an incident, and a check runs after the learner's commands. 
 what the second needs in `servers.notes`:
 
     orders      the keys and values that must survive
+    ids         each member's ID, by its name
+    padding     the keys under `tmp/` that must survive
     running     the servers that were running, which reveals a restart
     billing     the TLS context of a client that the learner cannot reconfigure
     seen        the last revision that a watcher could have seen
@@ -14,6 +16,7 @@ from __future__ import annotations
 import shutil
 import ssl
 import time
+from datetime import UTC, datetime
 from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
 from secrets import token_hex
@@ -22,6 +25,7 @@ from urllib.parse import urlsplit
 
 from learnetcd_lessons.checks.server_commands import serve_command
 from learnetcd_lessons.checks.server_requests import post_v3
+from learnetcd_lessons.checks.server_state import explain_outage, latest_configuration, longest_log
 from learnetcd_lessons.checks.servers import TIMEOUT_S, Servers
 
 
@@ -82,22 +86,21 @@ def send_traffic(servers: Servers) -> None:
     """Give the histograms something to count."""
     for number in (0, 1, 2, 2, 2, 2):  # mostly through the slow member
         call_v3(servers, "kv/put", number, key=b"x", value=b"1")
+    servers.notes["ids"] = {member["name"]: int(member["id"], 16) for member in servers.members()}
 
 
 def check_slow_member_removed(servers: Servers) -> str:
     """Exactly the two healthy members are left."""
     if not servers.running or servers.running[0].name != "m1":
         return "m1 has a healthy disk, and you stopped it."
-    try:
-        current_revision(servers)
-        names = {member["name"] for member in servers.members()}
-    except (OSError, HTTPException):
-        return "m1 no longer serves requests. Its disk was healthy."
-    if healthy := sorted({"m1", "m2"} - names):
-        return f"You removed {healthy[0]}, whose disk is healthy. Now commits need the slow one."
-    if SLOW in names:
+    configuration = latest_configuration(longest_log(servers.running))
+    ids = servers.notes["ids"]
+    for name in ("m1", "m2"):
+        if ids[name] not in configuration.voters:
+            return f"You removed {name}, whose disk is healthy. Now commits need the slow one."
+    if ids[SLOW] in configuration.members:
         return "The member with the slow disk still belongs to the cluster, running or not."
-    return ""
+    return explain_outage(servers.running)
 
 
 # --- a full database ------------------------------------------------------------------------------
@@ -125,6 +128,7 @@ def fill_database(servers: Servers) -> None:
         call_v3(servers, "kv/put", key=b"report", value=REPORT)  # the alarm's proposal can be lost
     while current_revision(servers) < REVISION_WHEN_FULL:
         call_v3(servers, "kv/deleterange", key=padding.pop())
+    servers.notes["padding"] = [key.decode() for key in padding]
 
 
 def _wait_for_files(servers: Servers, min_bytes_in_use: int) -> None:
@@ -154,17 +158,26 @@ def check_space_reclaimed(servers: Servers) -> str:
             return f"The key {lost[0]} is gone. Keep the current data, and discard only history."
         if servers.v3_value(0, "report") != REPORT.decode():
             return "The key report is gone. Keep the current data, and discard only history."
+        for key in servers.notes["padding"]:
+            if servers.v3_value(0, key) is None:
+                return f"Do not delete any keys, however unimportant they look: {key} is gone."
         for number, server in enumerate(servers.running):
             size, in_use = database_sizes(servers, number)
             if size > MAX_RECLAIMED_BYTES:
                 size_kb = size // 1000
                 in_use_kb = in_use // 1000
+                cause = "It has not been defragmented since the compaction."
+                if in_use > MAX_RECLAIMED_BYTES:
+                    cause = "The rest is history that has not been compacted."
                 return (
                     f"{server.name}'s database file still has {size_kb:,} kB, of which "
-                    f"{in_use_kb:,} kB are in use. The current data needs about 100 kB."
+                    f"{in_use_kb:,} kB are in use. The current data needs about 100 kB. {cause}"
                 )
         if error := call_v3(servers, "kv/put", key=b"report", value=REPORT).get("error"):
-            return f"All three files are small again, but a write still fails: {error}."
+            return (
+                f"All three files are small again, but a write still fails: {error}. Is an alarm "
+                "still active?"
+            )
         return ""
 
     return servers.wait(check)
@@ -218,6 +231,16 @@ def handshake_error(servers: Servers, context: ssl.SSLContext) -> str:
     return ""
 
 
+def describe_expired(folder: Path) -> str:
+    """Return a sentence to append if the shop's certificate has expired, or else ""."""
+    from learnetcd.server.secure.renewal import load_certificates  # absent from a browser
+
+    for path, certificate in load_certificates(folder).items():
+        if path.name == "shop.pem" and certificate.not_valid_after_utc < datetime.now(UTC):
+            return " Its copy, shop/shop.pem, has expired."
+    return ""
+
+
 def check_clients_can_connect(servers: Servers) -> str:
     """Both clients connect to the same server process as before."""
     if was_restarted(servers):
@@ -229,7 +252,7 @@ def check_clients_can_connect(servers: Servers) -> str:
         except OSError:
             return "The shop needs shop/ca.pem, shop/shop.pem and the matching shop/shop-key.pem."
         if error := handshake_error(servers, shop):
-            return f"The shop cannot connect: {error}."
+            return f"The shop cannot connect: {error}.{describe_expired(servers.folder / 'shop')}"
         if error := handshake_error(servers, servers.notes["billing"]):
             return f"The shop works, but billing, on another machine, cannot connect: {error}."
         return ""
@@ -246,7 +269,8 @@ def delete_orders(servers: Servers) -> None:
     def save(name: str) -> None:
         endpoint = servers.running[0].url
         code, output = servers.ctl("--endpoints", endpoint, "snapshot", "save", name, api=3)
-        assert code == 0, output
+        if code != 0:
+            raise OSError(output.strip())
 
     orders = put_orders(servers, range(10))
     save("0300.db")
@@ -258,7 +282,19 @@ def delete_orders(servers: Servers) -> None:
     call_v3(servers, "kv/put", key=b"cleanup", value=b"done")
     call_v3(servers, "kv/compaction", revision=current_revision(servers), physical=True)
     save("0500.db")
-    servers.notes.update(orders=orders, seen=current_revision(servers))
+    servers.notes.update(orders=orders, seen=current_revision(servers), running=[*servers.running])
+
+
+def explain_missing_orders(servers: Servers) -> str:
+    """Say which data the server is running on."""
+    data_dir = servers.running[0].data_dir.name
+    if not was_restarted(servers):
+        return "It was never restarted, and a server reads a restored directory only at its start."
+    if servers.v3_value(0, "cleanup") is not None:
+        return f"Its data in {data_dir} is from after the cleanup job."
+    if servers.v3_value(0, "orders/0") is None:
+        return f"Nothing was restored into {data_dir}, so it started empty."
+    return "A later snapshot has more."
 
 
 def check_orders_restored(servers: Servers) -> str:
@@ -272,7 +308,8 @@ def check_orders_restored(servers: Servers) -> str:
         if lost:
             count = len(servers.notes["orders"])
             restored = count - len(lost)
-            return f"The server has {restored} orders, but {count} can be recovered."
+            cause = explain_missing_orders(servers)
+            return f"The server has {restored} orders, but {count} can be recovered. {cause}"
         if (now := current_revision(servers)) <= watched_revision:
             return (
                 f"The orders are back, but the store is at revision {now}, and watchers have "

@@ -18,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.server_state import explain_outage, find_wrong_restored_url
 from learnetcd_lessons.checks.servers import Servers, read_data_dir
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -212,13 +213,16 @@ def check_cluster_restored(servers: Servers) -> str:
     """Three servers form one cluster, and the store of each has the key from the backup."""
     if len(servers.running) != 3:
         return f"Expected 3 running servers, but found {len(servers.running)}."
+    if mistake := explain_outage(servers.running) or find_wrong_restored_url(servers.running):
+        return mistake
 
     def check() -> str:
         for number, server in enumerate(servers.running):
             if servers.v3_value(number, "lesson") != VALUE:
                 return (
                     f"{server.name} is running, but does not have the data from the backup. "
-                    "Restored data is not in the log, so the leader will never send it."
+                    "Restored data is not in the log, so the leader will never send it. "
+                    f"Restore the backup into {server.data_dir.name} before the server starts."
                 )
             if (count := len(servers.members(number))) != 3:
                 return (
@@ -287,12 +291,15 @@ def check_restored_with_new_id(servers: Servers) -> str:
         assert isinstance(root, dict), "a directory"
         keys = {node["key"]: node.get("value") for node in root.get("nodes", ())}
         if keys.get("/lesson") != VALUE:
-            return "The server is running, but /lesson does not have the value from the backup."
+            return (
+                "The server is running, but /lesson does not have the value from the backup. Was "
+                f"the backup restored into {servers.running[0].data_dir.name}, which it uses?"
+            )
         current_ids = {member["id"] for member in servers.members()}
         if reused := old_ids & current_ids:
             return (
                 f"The key is back, but so is the lost member's ID, {reused.pop()}. An ID is "
-                "computed from the peer URL and the cluster token."
+                "computed during the restore, from the peer URL and the cluster token."
             )
         return ""
 

@@ -1,0 +1,215 @@
+"""Explain why an exercise's servers cannot work, from their flags and their data directories.
+
+    explain_outage(servers.running)     "The cluster has lost its quorum: it has 4 voters, ..."
+
+A cluster without a quorum looks like a slow one from outside, and a member that has never had a
+leader does not respond at all. Its files tell the two apart, however busy the machine is.
+"""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import combinations
+from pathlib import Path
+
+from learnetcd.core.member import cluster
+from learnetcd.core.raft.configuration import ConfigChange, Configuration, apply_config_change
+from learnetcd.core.raft.entry import StoredState
+from learnetcd.core.store.store import Store
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk.directory import Directory
+from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.recovery import RecoveredState, recover
+from learnetcd.server.options.setting_sources import GivenSetting
+from learnetcd.text import count, join_with_and
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A server that an exercise has started."""
+
+    name: str
+    process: subprocess.Popen[bytes]
+    log_path: Path
+    data_dir: Path
+    flags: dict[str, GivenSetting]
+
+    @property
+    def url(self) -> str:
+        """Its address for clients."""
+        return self.urls("listen-client-urls")[0]
+
+    @property
+    def has_exited(self) -> bool:
+        """Whether its process has ended."""
+        return self.process.poll() is not None
+
+    def urls(self, flag: str) -> list[str]:
+        """Return the URLs in one of its flags."""
+        return urls_in(self.flags, flag)
+
+    def listens_at(self, url: str, flag: str) -> bool:
+        """Whether a URL leads to one of those in a flag. All hosts here are the same machine."""
+        return port_of(url) in map(port_of, self.urls(flag))
+
+
+@dataclass(frozen=True, slots=True)
+class Quorum:
+    """A cluster's voters, and those of them that are running."""
+
+    voter_count: int
+    running: tuple[str, ...]
+
+    @property
+    def size(self) -> int:
+        """How many voters must be running."""
+        return self.voter_count // 2 + 1
+
+    @property
+    def is_lost(self) -> bool:
+        """Whether the cluster cannot commit."""
+        return len(self.running) < self.size
+
+    def __str__(self) -> str:
+        verb = "is" if len(self.running) == 1 else "are"
+        running = f"only {join_with_and(self.running)} {verb}" if self.running else "none is"
+        voters = count(self.voter_count, "voter")
+        return f"with {voters}, the quorum is {self.size}, but {running} running"
+
+
+def explain_outage(servers: Sequence[Server]) -> str:
+    """Say why some of the servers can never commit, or return "" if waiting may help."""
+    states = _read_states(servers)
+    for (first, one), (second, other) in combinations(states, 2):
+        if first.data_dir == second.data_dir:
+            return f"{first.name} and {second.name} share a data directory. Each needs its own."
+        if one.metadata == other.metadata and len(latest_configuration(one.stored).voters) > 1:
+            return (
+                f"{first.name} and {second.name} have the same member ID. A data directory "
+                "belongs to one member, so it cannot be copied or restored under another's name."
+            )
+    quorum = lost_quorum(servers)
+    if quorum is None:
+        return ""
+    for (first, one), (second, other) in combinations(states, 2):
+        if one.metadata.cluster_id != other.metadata.cluster_id:
+            return (
+                f"{second.name} belongs to a different cluster than {first.name}. All members "
+                "need the same --initial-cluster and the same --initial-cluster-token."
+            )
+    return f"The cluster has lost its quorum: {quorum}."
+
+
+def lost_quorum(servers: Sequence[Server]) -> Quorum | None:
+    """Return the quorum of a cluster that has too few running voters, if there is one."""
+    states = _read_states(servers)
+    known = [server for server, _ in states]
+    # A server that has not written its data directory yet may turn out to be a voter.
+    starting = [server.name for server in servers if not server.has_exited and server not in known]
+    for cluster_id in dict.fromkeys(state.metadata.cluster_id for _, state in states):
+        members = [pair for pair in states if pair[1].metadata.cluster_id == cluster_id]
+        newest = max((state.stored for _, state in members), key=_last_index)
+        voters = latest_configuration(newest).voters
+        running = [server.name for server, state in members if state.metadata.node_id in voters]
+        quorum = Quorum(len(voters), (*running, *starting))
+        if voters and quorum.is_lost:
+            return quorum
+    return None
+
+
+def longest_log(servers: Sequence[Server]) -> StoredState:
+    """Return the log of the live server that is furthest ahead; raise `UserError` if none is."""
+    logs = [state.stored for _, state in _read_states(servers)]
+    if not logs:
+        raise UserError("No running server has a data directory that can be read.")
+    return max(logs, key=_last_index)
+
+
+def latest_configuration(stored: StoredState) -> Configuration:
+    """Return the configuration at the end of a log."""
+    *_, configuration = configurations(stored)
+    return configuration
+
+
+def configurations(stored: StoredState) -> Iterator[Configuration]:
+    """Yield the configuration at the start of a log, and after each membership change in it."""
+    configuration = stored.snapshot.configuration
+    yield configuration
+    for entry in stored.entries:
+        if isinstance(entry.payload, ConfigChange):
+            configuration = apply_config_change(configuration, entry.payload)
+            yield configuration
+
+
+def find_wrong_peer_url(servers: Sequence[Server]) -> str:
+    """Describe a member that its peers cannot connect to, or return "".
+
+    The cluster can work all the same, as long as that member connects to the others.
+    """
+    for server in servers:
+        for url in server.urls("initial-advertise-peer-urls"):
+            if not server.listens_at(url, "listen-peer-urls"):
+                return (
+                    f"A member must listen at its advertised peer URL, but {server.name} "
+                    f"advertises {url} and listens at {server.urls('listen-peer-urls')[0]}."
+                )
+    return ""
+
+
+def find_wrong_client_url(servers: Sequence[Server]) -> str:
+    """Describe a member that sends its clients somewhere else, or return ""."""
+    for server in servers:
+        for url in server.urls("advertise-client-urls"):
+            if not server.listens_at(url, "listen-client-urls"):
+                others = (each for each in servers if each.listens_at(url, "listen-client-urls"))
+                listener = next((other.name for other in others), "no member")
+                return f"{server.name} advertises {url} to clients, but {listener} listens there."
+    return ""
+
+
+def find_wrong_restored_url(servers: Sequence[Server]) -> str:
+    """Describe a member that does not listen at the peer URL in its snapshot, or return ""."""
+    for server, state in _read_states(servers):
+        store = state.stored.snapshot.state
+        members = cluster.members(store) if isinstance(store, Store) else ()
+        for member in members:
+            is_heard = any(server.listens_at(url, "listen-peer-urls") for url in member.peer_urls)
+            if member.id == state.metadata.node_id and len(members) > 1 and not is_heard:
+                return (
+                    f"{server.name} was restored with the peer URL {member.peer_urls[0]}, but "
+                    f"listens for peers at {server.urls('listen-peer-urls')[0]}."
+                )
+    return ""
+
+
+def _read_states(servers: Sequence[Server]) -> list[tuple[Server, RecoveredState]]:
+    """Read the data directory of each live server that has one by now."""
+    states = []
+    for server in servers:
+        if "force-new-cluster" in server.flags:  # it may be about to rewrite its membership
+            continue
+        try:
+            state = recover(RealFiles(), Directory(str(server.data_dir)), with_v3=False)
+        except (OSError, UserError):
+            continue
+        if not server.has_exited:
+            states.append((server, state))
+    return states
+
+
+def _last_index(stored: StoredState) -> int:
+    return stored.snapshot.index + len(stored.entries)
+
+
+def urls_in(flags: dict[str, GivenSetting], flag: str) -> list[str]:
+    """Return the URLs that a server was given in a flag."""
+    if flag not in flags:
+        return []
+    return [*map(str, flags[flag].value)]  # type: ignore[call-overload]  # a list
+
+
+def port_of(url: str) -> str:
+    """The port in a URL that has no path."""
+    return url.rstrip("/").rpartition(":")[2]
