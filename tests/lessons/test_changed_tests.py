@@ -12,9 +12,13 @@ from learnetcd.raft_lab.stages import STAGES
 from learnetcd_lessons import certificate
 from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.assignment import read_assignment
-from learnetcd_lessons.assignments.changed_tests import ADDED_TESTS, handout_note
+from learnetcd_lessons.assignments.changed_tests import (
+    ADDED_LAB_TESTS,
+    added_test_note,
+    handout_note,
+)
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 
 CHAPTER = chapter_by_number(18)
 RETRIES = CHAPTER.id_of(CHAPTER.exercise("retries"))
@@ -28,8 +32,26 @@ FAILURE = ExerciseResult(False, f"    ok      first\n    FAILED  {NEW_TEST} (2 o
 
 def test_every_test_that_was_added_to_the_lab_is_listed():
     names = [name for stage in [*STAGES, "retries"] for name in report.test_names(stage)]
-    assert set(ADDED_TESTS) <= set(names)
-    assert len(names) - len(ADDED_TESTS) == 88  # those with which the stages were released
+    assert set(ADDED_LAB_TESTS) <= set(names)
+    assert len(names) - len(ADDED_LAB_TESTS) == 88  # those with which the stages were released
+
+
+@pytest.mark.parametrize(
+    ("id_", "name", "is_new"),
+    [
+        ("3.5", "copied_client_url", True),
+        ("13.4", "peer_url_unreachable", True),
+        ("14.4", "restarts_a_survivor", True),
+        ("14.4", "adds_first", False),
+        ("19.3", "deletes_other_keys", True),
+    ],
+)
+def test_commands_that_passed_in_0_5_0_get_a_note(id_, name, is_new):
+    chapter, exercise = exercise_by_id(id_)
+    feedback = chapter.read_attempt(exercise, f"wrong/{name}.txt").expected_feedback
+    failure = ExerciseResult(False, feedback)
+    assert bool(added_test_note(failure, "0.5.0")) == is_new
+    assert not added_test_note(failure, "0.6.0")
 
 
 def test_only_a_failure_under_another_version_gets_a_note():

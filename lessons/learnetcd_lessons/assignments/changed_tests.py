@@ -10,7 +10,7 @@ from learnetcd.text import printable
 from learnetcd.versions import release_numbers, upgrade_advice
 from learnetcd_lessons.checks.verdict import ExerciseResult, headline
 
-ADDED_TESTS = {
+ADDED_LAB_TESTS = {
     "a reply arrives after the leader has moved on": "0.3.0",
     "a reply arrives after the leader has moved past its snapshot": "0.3.0",
     "a deposed leader's heartbeats keep arriving": "0.4.0",
@@ -21,13 +21,25 @@ ADDED_TESTS = {
 }
 """Each test that was added to a released stage of the Raft lab, and in which version."""
 
+ADDED_TESTS = {
+    **ADDED_LAB_TESTS,
+    "Each member must advertise its own client URL": "0.6.0",
+    "A member must listen at its advertised peer URL": "0.6.0",
+    "Keep a quorum after every command": "0.6.0",
+    "Do not delete any keys": "0.6.0",
+    "The scene figure7-c": "0.6.0",
+    "The scene figure7-d": "0.6.0",
+}
+"""Each test that was added to a released exercise, as the first line of its failure names it."""
+
 
 def added_test_note(result: ExerciseResult, version: str) -> str:
     """Say so if the failed test is newer than `version`, which is "" if unknown. Else return ""."""
     failure = headline(result.sentence)
     for name, added_in in ADDED_TESTS.items():
         is_newer = release_numbers(added_in) > release_numbers(version)
-        if is_newer and failure.startswith(f"FAILED {name} ("):
+        mention = f"FAILED {name} (" if name in ADDED_LAB_TESTS else name
+        if is_newer and mention in failure:
             return f'the tests changed: it fails "{name}", which learnetcd {added_in} added'
     return ""
 
