@@ -398,7 +398,7 @@ class Servers:
         """Replace `$m3` by the id of the member m3."""
         if not self.running or not any("$" in arg for arg in args):
             return list(args)
-        ids = {}
+        ids: dict[str, str] = {}
         for number in reversed(range(len(self.running))):  # a new member knows its name first
             with suppress(OSError):
                 ids |= {f"${member['name']}": str(member["id"]) for member in self.members(number)}
