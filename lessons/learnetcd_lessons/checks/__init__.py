@@ -1,7 +1,7 @@
 """Checks: the kinds of exercises, and how an attempt at each is run.
 
 Modules, in reading order: `beliefs`, `exercise`, `run`, `typed_commands`, `goals`, `fairness`,
-`verdict`, `shell_text`, `server_commands`, `server_requests`, `servers`, `connection`,
-`clients_v3`, `clients`, `kubernetes`, `fault_seeds`, `own_member`, `own_server`,
+`verdict`, `shell_text`, `server_commands`, `server_requests`, `server_state`, `servers`,
+`connection`, `clients_v3`, `clients`, `kubernetes`, `fault_seeds`, `own_member`, `own_server`,
 `configurations`, `cluster_formation`, `lab`.
 """
