@@ -47,6 +47,7 @@ const countsForm = form(
   element("button", "", "Record"),
 );
 const hands = dialog("Show of hands", countsForm);
+hands.className = "hands";
 
 export function countHands() {
   const options = screen.option_count ?? 0;

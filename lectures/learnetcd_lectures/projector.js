@@ -40,7 +40,8 @@ function draw() {
   find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
   const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);
   find("points").replaceChildren(...points.map((point) => element("li", "", point)));
-  find("keys").hidden = !screen.is_start || screen.kind === "blank" || Boolean(document.fullscreenElement);
+  const hasRoomForKeys = isInvitation || screen.kind === "card"; // a picture has its caption there
+  find("keys").hidden = !screen.is_start || !hasRoomForKeys || Boolean(document.fullscreenElement);
   for (const image of document.images) {
     image.hidden = !screen.qr_code;
     if (screen.qr_code && image.src !== screen.qr_code) image.src = screen.qr_code;

@@ -1,7 +1,6 @@
 """A class in real browsers: three telephones answer, lose the server, and look back."""
 
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -12,7 +11,7 @@ from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.room import Question, Room
-from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
+from learnetcd_lectures.room_server import lecturers_address, serve_room
 from learnetcd_lectures.terminal.app import LectureApp
 from tests.lab.conftest import (
     PAGE_ERRORS,
@@ -21,9 +20,10 @@ from tests.lab.conftest import (
     free_port,
     record_requests_and_errors,
 )
+from tests.lab.running_lecture import running_lecture
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import SMALLEST_TEXT
-from tests.lectures.helpers import SHORT, lecture_app, start_presentation
+from tests.lectures.helpers import SHORT, start_presentation
 from tests.waiting import TIMEOUT_S, wait_until
 
 QUESTION = Question("Who stands <i>first</i>?", ("S1", "S2 & its timer", "S3"))
@@ -118,15 +118,8 @@ def lecture(
 ) -> Iterator[LectureApp]:
     """A lecture, by default a short one, with its terminal running in a thread."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-    presentation = start_presentation(getattr(request, "param", SHORT))
-    with serve_room(presentation.room, port=0) as address, ThreadPoolExecutor() as thread:
-        app = lecture_app(presentation, address)
-        app.window.address = projector_address(presentation.room, address)
-        running = thread.submit(app.run, headless=True)
-        wait_until(lambda: presentation.room.speaker_notes)  # it now takes the pages' keys
+    with running_lecture(getattr(request, "param", SHORT)) as app:
         yield app
-        app.call_later(app.exit)
-        running.result(TIMEOUT_S)
 
 
 def test_a_clicker_controls_a_lecture_on_the_projector(

@@ -7,7 +7,9 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from learnetcd.bench.site import serve_folder
+from learnetcd_lectures.room_server import lecturers_address
 from tests.lab.published import CHAPTER
+from tests.lab.running_lecture import running_lecture
 from tests.lab.test_accessibility import KINDS
 from tests.waiting import TIMEOUT_S
 
@@ -17,6 +19,17 @@ SIZES = {"laptop": {"width": 1366, "height": 768}, "phone": {"width": 390, "heig
 
 OPTIONAL = ".sidebar-drawer, .toc-drawer, .skip-to-content, .top > .hint, .shares"
 """Menus that slide in when asked for, and hints that are left out whole where they do not fit."""
+
+BEHIND_A_SLIDE = ".screen:has(> .slide:not([hidden])) > .le-stage"
+
+OVERLAPPED = """([over, under]) => {
+  const box = document.querySelector(over).getBoundingClientRect();
+  return [...document.querySelectorAll(under)].filter(element => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    return left < box.right && box.left < right && top < box.bottom && box.top < bottom;
+  }).map(element => element.textContent);
+}"""
+"""`HIDDEN_TEXT` allows fixed elements to cover text, but a lecture's pages cannot be scrolled."""
 
 LOADED_STAGES = 2
 """A stage loads when it is scrolled into view, which takes seconds."""
@@ -84,6 +97,42 @@ def test_each_tab_and_level_of_the_playground_shows_all_of_its_text(page: Page):
         unfold(page, ".side details")
         found += hidden_text(page, f"level {number}")
     assert not found, "\n".join(found)
+
+
+@pytest.mark.parametrize("kind", ["projector", "presenter"])
+def test_a_lecturers_page_shows_all_of_its_text(
+    kind: str, browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    with (
+        running_lecture("election") as lecture,
+        browser.new_page(viewport=SIZES["laptop"], reduced_motion="reduce") as page,
+    ):
+
+        def check(key: str, selector: str, text: str) -> None:
+            page.keyboard.press(key)
+            expect(page.locator(selector).filter(has_text=text).first).to_be_visible()
+            assert page.evaluate(HIDDEN_TEXT, BEHIND_A_SLIDE) == []
+
+        if kind == "projector":
+            page.goto(lecture.window.address)
+        else:
+            page.goto(lecturers_address(lecture.presentation.room, lecture.presenter.address))
+        expect(page.get_by_role("heading", name="Answer with your phone")).to_be_visible()
+        check("PageDown", "#slide, #now .slide", "Leader election")
+        check("?", ".explanation", "Why?")
+        if kind == "projector":
+            assert page.evaluate(OVERLAPPED, ["#keys", ".sentence"]) == []
+        for _ in range(3):
+            page.keyboard.press("PageDown")
+        check("PageDown", "#hands", "")
+        check("4", "dialog[open]", "Hands for")
+        if kind == "projector":
+            assert page.evaluate(OVERLAPPED, ["dialog[open]", ".member, #options li"]) == []
+        page.keyboard.press("Escape")
+        expect(page.locator("input:focus")).to_have_count(0)  # or the next key would go there
+        check("w", "dialog[open]", "What if")
+        expect(page.get_by_role("button", name="Start from these logs")).to_be_in_viewport(ratio=1)
 
 
 def test_the_check_finds_clipped_and_covered_text(page: Page):
