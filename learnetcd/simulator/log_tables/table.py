@@ -11,24 +11,21 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from learnetcd.errors import UserError
 from learnetcd.input_limits import TABLE, TABLE_LOG
 from learnetcd.simulator.log_tables.model import Log, Logs
-from learnetcd.simulator.log_tables.notation.entries import (
-    EXPECTED,
-    read_entries,
-    without_indexes,
-)
-from learnetcd.simulator.log_tables.notation.lines import Line, read_lines
+from learnetcd.simulator.log_tables.notation.entries import EXPECTED, read_entries, without_indexes
+from learnetcd.simulator.log_tables.notation.groups import replace_groups
 from learnetcd.simulator.log_tables.notation.names import labels_for, member_number
-from learnetcd.simulator.log_tables.notation.rows import Row, read_row, split_words
+from learnetcd.simulator.log_tables.notation.rows import Row, read_row, read_rows, split_words
 from learnetcd.simulator.log_tables.notation.structure import (
     INDEX_HEADING,
     find_members,
     first_index,
+    split_shared_rows,
 )
 
 MAX_MEMBERS = 7
@@ -99,9 +96,9 @@ class Table:
 def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
     """Read a table from text or from lists of terms, or raise `UserError`."""
     if not isinstance(source, str):
-        return _build_exact_table(_read_lists(source))
+        return _build_exact_table(split_shared_rows(_read_lists(source)))
     TABLE.check(len(source), "This text")
-    rows, heading = find_members([read_row(line) for line in read_lines(source)])
+    rows, heading = find_members(read_rows(source))
     has_log = any(row.words or row.is_name_closed or member_number(row.name) for row in rows)
     if rows and rows[0].name and not has_log:
         raise UserError(f"Found no terms in {rows[0].name!r}. {EXPECTED}")
@@ -111,7 +108,7 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
 @lru_cache(maxsize=8)
 def parse_stored_table(text: str) -> Table:
     """Read the `Table.text` of any release. It has no titles, whatever its rows are called."""
-    return _build_exact_table([read_row(Line(line)) for line in text.split(" / ")])
+    return _build_exact_table([read_row(line) for line in text.split(" / ")])
 
 
 def is_table(text: str) -> bool:
@@ -124,9 +121,8 @@ def is_table(text: str) -> bool:
 
 def _read_lists(source: Iterable[Iterable[int]]) -> list[Row]:
     try:
-        if isinstance(source, dict):
-            return [_read_list(str(name), terms) for name, terms in source.items()]
-        return [_read_list("", terms) for terms in source]
+        named = source.items() if isinstance(source, dict) else [("", terms) for terms in source]
+        return [_read_list(str(name), terms) for name, terms in named]
     except TypeError:
         raise UserError(
             f"Expected a list of terms for each member, such as [[1, 2], [1]], found {source!r}."
@@ -134,15 +130,13 @@ def _read_lists(source: Iterable[Iterable[int]]) -> list[Row]:
 
 
 def _read_list(name: str, terms: Iterable[object]) -> Row:
-    row = read_row(Line(f"{name}:"))
-    row.words = split_words(terms) if isinstance(terms, str) else [str(term) for term in terms]
-    return row
+    words = split_words(replace_groups(terms)) if isinstance(terms, str) else map(str, terms)
+    return replace(read_row(f"{name}:"), words=list(words))
 
 
 def _build_exact_table(rows: list[Row]) -> Table:
-    if rows and INDEX_HEADING.fullmatch(rows[0].name):
-        return _build_table(rows[1:], heading=rows[0])
-    return _build_table(rows, heading=None)
+    heading = rows.pop(0) if rows and INDEX_HEADING.fullmatch(rows[0].name) else None
+    return _build_table(rows, heading)
 
 
 def _build_table(rows: list[Row], heading: Row | None) -> Table:

@@ -8,5 +8,6 @@
 Anything ambiguous is rejected, here or in `checks`, because a guess would answer a question that
 the user did not ask.
 
-Modules, in reading order: `entries`, `names`, `lines`, `rows`, `structure`, `checks`, `alignment`.
+Modules, in reading order: `entries`, `groups`, `names`, `lines`, `rows`, `structure`, `checks`,
+`alignment`.
 """

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from contextlib import suppress
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
@@ -17,11 +17,11 @@ EXPECTED = f"Write one row for each member, with the term of each entry: {EXAMPL
 HOLE = 0
 """The term at an index without an entry."""
 
+GAP = "____"
+"""A blank for an index that the pairs of a row skip."""
 BLANK = re.compile(r"[-_.\N{EN DASH}—·∅]|--+|__+|empty|none", re.IGNORECASE)
 ENTRY = re.compile(r"(?:(?P<command>\S*)@)?[tT]?(?P<term>[0-9]{1,40})")
-PAIR = re.compile(r"([0-9]{1,9})\.([0-9]{1,9})")
-
-Pairs = list[tuple[int, int]]
+PAIR = re.compile(r"(?P<command>\S*@|)(?P<first>[0-9]{1,9})\.(?P<t>t?)(?P<second>[0-9]{1,9})")
 
 
 class Entry(NamedTuple):
@@ -29,6 +29,14 @@ class Entry(NamedTuple):
 
     term: int
     command: str = ""
+
+
+def unclear_error(question: str) -> UserError:
+    """The error for text that has several meanings. It shows a form that has only one."""
+    return UserError(
+        f"Cannot tell {question}. Give each member one line with a name, a colon and its terms, "
+        "such as 'S1: 1 1 2', 'S2: empty' or 'S3: 1 (down)', and leave out other lines."
+    )
 
 
 def is_entry(word: str) -> bool:
@@ -54,54 +62,41 @@ def _read_entry(word: str, place: str) -> Entry:
             "Write an entry of term 3 as 3, or with its command as x=1@3."
         )
     term = int(matched["term"])
-    if term == 0:
-        raise UserError(f"Found term 0 in {place}, but terms start at 1. Write - for an empty log.")
-    if term > MAX_TERM:
+    if not 1 <= term <= MAX_TERM:
         raise UserError(
             f"Found term {term} in {place}, but terms must be from 1 to {MAX_TERM}. "
-            "Put spaces between the entries, or use smaller terms."
+            "Put spaces between the entries, and write - for an empty log."
         )
     return Entry(term, matched["command"] or "")
 
 
 def without_indexes(rows: list[list[str]]) -> list[list[str]]:
     """Reduce `index.term` or `term.index` to the terms. The indexes are the part that counts up."""
-    written = [_read_pairs(words) for words in rows]
-    if sum(map(len, written)) < 2:  # a single one may be a typo
-        return rows
-    swapped = [[(second, first) for first, second in pairs] for pairs in written]
-    readings = [reading for reading in (written, swapped) if all(map(_counts_up, reading))]
-    if whole := [reading for reading in readings if not any(map(_skips_an_index, reading))]:
-        readings = whole[:1]  # if both are whole, they are the same
-    if len(readings) != 1:
+    if sum(bool(PAIR.fullmatch(word)) for words in rows for word in words) < 2:
+        return rows  # a single one may be a typo
+    readings = []
+    for index, term in (("first", "second"), ("second", "first")):
+        with suppress(ValueError):
+            readings.append([_by_index(words, index, term) for words in rows])
+    # If both readings are without gaps, they are the same.
+    whole = [reading for reading in readings if not any(GAP in words for words in reading)]
+    if not whole and len(readings) != 1:
         longest = max((" ".join(words) for words in rows), key=len)
-        raise UserError(f"Cannot tell the indexes from the terms in {longest}. {EXPECTED}")
-    return [_terms_of(pairs) or words for pairs, words in zip(readings[0], rows, strict=True)]
+        raise unclear_error(f"the indexes from the terms in {longest}")
+    return (whole or readings)[0]
 
 
-def _read_pairs(words: list[str]) -> Pairs:
-    """The pairs of a row that has no other entries."""
-    pairs = []
-    for word in words:
-        if pair := PAIR.fullmatch(word):
-            pairs.append((int(pair[1]), int(pair[2])))
-        elif not BLANK.fullmatch(word):
-            return []
-    return pairs
-
-
-def _counts_up(pairs: Pairs) -> bool:
-    if not pairs:
-        return True
-    indexes = [index for index, _ in pairs]
-    increases = all(earlier < later for earlier, later in pairwise(indexes))
-    return increases and indexes[0] == 1 and indexes[-1] <= TABLE_LOG.maximum
-
-
-def _skips_an_index(pairs: Pairs) -> bool:
-    return any(index > len(pairs) for index, _ in pairs)
-
-
-def _terms_of(pairs: Pairs) -> list[str]:
-    terms = dict(pairs)
-    return [str(terms.get(index, "-")) for index in range(1, max(terms, default=0) + 1)]
+def _by_index(words: list[str], index: str, term: str) -> list[str]:
+    """Put each pair's entry at its index, or raise `ValueError` if those do not count up."""
+    pairs = [pair for word in words if (pair := PAIR.fullmatch(word))]
+    if not pairs or not all(PAIR.fullmatch(word) or BLANK.fullmatch(word) for word in words):
+        return words
+    entries: list[str] = []
+    for pair in pairs:
+        position = int(pair[index])
+        last_possible = TABLE_LOG.maximum if entries else 1
+        if not len(entries) < position <= last_possible or (pair["t"] and index == "second"):
+            raise ValueError(pair[0])
+        entries += [GAP] * (position - 1 - len(entries))
+        entries.append(pair["command"] + pair[term])
+    return entries

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import NamedTuple
 
 MEMBER_NOUN = re.compile(r"server|node|peer|member|replica", re.IGNORECASE)
 ROLE = re.compile(r"\b(leader|follower|candidate)\b", re.IGNORECASE)
+VARIABLE = re.compile(
+    r"commit(ted)?|(commit(ted)?|next|match|last|current|voted)[ _]?(index|term|for|applied)"
+)
 NUMBERED = re.compile(r"\(?(?P<prefix>[^\W\d]*)[ #-]*(?P<number>[0-9]{1,3})\b(?![-.][0-9])")
 LETTERED = re.compile(r"(?P<prefix>\w\w+ )?\(?(?P<letter>[A-Za-z])\)?(?: \(.*)?")
+SEVERAL = re.compile(
+    rf"(?P<noun>{MEMBER_NOUN.pattern}|follower|[snpr])s?(?P<space> ?)"
+    r"(?P<numbers>[0-9](?:(?:-| and | (?=\D))(?:(?P=noun) ?)?[0-9])+)(?: \(.*)?",
+    re.IGNORECASE,
+)
 
 MAX_LABEL = 12
-
-
-class Place(NamedTuple):
-    """A name's place in a series: `S2` is number 2 of `s#`, and `(c)` is number 3 of `a`."""
-
-    series: str
-    number: int
 
 
 def clean_name(name: str) -> str:
@@ -27,21 +27,33 @@ def clean_name(name: str) -> str:
     return name.replace(" )", ")").replace("( ", "(").replace("()", "")[:30].strip()
 
 
-def place_of(name: str) -> Place | None:
-    """The place that a name would have in a series."""
+def place_of(name: str) -> tuple[str, str]:
+    """A name's series and its place there: `S2` is the 2 of `s#`. Both are empty for `Ann`."""
     if numbered := NUMBERED.match(name.lower()):
-        return Place(f"{numbered['prefix']}#", int(numbered["number"]))
+        return f"{numbered['prefix']}#", numbered["number"].lstrip("0")
     if lettered := LETTERED.fullmatch(name):
-        prefix = lettered["prefix"] or ""
         first = "a" if lettered["letter"].islower() else "A"
-        return Place(prefix + first, ord(lettered["letter"]) - ord(first) + 1)
-    return None
+        return (lettered["prefix"] or "") + first, lettered["letter"]
+    return "", ""
 
 
 def series_of(name: str) -> str:
     """The series to which a name would belong; empty if it has no number or letter."""
-    place = place_of(name)
-    return place.series if place else ""
+    series, _ = place_of(name)
+    return series
+
+
+def names_in(name: str) -> list[str]:
+    """The members that a name stands for: three for `S3-5`, and two for `S1 and S2`."""
+    several = SEVERAL.fullmatch(name)
+    if several is None:
+        return [name]
+    numbers: list[int] = []
+    for first, last in re.findall(r"([0-9])(?:-\D*([0-9]))?", several["numbers"]):
+        if last and last <= first:  # `n2-1` is a label
+            return [name]
+        numbers += range(int(first), int(last or first) + 1)
+    return [f"{several['noun']}{several['space']}{number}" for number in numbers]
 
 
 def common_series(names: Iterable[str]) -> str:

@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
-from learnetcd.errors import UserError
-from learnetcd.simulator.log_tables.notation.entries import EXPECTED, is_entry
-from learnetcd.simulator.log_tables.notation.lines import Line, split_cells
-from learnetcd.simulator.log_tables.notation.names import clean_name
+from learnetcd.simulator.log_tables.notation.entries import is_entry, unclear_error
+from learnetcd.simulator.log_tables.notation.lines import read_lines, split_cells
+from learnetcd.simulator.log_tables.notation.names import MEMBER_NOUN, clean_name
 
-WORD = re.compile(r"[^\s,()\[\]{}]+")
+WORD = re.compile(r"[^\s,()\[\]{}⟦⟧]+")
 DOWN = re.compile(r"(?<![\w=])(?:is )?(?:down|crashed|dead|offline|failed)\b(?![^\s,|]*@)", re.I)
 DOUBT = re.compile(r"\b(?:not|never|was|if|back|stepped|steps|restart\w*|recover\w*)\b", re.I)
 """Beside a word such as `down`, these may mean that the member is running."""
@@ -61,14 +60,21 @@ class Row:
         return repr(" ".join(self.text.split())[:50])
 
     @property
-    def as_list(self) -> str:
-        """A spelling that can only be a member."""
-        return f"{self.name}: [{' '.join(self.words)}]"
-
-    @property
     def has_entries(self) -> bool:
         """Whether it has words, and all of them look like entries."""
         return bool(self.words) and all(map(is_entry, self.words))
+
+    @property
+    def may_have_number(self) -> bool:
+        """Whether its first word could be the end of its name."""
+        is_open = not self.is_name_closed and not self.is_list
+        return is_open and bool(self.words and re.fullmatch("[0-9]", self.words[0]))
+
+    @property
+    def numbered_name(self) -> str:
+        """Its name, with the number that follows a noun such as `Server`."""
+        is_numbered = MEMBER_NOUN.fullmatch(self.name) and self.may_have_number
+        return f"{self.name} {self.words[0]}" if is_numbered else self.name
 
     def extend_name(self) -> None:
         """Move the first word into the name, as for `Server 2`."""
@@ -76,26 +82,23 @@ class Row:
         self.spans = self.spans[1:]
 
 
-def read_row(line: Line) -> Row:
+def read_rows(text: str) -> list[Row]:
+    """Split the text of a table."""
+    lines, underlined = read_lines(text)
+    return [read_row(line, number == underlined) for number, line in enumerate(lines)]
+
+
+def read_row(line: str, is_underlined: bool = False) -> Row:
     """Split a line. An empty cell before an entry is a hole."""
-    text = _without_remarks(line.text)
-    cells = split_cells(text)
-    row = _read_cells(cells) if "|" in text else _read_words(text)
-    row.text = line.text
+    text = _without_remarks(line)
+    row = _read_cells(split_cells(text)) if "|" in text else _read_words(text)
+    row.text = line
     row.is_list = "[" in text and all(map(is_entry, row.words))
-    row.is_underlined = line.is_underlined
-    row.is_down = bool(DOWN.search(line.text))
-    if row.is_down and DOUBT.search(line.text):
-        raise unclear_down_error(row)
+    row.is_underlined = is_underlined
+    row.is_down = bool(DOWN.search(line))
+    if row.is_down and DOUBT.search(line):
+        raise unclear_error(f"from {row.quoted} which member is down now")
     return row
-
-
-def unclear_down_error(row: Row) -> UserError:
-    """The error for a line that mentions a failure, but does not clearly mark a row."""
-    return UserError(
-        f"Cannot tell from {row.quoted} which member is down now, if any. "
-        "Leave out that remark, and mark a row like this: S1: 1 2 (down)"
-    )
 
 
 def _without_remarks(text: str) -> str:
@@ -107,8 +110,7 @@ def _without_remarks(text: str) -> str:
     if re.search(r"[0-9\]]", text):  # otherwise, `(leader)` is the whole name
         text = REMARK.sub(blank, text)
     if DOWN.search(text):
-        text = re.sub(r"\( +\)|\[ {4,}\]", blank, DOWN.sub(blank, text))
-        return _without_remarks(text)
+        return _without_remarks(re.sub(r"\( +\)|\[ {4,}\]", blank, DOWN.sub(blank, text)))
     return text
 
 
@@ -119,7 +121,7 @@ def _read_words(text: str) -> Row:
     row = Row(clean_name(text[:start]), split_words(rest))
     row.is_name_closed = bool(named and named["closed"]) or text.startswith(",", start)
     spans = [range(*word.span()) for word in WORD.finditer(text, start)]
-    if "," not in rest and len(spans) == len(row.words):
+    if not re.search("[,⟦]", rest) and len(spans) == len(row.words):
         row.spans = spans
     return row
 
@@ -141,17 +143,11 @@ def _read_cells(cells: list[str]) -> Row:
 
 
 def split_words(text: str) -> list[str]:
-    """Split at spaces, commas and brackets. Reject what may be pairs, as in `(1, 2) (1, 3)`."""
-    if text.lstrip().startswith("[("):
-        text = re.sub(r"\(([0-9]+), ?([0-9]+)\)", r"\1.\2", text)
-    text = re.sub(r"\b([0-9]+) ?\(([^\W\d]\w*(?:=|←|<-)\w+)\)", r"\2@\1", text)  # 3(x=1)
+    """Split at spaces, commas and brackets, unless the brackets may mean something."""
     groups = re.findall(r"[(\[{<][^()\[\]{}<>]*[)\]}>]", text)
-    unclear = re.findall(r"[0-9]+[(\[][0-9]+[)\]]", text)
-    if len(groups) > 1:
-        unclear += [group for group in groups if re.search(r"\w[ ,]+\w", group)]
+    has_lists = len(groups) > 1 and any(re.search(r"\w[ ,]+\w", group) for group in groups)
     outside = re.sub(r"[(\[{].*[)\]}]", "", text)
-    if re.fullmatch(r"[ ,]*[0-9][0-9 ,]*", outside):  # `3 [1 2]`: the brackets mean something
-        unclear += [group for group in groups if re.search("[0-9]", group)]
-    if unclear:
-        raise UserError(f"Found {unclear[0]!r} where a single term should be. {EXPECTED}")
+    is_mixed = re.fullmatch(r"[ ,]*[0-9][0-9 ,]*", outside) and re.search("[0-9]", "".join(groups))
+    if has_lists or is_mixed or re.search(r"[0-9][(\[][0-9]+[)\]]", text):  # `3 [1 2]`, `1(2)`
+        return [text.strip()]  # no entry, but perhaps a part of a title
     return WORD.findall(re.sub(r"\[ *\]|, *(?=,)", " - ", text))
