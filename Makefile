@@ -1,8 +1,7 @@
-# `make tui`, `make lab` and `make test` need only Python 3.11 or newer.
-# To use another Python, in a separate virtual environment: `PYTHON=python3.12 make test`.
+# `make tui`, `make lab`, `make class` and `make test` need only Python 3.11 or newer.
+# To choose the Python: `make tui PYTHON=python3.12`. To leave .venv as it is, add VENV=.venv-3.12.
 
-PYTHON ?= python3
-VENV = $(if $(filter python3,$(PYTHON)),.venv,.venv-$(notdir $(PYTHON)))
+VENV = .venv
 BIN = $(VENV)/bin
 
 # uv is faster than pip, and is used if it is installed. CI sets CONSTRAINTS to pin every version.
@@ -22,28 +21,31 @@ PYTEST = $(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder\
 require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is not installed.\
  On Debian: apt-get install $(2)"; exit 1; }
 
-.PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
+.PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
 .PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
-.PHONY: colab-test webkit-test lowest-test wine-test platform-types
+.PHONY: colab-test webkit-test lowest-test wine-test platform-types platform-wheels
 .NOTPARALLEL:
 
 help:
 	@echo "make tui          open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
 	@echo "make lab          open chapter 1 of the course in JupyterLab"
+	@echo "make class        give the lecture on elections (for another: ARGS=NAME)"
 	@echo "make fast         compile the core, which then runs two to four times as fast (needs a C compiler)"
 	@echo
 	@echo "make units        run the tests that use no process or socket"
 	@echo "make test         check style, types and spelling, and run the quick tests"
-	@echo "make test-all     the same, with the slow tests (needs tmux)"
+	@echo "make test-all     the same, with the slow tests and the strict type check (needs tmux)"
 	@echo "make tests        run selected tests: ARGS='tests/FILE.py -k WORD'"
-	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, zsh, fish, haproxy and npm)"
+	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, jq, zsh, fish, haproxy and npm)"
 	@echo "make site         build the site in build/site (needs npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
 	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
 	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver and xvfb)"
 	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
 	@echo "make wine-test    test Windows' Python under Wine (needs wine, wine64, micromamba and uv)"
+	@echo "make types        check the types strictly, with every extra installed"
 	@echo "make platform-types  check the types for Windows and macOS"
+	@echo "make platform-wheels  check that no platform needs a compiler to install learnetcd (needs uv)"
 	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
 	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
@@ -64,6 +66,12 @@ tui: $(VENV)/installed
 lab: $(VENV)/installed-lab
 	@$(BIN)/learnetcd lab $(ARGS)
 
+# ARGS is another lecture with its options, or only options for the default one.
+LECTURE = $(if $(filter-out -%,$(firstword $(ARGS))),,election)
+
+class: $(VENV)/installed
+	@$(BIN)/learnetcd class $(LECTURE) $(ARGS)
+
 fast: $(VENV)/installed
 	$(INSTALL) -e '.[fast]'
 	$(BIN)/python packaging/compile.py
@@ -72,23 +80,28 @@ fast: $(VENV)/installed
 
 # mypy uses one core, so it runs beside the tests.
 test: lint
-	@$(MAKE) --no-print-directory spelling types & checks=$$!;\
+	@$(MAKE) --no-print-directory spelling quick-types & checks=$$!;\
 	 $(MAKE) --no-print-directory quick-tests; status=$$?; wait $$checks && exit $$status
 
-test-all: test slow-tests
+test-all: test types slow-tests
 
-lint: $(VENV)/installed-dev
+lint: $(VENV)/installed-test
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
 
 types: $(VENV)/installed-dev
 	$(BIN)/mypy
 
+# Without the extras, their types are unknown, so this leaves out the rules that would object.
+quick-types: $(VENV)/installed-test
+	$(BIN)/mypy --cache-dir .mypy_cache/quick --ignore-missing-imports --allow-subclassing-any\
+	 --allow-untyped-decorators --no-warn-return-any --no-warn-unused-ignores
+
 platform-types: $(VENV)/installed-dev
 	$(BIN)/mypy --config-file tests/platforms/windows.ini
 	$(BIN)/mypy --platform darwin --cache-dir .mypy_cache/darwin
 
-spelling: $(VENV)/installed-dev
+spelling: $(VENV)/installed-test
 	$(BIN)/codespell
 
 javascript:
@@ -99,7 +112,7 @@ javascript:
 units: $(VENV)/installed-dev
 	$(PYTEST) --tier units -n 2 $(ARGS)
 
-quick-tests: $(VENV)/installed-dev
+quick-tests: $(VENV)/installed-test
 	$(PYTEST) --tier quick -n 2 $(ARGS)
 
 slow-tests: $(VENV)/installed-dev
@@ -122,6 +135,10 @@ lab-test: site
 	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
 
 NEEDS_UV = $(or $(UV),$(error make $@ needs uv. To install it: pip install uv))
+
+platform-wheels:
+	@$(NEEDS_UV) --version
+	sh packaging/check_wheels.sh
 
 # The installation fails if one of our bounds would replace a package of Colab's kernel.
 colab-test: $(VENV)/installed-dev
@@ -157,6 +174,7 @@ oracle: $(VENV)/installed-dev
 	$(call require,etcd,etcd-server)
 	$(call require,etcdctl,etcd-client)
 	$(call require,tmux,tmux)
+	$(call require,jq,jq)
 	$(call require,zsh,zsh)
 	$(call require,fish,fish)
 	$(call require,npm,npm)
@@ -183,11 +201,11 @@ determinism: $(VENV)/installed
 	$(BIN)/python -m pytest -q tests/determinism tests/student_code/test_parts.py tests/code_view
 
 # The wheel must contain every file of the packages, scenes and style sheets included.
-wheel:
+wheel: $(VENV)/installed
 	rm -rf build/wheel
-	$(PYTHON) -m venv build/wheel/venv
+	$(BIN)/python -m venv build/wheel/venv
 	build/wheel/venv/bin/python -m pip wheel --quiet --no-deps --wheel-dir build/wheel .
-	$(PYTHON) -m zipfile -l build/wheel/*.whl | awk '{print $$1}' \
+	$(BIN)/python -m zipfile -l build/wheel/*.whl | awk '{print $$1}' \
 		| grep -E '^learnetcd(_tui|_lessons|_book|_lectures)?/' | LC_ALL=C sort > build/wheel/packed
 	git ls-files learnetcd tui/learnetcd_tui lessons/learnetcd_lessons book/learnetcd_book \
 		lectures/learnetcd_lectures | sed -E 's#^(tui|lessons|book|lectures)/##' | LC_ALL=C sort > build/wheel/expected
@@ -227,7 +245,7 @@ long: $(VENV)/installed-dev
 
 # --- maintenance ---
 
-format: $(VENV)/installed-dev
+format: $(VENV)/installed-test
 	$(BIN)/ruff check --fix
 	$(BIN)/ruff format
 
@@ -247,8 +265,8 @@ tables: $(VENV)/installed-dev
 hooks: $(VENV)/installed-dev
 	$(BIN)/pre-commit install
 
-constraints:
-	$(PYTHON) -m venv --clear build/constraints
+constraints: $(VENV)/installed
+	$(BIN)/python -m venv --clear build/constraints
 	build/constraints/bin/python -m pip install --quiet -e '.[dev]'
 	echo '# The versions that CI installs. Generated by `make constraints`.' > .ci/constraints.txt
 	build/constraints/bin/python -m pip freeze --exclude-editable >> .ci/constraints.txt
@@ -256,24 +274,8 @@ constraints:
 clean:
 	rm -rf .venv .venv-* build dist node_modules .mypy_cache .pytest_cache .ruff_cache .hypothesis
 
-# Each stamp records an installation, which is repeated when pyproject.toml changes.
-$(VENV)/installed: pyproject.toml | $(BIN)/python
-	@echo "Installing learnetcd into $(VENV). This happens once, and may take a minute."
-	@$(INSTALL) -e .
-	@touch $@
-
-$(VENV)/installed-lab: pyproject.toml | $(BIN)/python
-	@echo "Installing learnetcd and JupyterLab into $(VENV). This happens once, and may take a few minutes."
-	@$(INSTALL) -e '.[lab]'
-	@touch $(VENV)/installed $@
-
-$(VENV)/installed-dev: pyproject.toml | $(BIN)/python
-	@echo "Installing learnetcd and the developer tools into $(VENV). This happens once, and may take a few minutes."
-	@$(INSTALL) -e '.[dev]'
-	@touch $(VENV)/installed $(VENV)/installed-lab $@
-
-$(BIN)/python:
-	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo "learnetcd needs\
-	 Python 3.11 or newer; say which one, as in: PYTHON=python3.12 make tui"; exit 1; }
-	@echo "Creating the virtual environment $(VENV)."
-	@$(if $(UV),$(UV) venv --quiet --seed --python $(PYTHON) $(VENV),$(PYTHON) -m venv $(VENV))
+# The script runs every time, and returns at once if the environment works and is up to date.
+ENVIRONMENTS = $(addprefix $(VENV)/,installed installed-lab installed-test installed-dev)
+.PHONY: $(ENVIRONMENTS)
+$(ENVIRONMENTS):
+	@sh packaging/install.sh $(VENV) $(word 2,$(subst -, ,$(@F)))

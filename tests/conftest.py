@@ -177,15 +177,23 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Do not even import the files of other tiers. None leaves the decision to pytest."""
+    """Do not import the files of other tiers, which may need packages that are not installed."""
     if TESTS not in collection_path.parents:
         return None
     path = collection_path.relative_to(TESTS)
     if config.option.tier == "units" and path.parts[0] not in tiers.UNITS:
         return True
-    if config.option.tier == "quick" and path.match("test_*.py"):
-        return None if path.as_posix().startswith(tiers.QUICK) else True
+    if config.option.tier == "quick" and not may_have_quick_tests(collection_path):
+        return True
     return None
+
+
+def may_have_quick_tests(path: Path) -> bool:
+    """Whether a folder or file is in the quick tier, or holds a part of it."""
+    name = path.relative_to(TESTS).as_posix() + ("/" if path.is_dir() else "")
+    if name.startswith(tiers.NOT_QUICK):
+        return False
+    return name.startswith(tiers.QUICK) or any(entry.startswith(name) for entry in tiers.QUICK)
 
 
 @pytest.hookimpl(trylast=True)  # sample the cases that `-k` has selected

@@ -24,7 +24,19 @@ UNITS = {
 STUDENT_CODE = "student_code"
 """The tests of a learner's code, which replaces parts of the plain source."""
 
-SYSTEM_PROGRAMS = {"chromium", "curl", "etcd", "etcdctl", "node", "npm", "pgrep", "ps", "tmux"}
+SYSTEM_PROGRAMS = {
+    "bwrap",
+    "chromium",
+    "curl",
+    "etcd",
+    "etcdctl",
+    "jq",
+    "node",
+    "npm",
+    "pgrep",
+    "ps",
+    "tmux",
+}
 """Programs that a fresh machine may lack, so a quick test must not run them."""
 
 QUICK = (
@@ -59,6 +71,7 @@ QUICK = (
     "tui/test_screen.py",
     "test_architecture.py",
     "test_compatibility.py::test_every_class",
+    "test_second_start.py",
     "test_text.py",
     "test_units.py",
     "test_versions.py",
@@ -80,10 +93,12 @@ NOT_QUICK = (
     "simulator/disks/test_file_disk.py",
     "simulator/histories/test_v3_linearizability.py",
     "simulator/log_tables/test_answers.py",
+    "simulator/test_plaintext_secrets.py",
     "simulator/test_timeline.py",
     "simulator/test_wait_for_disk.py",
+    "tui/test_main_uses.py::test_jupyterlab",
 )
-"""The expensive tests in those folders."""
+"""The tests in those folders that are expensive, or need more than the extra `test`."""
 
 LONG = (
     "book/test_book.py::test_the_whole_book",

@@ -13,6 +13,7 @@ import re
 import tomllib
 from collections.abc import Iterator
 from pathlib import Path
+from typing import TypeAlias
 
 import griffe
 from griffe import ParameterKind
@@ -33,7 +34,7 @@ READING_ORDER = re.compile(r"\n\n(Pages|Modules), in reading order:.*?(?=\n\n|\Z
 
 _STARS = {ParameterKind.var_positional: "*", ParameterKind.var_keyword: "**"}
 
-Definition = griffe.Object | griffe.Alias
+Definition: TypeAlias = griffe.Object | griffe.Alias
 
 
 def reference_pages() -> dict[str, str]:

@@ -3,6 +3,7 @@
 import os
 import re
 import sys
+import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -93,3 +94,15 @@ def test_an_application_uses_textuals_driver_if_the_private_parser_is_renamed(mo
     monkeypatch.delitem(sys.modules, "learnetcd_tui.tolerant_driver")
     monkeypatch.setitem(sys.modules, "textual._xterm_parser", None)
     assert TerminalApp().driver_class is LinuxDriver
+
+
+def test_textual_reads_the_input_itself_if_a_private_method_is_renamed(monkeypatch):
+    calls = []
+    monkeypatch.setattr("learnetcd_tui.tolerant_driver.XTermParser", object)
+    monkeypatch.setattr("learnetcd_tui.tolerant_driver.select", lambda *_: ([], [], []))
+    monkeypatch.setattr(LinuxDriver, "run_input_thread", calls.append)
+    driver = object.__new__(TerminalApp().driver_class)
+    driver.exit_event = threading.Event()
+    driver.fileno = 0
+    driver.run_input_thread()
+    assert calls == [driver]

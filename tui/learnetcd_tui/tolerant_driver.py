@@ -32,6 +32,12 @@ class TolerantDriver(LinuxDriver):
 
     def run_input_thread(self) -> None:
         """Turn the terminal's input into events, until the application ends."""
+        try:
+            self._read_tolerantly()
+        except (AttributeError, TypeError):  # a later Textual has changed its private parser
+            super().run_input_thread()
+
+    def _read_tolerantly(self) -> None:
         decoder = getincrementaldecoder("utf-8")(errors="replace")
         parser = XTermParser()
         while not self.exit_event.is_set():
