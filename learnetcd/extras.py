@@ -7,6 +7,8 @@ learnetcd is not on a package index, so the command never asks an installer for 
 would fail, or install an unrelated package. `pyproject.toml` lists the extras.
 """
 
+import json
+import platform
 import re
 import sys
 from importlib.util import find_spec
@@ -16,18 +18,25 @@ from learnetcd.platforms import shell_command
 
 REPOSITORY_ROOT = Path(__file__).parents[1]
 """The root of the repository, if learnetcd runs from a clone."""
+CONDITION = re.compile(r"""(\w+) == ['"]([^'"]*)['"]""")
+"""One comparison in a requirement's marker. Those of our extras are joined only by `and`."""
 
 
 def install_command(extra: str) -> str:
-    """Return the shell command that installs an extra into the running environment."""
+    """Return the shell command that installs an extra into the running environment.
+
+    The environment of `uvx` or `pipx run` is temporary, so there it runs learnetcd again.
+    """
+    if _is_in_cache():
+        runner = ["pipx", "run", "--spec"] if _is_from_pipx() else ["uvx", "--from"]
+        return shell_command(*runner, _source_with(extra), "learnetcd", *sys.argv[1:])
     return shell_command(*detect_install_command(), *install_arguments(extra))
 
 
 def detect_install_command() -> list[str]:
     """Return the install command that manages this environment."""
-    environment = Path(sys.prefix)
-    if (environment / "pipx_metadata.json").exists():
-        return ["pipx", "runpip", environment.name, "install"]
+    if _is_from_pipx():
+        return ["pipx", "runpip", Path(sys.prefix).name, "install"]
     if find_spec("pip"):
         return [sys.executable, "-m", "pip", "install"]
     return ["uv", "pip", "install", "--python", sys.executable]
@@ -48,5 +57,32 @@ def requirements(extra: str) -> list[str]:
         declared = metadata.requires("learnetcd") or []
     except metadata.PackageNotFoundError:
         return []
-    marker = re.compile(rf"""extra == ['"]{re.escape(extra)}['"]""")
-    return [line.partition(";")[0].strip() for line in declared if marker.search(line)]
+    facts = {"extra": extra, "sys_platform": sys.platform, "platform_machine": platform.machine()}
+    found = []
+    for line in declared:
+        requirement, _, marker = line.partition(";")
+        conditions = dict(CONDITION.findall(marker))
+        if "extra" in conditions and conditions.items() <= facts.items():
+            found.append(requirement.strip())
+    return found
+
+
+def _is_from_pipx() -> bool:
+    return Path(sys.prefix, "pipx_metadata.json").exists()
+
+
+def _is_in_cache() -> bool:
+    """Whether the environment is in a cache. uv and pipx mark theirs with a standard file."""
+    return any((folder / "CACHEDIR.TAG").exists() for folder in Path(sys.prefix).parents[:2])
+
+
+def _source_with(extra: str) -> str:
+    """Name the folder, wheel or repository from which learnetcd was installed, with an extra."""
+    from importlib import metadata
+
+    record = metadata.distribution("learnetcd").read_text("direct_url.json")  # PEP 610
+    origin = json.loads(record or '{"url": "URL"}')
+    url = origin["url"]
+    if repository := origin.get("vcs_info"):
+        url = f"{repository['vcs']}+{url}@{repository['commit_id']}"
+    return f"learnetcd[{extra}] @ {url}"

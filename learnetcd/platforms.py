@@ -120,13 +120,21 @@ def wait_for_input(timeout_s: float) -> bool:
 # --- processes ------------------------------------------------------------------------------------
 
 
-def shell_command(*words: str) -> str:
+def shell_command(*parts: str | Path) -> str:
     """Quote a command for the user's shell. Windows' `cmd` has no single quotes."""
+    words = [str(part) for part in parts]
     if IS_WINDOWS:
-        import subprocess
-
-        return subprocess.list2cmdline(words)
+        return " ".join(map(_quote_for_cmd, words))
     return shlex.join(words)
+
+
+def _quote_for_cmd(word: str) -> str:
+    import subprocess
+
+    quoted = subprocess.list2cmdline([word])  # which quotes only spaces, and not `a>=1`
+    if quoted == word and set(word) & set("<>|&^()"):
+        return f'"{word}"'
+    return quoted
 
 
 def hand_over(

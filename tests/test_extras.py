@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd import extras, widgets
+from learnetcd import extras, platforms, widgets
 from learnetcd.extras import install_command
 from tests.paths import ROOT
 
@@ -46,6 +46,34 @@ def test_the_command_uses_the_installer_of_the_environment(
     monkeypatch.setattr(sys, "executable", "/my venv/bin/python")
     monkeypatch.setattr(extras, "find_spec", lambda name: has_pip)
     assert install_command("tls") == f"{installer} {shlex.join(EXTRAS['tls'])}"
+
+
+@pytest.mark.parametrize(
+    ("marker_file", "runner"),
+    [("pyvenv.cfg", "uvx --from"), ("pipx_metadata.json", "pipx run --spec")],
+)
+def test_a_temporary_environment_is_replaced_by_one_with_the_extra(
+    marker_file: str, runner: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    (tmp_path / "CACHEDIR.TAG").touch()
+    (environment := tmp_path / "1f3a").mkdir()
+    (environment / marker_file).touch()
+    monkeypatch.setattr(sys, "prefix", str(environment))
+    monkeypatch.setattr(sys, "argv", ["learnetcd", "lab", "My Course"])
+    source = f"'learnetcd[lab] @ {ROOT.as_uri()}'"
+    assert install_command("lab") == f"{runner} {source} learnetcd lab 'My Course'"
+
+
+@pytest.mark.parametrize(("machine", "is_capped"), [("x86_64", True), ("arm64", False)])
+def test_a_cap_for_one_platform_is_advised_only_there(machine: str, is_capped: bool, monkeypatch):
+    monkeypatch.setattr(sys, "platform", "darwin")
+    monkeypatch.setattr(extras.platform, "machine", lambda: machine)
+    assert any("nbconvert<" in each for each in extras.requirements("lab")) == is_capped
+
+
+def test_cmd_does_not_take_a_version_bound_for_a_redirection(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(platforms, "IS_WINDOWS", True)
+    assert platforms.shell_command("pip", "a>=1", "my folder") == 'pip "a>=1" "my folder"'
 
 
 def test_a_clone_installs_the_extra_from_its_own_folder():

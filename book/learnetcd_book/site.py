@@ -15,6 +15,7 @@ from argparse import Namespace
 from functools import partial
 from pathlib import Path
 
+from learnetcd.platforms import shell_command
 from learnetcd_book import code_editor, command, notebook_lab, python_runtime
 from learnetcd_book.workspace import Workspace, workspace
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies
@@ -32,7 +33,7 @@ def run(args: Namespace) -> int:
         html = command.build(work, has_python=True, source_url=source_url, base_url=base_url)
         add_python(work, html, args.pyodide)
         shutil.copytree(html, out, dirs_exist_ok=True)
-    print(f"Built the site in {out}. To view it: python3 -m http.server -d {out}")
+    print(f"Built the site in {out}. To view it: python3 -m http.server -d {shell_command(out)}")
     return 0
 
 

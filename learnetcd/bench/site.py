@@ -26,6 +26,7 @@ from typing import TYPE_CHECKING, BinaryIO
 from learnetcd.bench.figure import Figure, at_least, at_most, measure
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
+from learnetcd.platforms import shell_command
 from learnetcd.session.session import Session
 
 if TYPE_CHECKING:
@@ -59,7 +60,9 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     site: Path = args.site
     if not (site / SCENE).is_file():
-        raise UserError(f"{site} has no pages to measure. Build them with: learnetcd site {site}")
+        raise UserError(
+            f"{site} has no pages to measure. Build them with: learnetcd site {shell_command(site)}"
+        )
     with chromium() as browser:
         print("Measuring; this takes about a minute.\n")
         return measure(

@@ -21,6 +21,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.operations import draw_operations
+from learnetcd.platforms import shell_command
 from learnetcd.progress import ProgressLine
 from learnetcd.simulator.histories.history import (
     replay_with_recorder,
@@ -156,7 +157,7 @@ def report_finding(finding: Report, own: str | None = None) -> None:
     """Print a finding, and write a recording of it."""
     seed = finding["seed"]
     path = Path(f"swarm-{seed}.recording")
-    own_option = f" --impl {own}" if own else ""
+    own_option = f" --impl {shell_command(own)}" if own else ""
     print(
         "\n"
         f"Seed {seed} violated {finding['found']} at step {finding['steps']}:\n"

@@ -15,6 +15,7 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.platforms import shell_command
 from learnetcd.student_code.divergence import DEFAULT_RANDOM_RUNS, Divergence
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub
@@ -61,6 +62,7 @@ def replay_command(path: Path, divergence: Divergence) -> str:
     except OSError as error:
         return f"  Cannot write {file}: {error.strerror}."
     return (
-        f"  learnetcd tui --impl {path} --recording {file} --step {divergence.step}\n"
+        f"  learnetcd tui --impl {shell_command(path)} --recording {file} "
+        f"--step {divergence.step}\n"
         "opens the run one step before the difference; press Enter to continue."
     )

@@ -48,6 +48,7 @@ from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import ReadOnlyFiles, RealFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.storage import create
+from learnetcd.platforms import shell_command
 
 # etcd's defaults for a new member.
 NAME = "default"
@@ -85,9 +86,10 @@ def _print_start_command(
 ) -> None:
     urls = ",".join(local_member.peer_urls)
     print("Start the member, and add its client URLs:\n")
-    print(f"  etcd --enable-v2 --name {local_member.name} --data-dir {target} \\")
+    flags = shell_command("--name", local_member.name, "--data-dir", target)
+    print(f"  etcd --enable-v2 {flags} \\")
     print(f"    --listen-peer-urls {urls} --initial-advertise-peer-urls {urls} \\")
-    print(f"    --initial-cluster {','.join(map(format_member, members))}")
+    print(f"    --initial-cluster {shell_command(','.join(map(format_member, members)))}")
 
 
 def write(

@@ -28,6 +28,7 @@ from learnetcd.etcd.disk.recovery import is_new
 from learnetcd.etcd.disk.storage import Storage, create, open_storage
 from learnetcd.etcd.disk.versions import NEWEST, find_release, release_name
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.platforms import shell_command
 from learnetcd.server import server_log
 from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.options.settings import Settings
@@ -100,8 +101,8 @@ def open_data(files: Files, settings: Settings) -> MemberData:
         storage.close()
         raise UserError(
             f"{settings.data_dir} lists no members, so it is a backup. Restore it with `learnetcd "
-            f"ctl restore --backup-dir={settings.data_dir} --data-dir=...`, or start with "
-            "--force-new-cluster."
+            f"ctl restore --backup-dir={shell_command(settings.data_dir)} --data-dir=...`, "
+            "or start with --force-new-cluster."
         )
     return MemberData(storage, stored)
 

@@ -75,7 +75,7 @@ def create_lecture_file(lecture: str | None, path: Path) -> None:
         raise UserError(f"{path} already exists. Choose another name for --new.") from None
     except OSError as error:
         raise UserError(f"{path} cannot be written: {error.strerror}.") from None
-    print(f"Wrote {path}. Run `learnetcd class {path}` to check and present it.")
+    print(f"Wrote {path}. Run `learnetcd class {shell_command(path)}` to check and present it.")
 
 
 def refresh_quotes(lecture: str | None) -> None:

@@ -3,8 +3,6 @@
 import json
 import linecache
 import re
-import runpy
-import shutil
 from pathlib import Path
 
 import pytest
@@ -221,24 +219,9 @@ def test_the_lab_command_execs_jupyterlab(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(lab.os, "execve", lambda _, args, __: executed.append(args))
     main(["lab", str(tmp_path), "--no-browser", "--port", "8931"])
     assert [path.name for path in tmp_path.glob("*/*.ipynb")] == [notebook.file_name(chapters()[0])]
-    assert executed[0][1:4] == ["-m", "jupyterlab", f"--ServerApp.root_dir={tmp_path}"]
+    assert executed[0][2:5] == ["-m", "jupyterlab", f"--ServerApp.root_dir={tmp_path}"]
     assert executed[0][-2:] == ["--no-browser", "--port=8931"]
     assert "shell_command" in executed[0][-3], "a login shell would lose our PATH"
-
-
-def test_the_labs_terminals_find_our_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    path = lab.environment()["PATH"]
-    for name in ("learnetcd", "etcdctl", "etcdutl", "python"):
-        assert shutil.which(name, path=path)
-
-
-def test_a_skipped_first_cell_is_explained(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.delenv("PYTHONSTARTUP", raising=False)
-    names = runpy.run_path(lab.environment()["PYTHONSTARTUP"])
-    with pytest.raises(NameError, match="first code cell"):
-        names["lesson"].scene("split")
 
 
 @pytest.mark.usefixtures("without_pictures")

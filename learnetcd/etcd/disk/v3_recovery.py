@@ -20,6 +20,7 @@ Source: etcd 3.4 etcdserver/backend.go, recoverSnapshotBackend.
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
@@ -100,9 +101,9 @@ def has_used_v3(log: list[Entry], index: int) -> bool:
 
 def describe_loss(index: int, directory: Directory) -> str:
     """Explain what was lost and how to recover without losing more."""
-    flags = f"--data-dir={directory.root}"
+    flags = f"--data-dir={shlex.quote(str(directory.root))}"
     if directory.wal_dir:
-        flags += f" --wal-dir={directory.wal_dir}"
+        flags += f" --wal-dir={shlex.quote(str(directory.wal_dir))}"
     return (
         f"it has the v3 keys as of entry {index}, but later changes to them are missing from the "
         "WAL. The v2 keys are intact. If the cluster has other members, remove this one, delete "

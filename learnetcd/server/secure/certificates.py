@@ -41,6 +41,7 @@ from learnetcd.errors import UserError
 from learnetcd.extras import install_command
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.net.tls import TlsFiles
+from learnetcd.platforms import shell_command
 
 # Each function imports `cryptography` itself, so that `require_cryptography` can report it missing.
 if TYPE_CHECKING:
@@ -365,4 +366,4 @@ def client_files(folder: Path) -> TlsFiles:
 
 def format_flags(flags: Sequence[str]) -> str:
     """Format flags one per line, with shell line continuations."""
-    return " \\\n".join(f"  {flag}" for flag in flags)
+    return " \\\n".join(f"  {shell_command(flag)}" for flag in flags)

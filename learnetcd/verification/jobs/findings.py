@@ -27,6 +27,7 @@ from pathlib import Path
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES, BrokenRule
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.platforms import shell_command
 from learnetcd.progress import ProgressLine
 from learnetcd.simulator.decisions import Decision, parse
 from learnetcd.simulator.language.library import load_scene
@@ -237,7 +238,9 @@ def save_for_replay(
     except OSError as error:
         return f"{replay_command}\n  Cannot write {path}: {error.strerror}."
     step_before_violation = len(decisions) - 1
-    tui_command = f"  learnetcd tui --recording {path} --step {step_before_violation}"
+    tui_command = (
+        f"  learnetcd tui --recording {shell_command(path)} --step {step_before_violation}"
+    )
     if student_code:
-        return f"{tui_command} --impl {student_code.path}"
+        return f"{tui_command} --impl {shell_command(student_code.path)}"
     return f"{tui_command}\n{replay_command}"

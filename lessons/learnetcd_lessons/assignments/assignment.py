@@ -24,6 +24,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.input_limits import parse_nested
+from learnetcd.platforms import shell_command
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.roster import Roster, is_valid_name, read_roster
@@ -112,7 +113,8 @@ def read_assignment(path: Path) -> Assignment:
         return parse_assignment(settings, path.parent)
     except FileNotFoundError:
         raise UserError(
-            f"{path} does not exist. Create it with `learnetcd lesson assign --new {path}`."
+            f"{path} does not exist. "
+            f"Create it with `learnetcd lesson assign --new {shell_command(path)}`."
         ) from None
     except tomllib.TOMLDecodeError as error:
         raise UserError(f"{path} is not valid TOML: {error}.") from None

@@ -478,7 +478,7 @@ def environment(api: int = 2) -> dict[str, str]:
     }
     if api == 3:
         variables["ETCDCTL_API"] = "3"
-    return variables | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
+    return variables
 
 
 def stop_process(process: subprocess.Popen[bytes]) -> None:

@@ -14,6 +14,7 @@ from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import shell_command
 from learnetcd.progress import draw, with_progress
 from learnetcd.text import count, printable
 from learnetcd_lessons.assignments import handout, results, scoring, services
@@ -60,7 +61,10 @@ def run_assign(args: argparse.Namespace) -> int:
             f"{', '.join(map(exercise_label, public))}. "
             f"These predictions vary by student: {', '.join(TOPICS)}."
         )
-    print(f"\nTo grade:\n  learnetcd lesson results --assignment {args.file} --totals DIR...")
+    print(
+        f"\nTo grade:\n  learnetcd lesson results --assignment {shell_command(args.file)} "
+        "--totals DIR..."
+    )
     return 0
 
 
@@ -71,7 +75,7 @@ def write_template(path: Path) -> None:
     folder.write(path, template())
     path.chmod(0o600)
     print(f"Wrote {path}. Fill in your students and exercises, then run:\n")
-    print(f"  learnetcd lesson assign {path}")
+    print(f"  learnetcd lesson assign {shell_command(path)}")
 
 
 def describe_students(assignment: Assignment, parent: Path) -> str:

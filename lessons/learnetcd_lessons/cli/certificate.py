@@ -6,6 +6,7 @@ import argparse
 import sys
 from pathlib import Path
 
+from learnetcd.platforms import shell_command
 from learnetcd.text import count, printable_lines
 from learnetcd_lessons import certificate
 from learnetcd_lessons.grading import folder
@@ -47,6 +48,7 @@ def run_verify(args: argparse.Namespace) -> int:
     print(
         f"Valid so far: {count(report.checked, 'solution')} checked.\nNot checked: "
         f"{count(report.not_run, 'program')}. Without bubblewrap, programs run with your "
-        f"privileges.\nTo run them: learnetcd lesson verify --run-programs {args.file}"
+        "privileges.\nTo run them: "
+        f"learnetcd lesson verify --run-programs {shell_command(args.file)}"
     )
     return 1

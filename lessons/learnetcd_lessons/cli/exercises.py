@@ -6,6 +6,7 @@ import argparse
 from pathlib import Path
 
 from learnetcd.errors import UserError, did_you_mean
+from learnetcd.platforms import shell_command
 from learnetcd.text import count
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.student_check import (
@@ -40,7 +41,7 @@ def run_start(args: argparse.Namespace) -> int:
         print(f"{args.folder} is up to date.")
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1
-    print(f"\n  cd {args.folder}")
+    print(f"\n  cd {shell_command(args.folder)}")
     print(f"  learnetcd lesson {number:<15} read chapter {number} next to a cluster")
     print("  learnetcd lesson check --watch   check its exercises whenever you save a file")
     return 0

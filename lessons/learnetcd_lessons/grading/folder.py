@@ -26,7 +26,7 @@ from pathlib import Path
 from zlib import crc32
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import replace_file
+from learnetcd.platforms import replace_file, shell_command
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub as stub_of
 from learnetcd_lessons.checks.exercise import (
@@ -341,10 +341,11 @@ def open_scene_command(chapter: Chapter, scene: str, folder: Path | None = None)
     """The command that opens a scene; a chapter's own scenes are files in the learner's folder."""
     is_chapter_scene = scene in chapter.scene_names()
     path = f"{subfolder_name(folder, chapter)}/scenes/{scene}.txt" if is_chapter_scene else scene
-    return f"learnetcd tui --scene {path}"
+    return shell_command("learnetcd", "tui", "--scene", path)
 
 
 def open_in_tui_command(path: Path) -> str:
     """Return the command that opens a learner's scene or recording in the TUI."""
     kind = "recording" if path.suffix == RECORDING_SUFFIX else "scene"
-    return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"
+    command = shell_command("learnetcd", "tui", f"--{kind}", f"{path.parent.name}/{path.name}")
+    return f"Watch it: {command}"

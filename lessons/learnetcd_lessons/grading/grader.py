@@ -13,6 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.platforms import shell_command
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -74,7 +75,8 @@ def describe_missing_file(folder: Path, id_: str) -> str:
     if path == folder / MEMBER_FILE:
         return f"{MEMBER_FILE} does not exist yet. Run `learnetcd lesson assemble` to create it."
     if path.match(LAB_FILE):
-        return f"{LAB_FILE} is missing. To add it, run `learnetcd lesson start {folder}`."
+        command = shell_command("learnetcd", "lesson", "start", folder)
+        return f"{LAB_FILE} is missing. To add it, run `{command}`."
     return f"{path.name} is missing. Run `learnetcd lesson reset {label_of(id_)}` to create it."
 
 

@@ -25,7 +25,7 @@ from types import ModuleType
 
 from learnetcd import student_code
 from learnetcd.errors import UserError
-from learnetcd.platforms import CPU_LIMIT_EXIT_CODE
+from learnetcd.platforms import CPU_LIMIT_EXIT_CODE, shell_command
 from learnetcd.session.session import Session
 from learnetcd.student_code.divergence import first_divergence
 from learnetcd.student_code.subprocess_run import (
@@ -68,10 +68,9 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
         out = Path(folder) / "verdict.json"
         args = [chapter.id_of(exercise), str(path), str(out), str(cpu_limit_s)]
         process = run_isolated(
-            [sys.executable, "-Xutf8", "-m", "learnetcd_lessons.grading.grader_process", *args],
+            [sys.executable, "-P", "-Xutf8", "-m", __name__, *args],
             timeout_s,
             folder=path.parent,
-            environment=os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
         )
         if process.code == CPU_LIMIT_EXIT_CODE:
             stopped = f"{path.name} was stopped after {cpu_limit_s} s. Is there an infinite loop?"
@@ -202,7 +201,9 @@ def result_from_failure(exercise: Code, failure: MemberFailure, path: Path) -> E
     file = recording_path(exercise, path)
     file.write_text(failure.recording.text(), encoding="utf-8")
     folder = "" if path.name == MEMBER_FILE else f"{path.parent.name}/"
-    watch = f"learnetcd tui --impl {folder}{path.name} --recording {folder}{file.name}"
+    watch = shell_command(
+        "learnetcd", "tui", "--impl", folder + path.name, "--recording", folder + file.name
+    )
     return ExerciseResult(False, f"{failure.sentence}\nWatch it: {watch} --step {failure.step}")
 
 
@@ -227,4 +228,5 @@ def describe_exception(error: BaseException, path: Path) -> str:
 
 
 if __name__ == "__main__":
+    sys.path.append(os.getcwd())  # last, so that a learner's file replaces no installed module
     main(sys.argv[1:])

@@ -17,7 +17,7 @@ from types import NoneType
 
 from learnetcd.errors import UserError
 from learnetcd.input_limits import parse_nested
-from learnetcd.platforms import lock_folder
+from learnetcd.platforms import lock_folder, shell_command
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import can_run_here
 from learnetcd_lessons.checks.verdict import ExerciseResult
@@ -96,7 +96,8 @@ class Progress:
             self.by_id = {id_: parse_exercise_progress(data) for id_, data in stored.items()}
         except (ValueError, TypeError, AttributeError):  # not JSON, or JSON of the wrong shape
             raise UserError(
-                f"{path} is corrupt. Delete it and run `learnetcd lesson start {self.folder}`, "
+                f"{path} is corrupt. Delete it and run "
+                f"`learnetcd lesson start {shell_command(self.folder)}`, "
                 "which keeps your files. Then `learnetcd lesson check --all` rebuilds progress."
             ) from None
 

@@ -1,7 +1,13 @@
-"""The `PYTHONSTARTUP` file of `learnetcd lab`: it explains a first cell that has not been run.
+"""What each kernel of `learnetcd lab` runs first, in the notebook's namespace.
 
-Every kernel runs this in the notebook's namespace. The notebook's first cell replaces both names.
+It explains a first cell that has not been run. That cell replaces `lesson` and `lessons`.
 """
+
+import sys
+
+# Cells can import the files beside their notebook, but those files replace no installed module.
+sys.path.append("")
+del sys
 
 
 class _FirstCellError(NameError):

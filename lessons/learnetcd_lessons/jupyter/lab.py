@@ -15,13 +15,11 @@ folder works too, but its terminals lack our `etcdctl` and `etcdutl`.
 from __future__ import annotations
 
 import os
-import sys
 from argparse import Namespace
 from contextlib import chdir, suppress
 from importlib.util import find_spec
 from pathlib import Path
 
-from learnetcd import platforms
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
 from learnetcd.platforms import hand_over, shell_command
@@ -31,8 +29,8 @@ from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 from learnetcd_lessons.jupyter.dot_program import provide_dot
+from learnetcd_lessons.jupyter.lab_server import environment, provide_state_folder, server_command
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile, notebook_files, write_contents
-from learnetcd_lessons.jupyter.programs import search_path
 
 DEFAULT_FOLDER = "learnetcd-lessons"
 """The default name of a new folder."""
@@ -50,31 +48,19 @@ def run(args: Namespace) -> int:
         print(f"The notebooks are in {lessons_dir}. Open {CONTENTS_FILE} there.")
         return 0
     require_optional_dependencies("lab", "jupyterlab")
-    lessons_dir = create_folder(args.folder)
+    lessons_dir = choose_folder(args.folder)
+    folder.start(lessons_dir)
+    provide_state_folder(lessons_dir)  # before the first notebook, whose signature Jupyter stores
+    write_contents(lessons_dir)
     handle_outdated(lessons_dir, update=args.update)
     NotebookFile(lessons_dir, chapters()[0]).create()
-    command = _jupyterlab_command(lessons_dir, args)
+    url = first_notebook_url(lessons_dir)
+    command = server_command(lessons_dir, url, port=args.port, browser=not args.no_browser)
     provide_dot()
+    variables = environment()
     with chdir(lessons_dir):  # JupyterLab's terminals open here
         # The other notebooks take a minute, which the learner spends on the first.
-        return hand_over(command, environment(), background=lambda: write_notebooks(lessons_dir))
-
-
-def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
-    """Return the command that starts JupyterLab on the first notebook."""
-    command = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={lessons_dir}"]
-    url = first_notebook_url(lessons_dir)
-    command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
-    command.append("--allow-root")  # root is the usual user in a container
-    if platforms.IS_UNIX and not sys.stdout.isatty():
-        # Jupyter would then start login shells, and some systems' profiles reset the PATH.
-        settings = {"shell_command": [os.environ.get("SHELL") or "sh"]}
-        command.append(f"--ServerApp.terminado_settings={settings!r}")
-    if args.no_browser:
-        command.append("--no-browser")
-    if args.port is not None:
-        command.append(f"--port={args.port}")
-    return command
+        return hand_over(command, variables, background=lambda: write_notebooks(lessons_dir))
 
 
 def first_notebook_url(lessons_dir: Path) -> str:
@@ -86,29 +72,21 @@ def first_notebook_url(lessons_dir: Path) -> str:
     return f"/lab/tree/{path.relative_to(lessons_dir).as_posix()}"
 
 
-def environment() -> dict[str, str]:
-    """The environment in which kernels find our packages, and terminals our commands."""
-    python_path = os.pathsep.join(filter(None, sys.path))
-    defaults = {"PYTHONSTARTUP": str(Path(__file__).with_name("kernel_startup.py"))}
-    return defaults | os.environ | {"PYTHONPATH": python_path, "PATH": search_path()}
-
-
 def prepare_folder(name: str | None) -> Path:
     """Create the learner's folder with a notebook for each chapter, and return it."""
-    lessons_dir = create_folder(name)
+    lessons_dir = choose_folder(name)
+    folder.start(lessons_dir)
+    write_contents(lessons_dir)
     write_notebooks(lessons_dir)
     return lessons_dir
 
 
-def create_folder(name: str | None) -> Path:
-    """Find or create the learner's folder, add missing files and the contents, and return it."""
+def choose_folder(name: str | None) -> Path:
+    """Return the named folder, or else the learner's current one, or else a new one."""
     try:
-        lessons_dir = Path(name).resolve() if name else folder.find(Path())
+        return Path(name).resolve() if name else folder.find(Path())
     except UserError:
-        lessons_dir = Path(DEFAULT_FOLDER).resolve()
-    folder.start(lessons_dir)
-    write_contents(lessons_dir)
-    return lessons_dir
+        return Path(DEFAULT_FOLDER).resolve()
 
 
 def write_notebooks(lessons_dir: Path) -> None:

@@ -1,0 +1,131 @@
+"""`learnetcd lab` takes nothing from the learner's folder, and passes nothing on to its cells."""
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from jupyter_client.manager import KernelManager
+
+from learnetcd.cli import main
+from learnetcd_lessons.checks.exercise import Code
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.grading import grader_process
+from learnetcd_lessons.jupyter import lab_server
+from learnetcd_lessons.jupyter.kernel_specs import CourseKernelSpecs
+from tests.waiting import TIMEOUT_S
+
+SHADOWS = ("random.py", "argparse.py", "pathlib.py", "traitlets.py", "trio.py")
+
+CELL = """
+import os, random, trio, helper
+assert not {"PYTHONPATH", "PYTHONSTARTUP", "PYTHONSAFEPATH"} & set(os.environ)
+lesson.scene("split")
+"""
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """An empty home folder, and no settings. Restores the variables that a test sets."""
+    kept = {name: os.environ[name] for name in ("PATH", "LEARNETCD_COMPILED")}
+    monkeypatch.setattr(os, "environ", kept | {"HOME": str(tmp_path / "home")})
+    monkeypatch.setattr(lab_server.platform, "release", lambda: "6.1.0-amd64")
+    monkeypatch.setattr(lab_server, "SNAP_PROGRAMS", tmp_path)
+    (tmp_path / "home").mkdir()
+    return tmp_path / "home"
+
+
+@pytest.fixture
+def cluttered(tmp_path: Path) -> Path:
+    """A learner's folder whose files have the names of modules."""
+    folder = tmp_path / "My Course"
+    folder.mkdir()
+    for name in SHADOWS:
+        (folder / name).write_text(f"raise SystemExit('imported {name}')")
+    (folder / "helper.py").touch()
+    return folder
+
+
+def test_a_kernel_ignores_shadowing_files_and_another_python3(cluttered: Path, home: Path):
+    other = home / "kernels/python3"
+    other.mkdir(parents=True)
+    (other / "kernel.json").write_text(json.dumps({"argv": ["false"], "display_name": "Other"}))
+    manager = KernelManager(kernel_spec_manager=CourseKernelSpecs(kernel_dirs=[str(other.parent)]))
+    manager.start_kernel(cwd=cluttered, env=lab_server.environment())
+    client = manager.client()
+    try:
+        client.start_channels()
+        client.wait_for_ready(TIMEOUT_S)
+        reply = client.execute(CELL, reply=True, timeout=TIMEOUT_S)
+    finally:
+        client.stop_channels()
+        manager.shutdown_kernel(now=True)
+    assert "Run the first code cell" in reply["content"]["evalue"]
+
+
+@pytest.mark.parametrize("program", ["jupyterlab", "etcdctl", "python -m learnetcd"])
+def test_a_program_imports_nothing_from_the_learners_folder(cluttered: Path, program: str):
+    commands = {
+        "jupyterlab": [*lab_server.server_command(cluttered, "/", port=None, browser=False), "-h"],
+        "etcdctl": ["etcdctl", "version"],
+        "python -m learnetcd": [sys.executable, "-m", "learnetcd", "etcdctl", "version"],
+    }
+    subprocess.run(commands[program], cwd=cluttered, env=lab_server.environment(), check=True)
+
+
+def test_an_exercise_may_import_the_learners_other_files(cluttered: Path):
+    chapter = chapters()[0]
+    exercise = next(each for each in chapter.exercises if isinstance(each, Code))
+    (cluttered / "helper.py").write_text("raise ValueError('from the helper')")
+    (path := cluttered / "exercise.py").write_text("import random, helper")
+    assert "from the helper" in str(grader_process.grade_code(chapter, exercise, path))
+
+
+def test_a_relative_python_path_keeps_its_meaning():
+    os.environ["PYTHONPATH"] = ":/opt/mine"
+    assert lab_server.environment()["PYTHONPATH"] == f"{Path.cwd()}:/opt/mine"
+
+
+def test_terminals_find_our_commands():
+    os.environ["PATH"] = ""
+    path = lab_server.environment()["PATH"]
+    for name in ("learnetcd", "etcdctl", "etcdutl", "python"):
+        assert shutil.which(name, path=path)
+
+
+def test_an_ordinary_browser_gets_jupyters_own_file():
+    assert lab_server.browser_options() == []
+
+
+def test_a_snap_browser_gets_a_private_file_that_is_not_hidden(home: Path):
+    (lab_server.SNAP_PROGRAMS / "firefox").touch()
+    file = home / lab_server.REDIRECT_FILE
+    file.write_text("left by a server that was killed")
+    assert lab_server.browser_options() == [f"--ServerApp.browser_open_file={file}"]
+    assert (file.read_text(), file.stat().st_mode & 0o777) == ("", 0o600)
+
+
+def test_under_wsl_the_browser_gets_an_http_address(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(lab_server.platform, "release", lambda: "5.15.1-microsoft-standard-WSL2")
+    assert lab_server.browser_options() == ["--ServerApp.use_redirect_file=False"]
+
+
+def test_jupyter_keeps_its_files_in_the_learners_folder_only_if_it_must(tmp_path: Path, capsys):
+    state = tmp_path / lab_server.STATE_FOLDER
+    lab_server.provide_state_folder(tmp_path)
+    assert not state.exists()
+    os.environ["HOME"] = os.devnull  # not even root can create a folder there
+    lab_server.provide_state_folder(tmp_path)
+    assert str(state) in capsys.readouterr().out
+    assert Path(lab_server.environment()["JUPYTER_RUNTIME_DIR"]).parent == state
+
+
+@pytest.mark.parametrize("name", ["My Course", "Ann's $HOME"])
+def test_lesson_start_prints_a_cd_that_runs(name: str, tmp_path: Path, capsys):
+    assert main(["lesson", "start", str(tmp_path / name)]) == 0
+    (line,) = (line for line in capsys.readouterr().out.splitlines() if " cd " in line)
+    assert shlex.split(line) == ["cd", str(tmp_path / name)]
