@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable
-from types import FrameType
-from typing import Any
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from _typeshed import TraceFunction
 
 
-def set_trace(function: Callable[[FrameType, str, Any], Any] | None) -> None:
+def set_trace(function: TraceFunction | None) -> None:
     """Do what `sys.settrace` does.
 
     Python 3.11 guards against nested calls with one flag for all threads. If an audit hook or a
