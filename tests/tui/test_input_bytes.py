@@ -100,7 +100,7 @@ def test_textual_reads_the_input_itself_if_a_private_method_is_renamed(monkeypat
     calls = []
     monkeypatch.setattr("learnetcd_tui.tolerant_driver.XTermParser", object)
     monkeypatch.setattr("learnetcd_tui.tolerant_driver.select", lambda *_: ([], [], []))
-    monkeypatch.setattr(LinuxDriver, "run_input_thread", calls.append)
+    monkeypatch.setattr(LinuxDriver, "run_input_thread", lambda self: calls.append(self))
     driver = object.__new__(TerminalApp().driver_class)
     driver.exit_event = threading.Event()
     driver.fileno = 0
