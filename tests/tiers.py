@@ -123,7 +123,7 @@ SAMPLED = {
     "simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
     "stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
     "stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
-    "tui/test_first_run.py::test_the_tour_survives_the_readmes_keys_in_any_order": 4,
+    "tui/test_first_run.py::test_the_tour_survives_common_keys_in_any_order": 4,
     "verification/test_swarm.py::test_correct_code_raises_no_alarm": 2,
     "widgets/test_features_together.py::test_a_user_mixes_features": 3,
 }
