@@ -90,7 +90,7 @@ class Request(Generic[Result]):
     @property
     def changes(self) -> list[Change]:
         """The changes that a watch has received so far."""
-        return _changes_of(self._record())
+        return changes_of(self._record())
 
     def wait(self, *, limit_ms: int = LIMIT_MS) -> Self:
         """Run the cluster until the request is done, and return it, even if it has failed."""
@@ -213,7 +213,8 @@ def _compaction_notice(record: ClientRecord) -> WatchResponse | None:
     return None
 
 
-def _changes_of(record: ClientRecord) -> list[Change]:
+def changes_of(record: ClientRecord) -> list[Change]:
+    """Return the changes that a watch has received."""
     changes = []
     for notice in record.notices:
         if isinstance(notice, WatchResponse):
@@ -247,6 +248,6 @@ def _result_of(record: ClientRecord) -> object:
         case lease.LeaseRevokeResponse() | kv.CompactionResponse():
             return None
         case WatchResponse():
-            return _changes_of(record)
+            return changes_of(record)
         case response:
             return response

@@ -10,6 +10,7 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.exercises import TRANSFER
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
+from learnetcd_lessons.checks.connection import StopProgram
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario, Hints
 from learnetcd_lessons.checks.run import Run
 
@@ -249,7 +250,7 @@ def test_a_program_that_never_ends_is_stopped():
     client = Client(NO_FAULTS)
     for _ in range(50):
         client.get("x")
-    with pytest.raises(UserError, match="still running after 50 requests"):
+    with pytest.raises(StopProgram, match="still running after 50 requests"):
         client.get("x")
 
 

@@ -23,6 +23,10 @@ ADDED_LAB_TESTS = {
 
 ADDED_TESTS = {
     **ADDED_LAB_TESTS,
+    "Random faults": "0.6.0",
+    "Many writes in a row are lost": "0.6.0",
+    "Only the lagging member is up for a long time": "0.6.0",
+    "Ben receives many payments": "0.6.0",
     "Each member must advertise its own client URL": "0.6.0",
     "A member must listen at its advertised peer URL": "0.6.0",
     "Keep a quorum after every command": "0.6.0",

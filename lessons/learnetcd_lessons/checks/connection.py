@@ -1,7 +1,7 @@
 """A client program's connection to a simulated cluster, and the faults that it encounters.
 
 Each request runs the cluster until the response arrives. The scenario (`ClientScenario`) specifies
-which faults, and which requests from other clients, follow each request. A program therefore
+which faults, and which requests from other clients, come with each request. A program therefore
 encounters them at the same point in every check, and the run can be opened in the TUI.
 
 Left out: concurrent requests from the program.
@@ -11,15 +11,24 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from learnetcd.core.member.request import MemberResponse, Outcome, V3MemberResponse
+from learnetcd.cluster import leaders
+from learnetcd.cluster.request import status_of
+from learnetcd.cluster.runner import Runner
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import Request
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.errors import UserError
-from learnetcd.simulator import calls, world_queries
+from learnetcd.session.opening import new_cluster
+from learnetcd.session.session import Session
+from learnetcd.simulator import calls
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.decisions import StartClient
 from learnetcd.simulator.language.scene_file import parse
-from learnetcd.simulator.language.scene_runner import SceneRunner
-from learnetcd.simulator.step_sizes import StepSize
+from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
+from learnetcd_lessons.checks.client_programs.faults import Fault, Timeout, late_commit
+from learnetcd_lessons.checks.client_programs.requests import ME, is_write
+from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 
@@ -27,14 +36,20 @@ MAX_REQUESTS = 50
 """A program that sends more requests than this is assumed to be looping."""
 POLLING_REQUESTS = 150
 """How many more it may send if it sleeps in between, as it does while it waits for a lock."""
+REQUESTS_PER_FAULT = 5
+"""How many more it may send to recover from each `Fault` or `Timeout`."""
+MAX_SLEEP_S = 300
+"""A program that sleeps for longer in all is assumed to be waiting forever."""
+PATIENCE_S = 60
+"""Once a program has slept this long, the scenario goes on without waiting for its requests."""
 
 
 class NoAnswer(Exception):
-    """The connection broke or timed out, so the request may or may not have been executed."""
+    """What `Client` raises after a timeout. The request may or may not have been executed."""
 
 
 class Refused(Exception):
-    """The request was rejected and had no effect.
+    """What `Client` raises for a request that was rejected and had no effect.
 
     In v2, `code` is etcd's `errorCode`, such as 105 (key exists). In v3, it is the gRPC status
     code, such as 11 (out of range) for a compacted revision. The external storage uses 0.
@@ -45,167 +60,177 @@ class Refused(Exception):
         self.code = code
 
 
-def late_commit_scenarios(start: str, setup: str = "") -> tuple[ClientScenario, ...]:
-    """Return the scenarios in which the first write times out, and commits between later ones."""
-    return tuple(
-        ClientScenario(
-            f"Your first write times out, but commits after your {ordinal} request",
-            start,
-            setup=setup,
-            late_after=count,
-        )
-        for count, ordinal in enumerate(("next", "second next", "third next"), 1)
-    )
+class StopProgram(BaseException):
+    """Ends the program, even inside `except Exception`. Its text is the mistake, if any."""
 
 
-def first_request_lost_scenario(start: str, setup: str = "", then: str = "") -> ClientScenario:
-    """Return the scenario in which the first request, even a read, times out, and S1 crashes."""
-    faults = f"cut 1|23; crash S1; run until leader; settle; {then}"
-    return ClientScenario("Your first request times out", start, (("request 1", faults),), setup)
+class Connection(DirectConnection):
+    """Sends requests to one member, and fails over to the next live one."""
+
+    def __init__(self, scenario: ClientScenario) -> None:
+        """Start the cluster."""
+        # Only the setup is used, but the parser requires a claim.
+        setup = parse("client", f"claim: x.\n{setup_line(scenario)}").setup
+        super().__init__(Runner(Session(new_cluster(setup)), calls_hooks=False), ME)
+        self._scheduled_commands = dict(scenario.scheduled_commands)
+        self._faults = list(scenario.faults)
+        if scenario.late_after:
+            self._faults.append(("write 1", late_commit(scenario.late_after)))
+        self._balanced = scenario.balanced
+        self._held_writes: list[tuple[str, int]] = []
+        """The link of each delayed write, and the number of the request after which it goes on."""
+        self._requests = self._writes = self._saves = self._slept_ms = 0
+        self._position = 0
+        """The progress of the scenario: the requests so far, and those that `skip_ahead` adds."""
+        self._watched_member = ""
+        self.member = "S1"
+        """The member that receives the next request."""
+        self.fault_log: list[str] = []
+        """A sentence for each `Fault` and `Timeout` so far."""
+        self.execute(scenario.start)
+        self.runner.execute(StartClient(ME))  # so that the run records who wrote each revision
+
+    @property
+    def member_id(self) -> int:
+        """The ID of the member that receives the next request."""
+        return int(self.member.removeprefix("S"))
+
+    def call(self, request: Request) -> ClientRecord:
+        """Send a request, with the faults that are scheduled for it, and wait for its outcome."""
+        names = [self._begin_request()]
+        if is_write(request):
+            self._writes += 1
+            names.insert(0, f"write {self._writes}")
+        self._choose_member(request)
+        if timeout := self._take_timeout(names):
+            request_id = timeout.send(self, request)
+        else:
+            request_id = self.submit(self.member_id, request)
+        return self._finish_request(request_id, names)
+
+    def write_to_storage(self, text: str, token: int) -> None:
+        """Write to the storage outside etcd, which counts as a request."""
+        self._begin_request()
+        super().write_to_storage(text, token)
+
+    def _send_to_storage(self, member: int, request: Request) -> None:
+        self._saves += 1
+        names = [f"save {self._saves}", f"request {self._position}"]
+        self._finish_request(self.submit(member, request), names)
+
+    def sleep(self, seconds: float) -> None:
+        """Let time pass."""
+        self._slept_ms += max(round(seconds * 1000), 0)
+        if self._slept_ms > MAX_SLEEP_S * 1000:
+            raise StopProgram(f"your program is still waiting after {MAX_SLEEP_S} s.")
+        if self._slept_ms > PATIENCE_S * 1000:
+            while self.skip_ahead():
+                pass
+        elif self.runner.world.clients.watching:
+            self.skip_ahead()
+        super().sleep(seconds)
+
+    def skip_ahead(self) -> bool:
+        """Let the scenario go on as if there had been a request. Return False if it has ended."""
+        times = [*self._scheduled_commands, *(when for when, _ in self._faults)]
+        positions = [int(when.split()[1]) for when in times if when.startswith("request ")]
+        if max(positions, default=0) <= self._position:
+            return False
+        self._advance("While your program waits")
+        self.execute(self._scheduled_commands.pop(f"request {self._position}", ""))
+        return True
+
+    def other_client(self, name: str) -> Etcd:
+        """Return a client of the same cluster, to which no faults happen."""
+        return Etcd(DirectConnection(self.runner, name))
+
+    def switch_member(self) -> None:
+        """Switch to the next live member."""
+        names = [member_name(number) for number in sorted(self.runner.world.alive_ids)]
+        self.member = calls.fail_over(self.member, names)
+
+    def hold_write(self, link: str, responses: int) -> None:
+        """Hold the write that is on a link until the program has had some more responses."""
+        self.execute(f"hold {link} proposal")
+        self._held_writes.append((link, self._requests + responses))
+
+    def run(self, last: Fault | None = None) -> Run:
+        """Inject a last fault if it is still due, heal, settle, and return the whole run."""
+        program_end_step = self.runner.world.step
+        if last and any(fault is last for _, fault in self._faults):
+            self._inject(last, "After your program ends")
+        self._release_writes(everything=True)
+        self.execute("heal")
+        self.wait_until(lambda: False, 3000)
+        world = self.runner.world
+        run = Run(world.setup, self.runner.cursor.timeline.decisions_between(0, world.step))
+        run.program_end_step = program_end_step
+        return run
+
+    def _begin_request(self) -> str:
+        """Count a request, inject the faults that precede it, and return its name."""
+        self._requests += 1
+        polls = self._slept_ms // 100  # each 100 ms of sleep earns one more request
+        retries = REQUESTS_PER_FAULT * len(self.fault_log)
+        limit = MAX_REQUESTS + min(polls, POLLING_REQUESTS) + retries
+        if self._requests > limit:
+            raise StopProgram(f"your program is still running after {limit} requests.")
+        self._advance(f"Before your request {self._requests}")
+        return f"request {self._position}"
+
+    def _advance(self, moment: str) -> None:
+        self._position += 1
+        for when, fault in list(self._faults):
+            if when == f"request {self._position}" and isinstance(fault, Fault):
+                self._faults.remove((when, fault))
+                self._inject(fault, moment)
+
+    def _inject(self, fault: Fault, moment: str) -> None:
+        self.fault_log.append(f"{moment}, {fault.description}.")
+        fault.action(self)
+
+    def _take_timeout(self, names: list[str]) -> Timeout | None:
+        for when, fault in self._faults:
+            if when in names and isinstance(fault, Timeout):
+                self._faults.remove((when, fault))
+                self.fault_log.append(f"Your request {self._requests} {fault.description}.")
+                return fault
+        return None
+
+    def _choose_member(self, request: Request) -> None:
+        """Avoid a member that is down, and open each v3 watch at another member than the last."""
+        if not isinstance(request, V3Request):
+            return
+        world = self.runner.world
+        if self._balanced and is_write(request):
+            self.member = member_name(leaders.current_leader(world) or self.member_id)
+        if not world.alive(self.member_id):
+            self.switch_member()
+        if isinstance(request.message, WatchCreateRequest):
+            if self.member == self._watched_member:
+                self.switch_member()
+            self._watched_member = self.member
+
+    def _finish_request(self, request_id: int, names: list[str]) -> ClientRecord:
+        """Run the commands that are scheduled after a request, and wait for its outcome."""
+        for name in names:
+            self.execute(self._scheduled_commands.pop(name, ""))
+        record = self.wait_for_response(request_id)
+        self._release_writes()
+        if self._balanced or status_of(record) == "unknown":
+            self.switch_member()
+        return record
+
+    def _release_writes(self, *, everything: bool = False) -> None:
+        """Let the delayed writes that are due reach the leader."""
+        for link, due in list(self._held_writes):
+            if everything or due <= self._requests:
+                self._held_writes.remove((link, due))
+                with suppress(UserError):  # it was lost when its sender or receiver crashed
+                    self.execute(f"release {link} proposal; settle")
 
 
 def setup_line(scenario: ClientScenario) -> str:
     """Return the cluster's setup as a scene header line."""
     settings = filter(None, (scenario.setup, "corrections on"))
     return f"setup: {'; '.join(settings)}\n"
-
-
-class Connection:
-    """Sends requests to one member, and fails over to the next live one."""
-
-    def __init__(self, scenario: ClientScenario) -> None:
-        """Start the cluster."""
-        # Only the setup is used, but the parser requires a claim.
-        self._runner = SceneRunner(parse("client", f"claim: x.\n{setup_line(scenario)}").setup)
-        self._scheduled_commands = dict(scenario.scheduled_commands)
-        self._balanced = scenario.balanced
-        self._responses_until_release = scenario.late_after
-        self._held_link = ""
-        """The link on which the first write is being held, if any."""
-        self._requests = self._writes = self._slept_ms = 0
-        self.member = "S1"
-        """The member that receives the next request."""
-        self._execute(scenario.start)
-
-    def sleep(self, seconds: float) -> None:
-        """Let time pass."""
-        if (milliseconds := round(seconds * 1000)) > 0:
-            self._slept_ms += milliseconds
-            self._execute(f"run {milliseconds} ms")
-
-    def run(self) -> Run:
-        """Heal the network, let everything settle, and return the whole run."""
-        run = Run(self._runner.world.setup, self._runner.decisions)
-        run.program_end_step = run.world.step
-        self._release_delayed_write()
-        self._execute("heal; run 3 s")
-        run.extend(self._runner.decisions[len(run.decisions) :])
-        return run
-
-    def _write(self, verb: str, arguments: str) -> MemberResponse:
-        """Send a write and wait for the response."""
-        self._writes += 1
-        if self._writes == 1 and self._responses_until_release:
-            self._send_and_time_out(verb, arguments)
-        command = f"{verb} {self.member} {arguments}"
-        return self._wait_for_response(self._send(command, f"write {self._writes}"))
-
-    def _send_and_time_out(self, verb: str, arguments: str) -> None:
-        """Send a write to a follower, hold it on its way to the leader, and give up waiting."""
-        leader = member_name(self._wait_for_leader())
-        if self.member == leader:
-            self._switch_member()
-        request_id = self._send(f"{verb} {self.member} {arguments}", "write 1")
-        self._held_link = f"{self.member}>{leader}"
-        self._execute(f"hold {self._held_link} proposal; run 1 s; cancel c{request_id}")
-        self._switch_member()
-        raise NoAnswer(f"{self._runner.world.clients[request_id].request}: timed out")
-
-    def _release_delayed_write(self) -> None:
-        """Let the delayed write reach the leader and commit."""
-        if self._held_link:
-            link = self._held_link
-            self._held_link = ""
-            self._execute(f"release {link} proposal; settle")
-
-    def _send(self, command: str, name: str = "") -> int:
-        """Send a request, run the commands scheduled after it, and return its ID.
-
-        A scenario refers to the request by its number, `request 3`, or by `name`, as in `write 1`.
-        """
-        self._requests += 1
-        polls = self._slept_ms // 100  # each 100 ms of sleep earns one more request
-        limit = MAX_REQUESTS + min(polls, POLLING_REQUESTS)
-        if self._requests > limit:
-            raise UserError(f"your program is still running after {limit} requests.")
-        self._execute(command)
-        request_id = self._runner.world.clients.last_id
-        for when in (name, f"request {self._requests}"):
-            self._execute(self._scheduled_commands.pop(when, ""))
-        return request_id
-
-    def _wait_for_response(self, request_id: int) -> MemberResponse:
-        """Wait for a response; raise `NoAnswer` or `Refused` unless the request succeeded."""
-        self._execute(f"run until answered c{request_id}")
-        record = self._runner.world.clients[request_id]
-        try:
-            response = calls.response_to(self._runner.world, request_id)
-        except calls.NoResponseError:
-            response = MemberResponse(Outcome.UNKNOWN)
-        if self._held_link:
-            self._responses_until_release -= 1
-            if not self._responses_until_release:
-                self._release_delayed_write()
-        if self._balanced or response.outcome is Outcome.UNKNOWN:
-            self._switch_member()
-        if response.outcome is Outcome.UNKNOWN:
-            raise NoAnswer(f"{record.request}: no response")
-        if response.error is not None:
-            raise Refused(response.error.code, str(response.error))
-        if isinstance(response, V3MemberResponse) and response.refused is not None:
-            raise Refused(int(response.refused.status.code), str(response.refused))
-        return response
-
-    def _wait_for_notification(self, request_id: int, key: str, timeout_s: int) -> ClientRecord:
-        """Wait for a watch's first notification; raise `NoAnswer` if it ends or times out."""
-        until = f"told c{request_id} or c{request_id} ended"
-        if timeout_s:
-            until += f" or time {self._runner.world.now + timeout_s * 1000} ms"
-        with suppress(UserError):  # if the condition never holds, the checks below report it
-            self._execute(f"run until {until}")
-        watch = self._runner.world.clients[request_id]
-        if watch.watches:
-            if not (watch.notices or timeout_s):
-                raise UserError(f"your program waits for a change of {key} that never comes.")
-            self._execute(f"cancel c{request_id}")
-        if watch.notices:
-            return watch
-        self._switch_member()
-        raise NoAnswer(f"watch {key}: no response")
-
-    def _wait_for_leader(self) -> int:
-        self._execute("run until leader")
-        return world_queries.leader_of_latest_term(self._runner.world)
-
-    def _switch_member(self) -> None:
-        """Switch to the next live member."""
-        names = [member_name(number) for number in sorted(self._runner.world.alive_ids)]
-        self.member = calls.fail_over(self.member, names)
-
-    def _execute(self, commands: str) -> None:
-        """Run semicolon-separated scene commands, filling in `{index}` and `{revision}`."""
-        for text in filter(None, commands.split("; ")):
-            command = text
-            if "{index}" in text or "{revision}" in text:
-                index, revision = self._latest_index_and_revision()
-                command = text.replace("{index}", str(index)).replace("{revision}", str(revision))
-            self._runner.execute(scene_commands.parse(command), StepSize.MESSAGE)
-
-    def _latest_index_and_revision(self) -> tuple[int, int]:
-        """Return the highest etcd index and the highest revision."""
-        world = self._runner.world
-        indexes = (record.answer.etcd_index for record in world.clients.values() if record.answer)
-        revisions = (
-            member.v3.store.keys.current_revision for member in world_queries.running_members(world)
-        )
-        return max(indexes, default=0), max(revisions, default=0)

@@ -37,6 +37,7 @@ from learnetcd import platforms
 
 if TYPE_CHECKING:
     from learnetcd.student_code import StudentCode
+    from learnetcd_lessons.checks.client_programs.faults import RandomFaults, Schedule
     from learnetcd_lessons.checks.own_member import MemberFailure
     from learnetcd_lessons.checks.run import Run
     from learnetcd_lessons.checks.servers import Servers
@@ -114,11 +115,13 @@ class ClientScenario:
     """Whether each request goes to a different member from the previous one."""
     late_after: int = 0
     """If not 0, the first write times out, but commits after this many further responses."""
+    faults: Schedule = ()
+    """What happens just before a request, or to it (`client_programs.faults`)."""
 
 
 @dataclass(frozen=True, slots=True)
 class ClientProgram(Code):
-    """Write a program that is a client of a cluster, while faults happen (`clients`)."""
+    """Write a program that is a client of a cluster, while faults happen (`client_programs`)."""
 
     scenarios: tuple[ClientScenario, ...] = ()
     check_run: Callable[[Run, object], str] | None = None
@@ -129,6 +132,12 @@ class ClientProgram(Code):
     """Replaces `check_run` for a program with another client, such as the apiserver. It runs the
     program in one scenario, and returns the mistake and its run, or ("", None).
     """
+    random_faults: RandomFaults | None = field(default=None, kw_only=True)
+    """The faults that the task allows, for the seeded runs. In an exercise that has them, a program
+    whose first parameter is named `etcd` gets an `Etcd` (`etcd_client`).
+    """
+    explain: Callable[[Run], str] | None = field(default=None, kw_only=True)
+    """Takes a failed run, even one in which the program was stopped; names the cause, or ""."""
 
 
 @dataclass(frozen=True, slots=True)

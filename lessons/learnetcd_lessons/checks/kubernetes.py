@@ -27,6 +27,7 @@ from learnetcd.simulator.kubernetes.objects import ApiObject
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
+from learnetcd_lessons.checks.connection import StopProgram
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 
@@ -35,10 +36,6 @@ __all__ = ["ApiObject", "ApiServer", "Conflict", "Gone", "NotFound", "Timeout", 
 SETUP = Setup(profile="etcd-3.5").with_corrections()
 MAX_REQUESTS = 80
 """A program that sends more requests than this is assumed to be looping."""
-
-
-class StopProgram(BaseException):
-    """Ends the program, even inside `except Exception`. Its text is the mistake, if any."""
 
 
 class FaultyConnection(Connection):

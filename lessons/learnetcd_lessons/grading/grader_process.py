@@ -33,7 +33,7 @@ from learnetcd.student_code.subprocess_run import (
     run_isolated,
     set_resource_limits,
 )
-from learnetcd_lessons.checks import clients
+from learnetcd_lessons.checks.client_programs.check import describe_success, first_mistake
 from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, LabStage, OwnMember
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure, describe_share
@@ -47,8 +47,8 @@ TIMEOUT_S = 20
 """The wall-clock limit, for code that blocks. It is generous to allow for a busy machine."""
 MEMBER_TIME_FACTOR = 12
 """The multiplier for both limits when checking a whole member, which runs thousands of steps."""
-CLIENT_TIME_FACTOR = 3
-"""The multiplier for a client program, which may wait through many simulated seconds."""
+CLIENT_TIME_FACTOR = 6
+"""The multiplier for a client program, which waits through many seconds in dozens of runs."""
 MEMORY_LIMIT_BYTES = 1 << 30
 """The memory limit in bytes. Python with all of learnetcd needs a tenth of it."""
 MAX_OUTPUT_CHARS = 2_000
@@ -148,9 +148,9 @@ def result_from_mistake(mistake: str) -> ExerciseResult:
 
 def grade_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
     """Report the first scenario in which a client fails, and a command that opens its run."""
-    mistake, run = clients.first_mistake(exercise, getattr(load_module(path), exercise.name))
+    mistake, run = first_mistake(exercise, getattr(load_module(path), exercise.name))
     if run is None:
-        return ExerciseResult(True, "Your program is correct in every fault scenario.")
+        return ExerciseResult(True, describe_success(exercise))
     file = recording_path(exercise, path)
     run.save(file, exercise.title)
     watch = f"{open_in_tui_command(file)} --step {run.program_end_step}"

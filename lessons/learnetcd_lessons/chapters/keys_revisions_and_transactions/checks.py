@@ -5,7 +5,7 @@ Each check returns feedback for the learner, or "" if what its docstring says is
 
 from __future__ import annotations
 
-from itertools import pairwise, takewhile
+from itertools import takewhile
 
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import decode_command
@@ -17,10 +17,6 @@ from learnetcd_lessons.checks.clients import ME
 from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run
 
-ACCOUNTS = (b"ann", b"ben")
-AMOUNT = 7
-OTHER_CHANGES = ((100, 0), (0, 100), (-5, 0))
-"""What the other clients in the scenarios do to the two balances."""
 FIRST_WON = "The first attempt that reached a member got the lock. Go back to the start."
 
 
@@ -87,48 +83,6 @@ def check_first_attempt_rejected(run: Run) -> str:
         if first.request_id in before_winner:
             return FIRST_WON
     return "" if winner else "No later attempt has been acknowledged as the winner yet."
-
-
-def check_transfer(run: Run, result: object) -> str:
-    """The program moves the amount in one revision, once, and only if Ann can afford it."""
-    balances = _balance_history(run)
-    if balances is None:
-        return "your program deleted an account, or stored something other than an integer."
-    transfers = 0
-    for (ann_had, ben_had), (ann_has, ben_has) in pairwise(balances):
-        change = ann_has - ann_had, ben_has - ben_had
-        if ann_has < 0:
-            return f"your program overdrew Ann's account, which went from {ann_had} to {ann_has}."
-        if change == (-AMOUNT, AMOUNT):
-            transfers += 1
-        elif change != (0, 0) and change not in OTHER_CHANGES:
-            return (
-                f"one revision took ann from {ann_had} to {ann_has} and ben from {ben_had} to "
-                f"{ben_has}; expected it to move exactly {AMOUNT} from ann to ben."
-            )
-    if transfers > 1:
-        return f"your program made the transfer {transfers} times."
-    ann_at_end, _ = balances[-1]
-    if not transfers and ann_at_end >= AMOUNT:
-        return f"Ann has {ann_at_end}, but your program did not make the transfer."
-    if result is not bool(transfers):
-        did = "made" if transfers else "did not make"
-        return f"your program {did} the transfer, but returned {result!r}."
-    return ""
-
-
-def _balance_history(run: Run) -> list[tuple[int, int]] | None:
-    """Return Ann's and Ben's balances at each revision, or None if one is ever invalid."""
-    keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
-    balances = []
-    for revision in range(2, keys.current_revision + 1):  # revision 1 is the empty store
-        ann, ben = (keys.get(name, revision) for name in ACCOUNTS)
-        if ann is None or ben is None:
-            return None
-        if not all(account.value.removeprefix(b"-").isdigit() for account in (ann, ben)):
-            return None
-        balances.append((int(ann.value), int(ben.value)))
-    return balances
 
 
 def check_no_lost_update(run: Run, result: object) -> str:

@@ -5,12 +5,21 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.checks import (
-    AMOUNT,
     check_first_attempt_rejected,
     check_no_lost_update,
+)
+from learnetcd_lessons.chapters.keys_revisions_and_transactions.transfer_checks import (
+    AMOUNT,
+    BUSY_ACCOUNT,
+    FUNDED,
+    TRANSFER_FAULTS,
     check_transfer,
 )
-from learnetcd_lessons.checks.clients import ME, first_request_lost_scenario
+from learnetcd_lessons.checks.client_programs.requests import ME
+from learnetcd_lessons.checks.client_programs.scenarios import (
+    CLIENT_RULES,
+    first_request_lost_scenario,
+)
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     ClientScenario,
@@ -265,9 +274,6 @@ means that the client did not set that condition.
 # --- client programs ------------------------------------------------------------------------------
 
 
-FUNDED = "elect S1; v3 txn S1 then put ann=10, put ben=0; settle"
-
-
 def interference_scenarios(name: str, change: str) -> tuple[ClientScenario, ...]:
     """The scenarios in which another client writes after the program's first or second request."""
     return tuple(
@@ -285,15 +291,20 @@ TRANSFER = ClientProgram(
     number=6,
     title="An atomic transfer",
     task=f"""
-The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(client, me)`, which
-moves {AMOUNT} from `ann` to `ben` and returns True. If Ann has less than {AMOUNT}, change nothing
-and return False. Other clients update both accounts while you work, but no request times out.
+The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(etcd, me)`, which
+moves {AMOUNT} from `ann` to `ben` in one revision and returns True. If Ann has less than {AMOUNT},
+change nothing and return False. Other clients update both accounts while you work, any number of
+times, and take no locks. No request times out.
 
-    found = client.v3_get("ann")
-    found.value, found.mod_revision
-    client.v3_txn("mod(a)=3 and mod(b)=5", "put a=1, put b=2")
+    response = etcd.txn(then=[get("a"), get("b")])      read keys, with their revisions
+    pair = response.results[0].pair
+    pair.value, pair.mod_revision
+    etcd.txn(when=[Key("a").mod_revision == 3], then=[put("a", "1")]).succeeded
 
-`v3_txn` runs the operations if all comparisons hold, and returns whether they did.
+`txn` runs the operations in `then` if all the conditions in `when` hold. A condition can also
+compare a key's `value`, and `etcd.get("a")` returns just the value.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
         question="Which keys did you compute the new balances from? What if one of them changes?",
@@ -314,8 +325,10 @@ and return False. Other clients update both accounts while you work, but no requ
         *interference_scenarios("Ann receives 100", "if value(ann)=10 then put ann=110"),
         *interference_scenarios("Ben receives 100", "if value(ben)=0 then put ben=100"),
         *interference_scenarios("Ann spends 5", "if value(ann)=10 then put ann=5"),
+        BUSY_ACCOUNT,
     ),
     check_run=check_transfer,
+    random_faults=TRANSFER_FAULTS,
 )
 
 

@@ -8,7 +8,6 @@ etcd, and holds `TOKEN:NAME`. A request's `asked_at` is a time, and `asked_in` a
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import pairwise
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.namespace import is_client_key, to_client_event
@@ -17,18 +16,17 @@ from learnetcd.core.store.event import Event
 from learnetcd.core.tracing.storage import KeysExpired
 from learnetcd.core.tracing.v3 import LeaseEnded
 from learnetcd.core.wire.rpcpb.kv import PutRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME, SAVED
 from learnetcd_lessons.checks.goals import value_at, writes
 from learnetcd_lessons.checks.run import Run
 
 TTL_S = 10
-OTHER_LEASE = 99
-"""The lease of the other client in a v3 scenario."""
 STOLEN = "your program overwrote the lock while another client held it."
 RELEASED = "your program released a lock that belonged to another client."
 STILL_HELD = "your program did not release the lock."
+NOT_SAVED = "your program did not save its prices."
 JOB_MS = 3000
 
 
@@ -132,7 +130,7 @@ def lock_acquisition_steps(run: Run, name: str) -> list[int]:
 
 
 def check_writes_are_fenced(run: Run) -> str:
-    """The program saved under the lock, and never over the prices of a later holder."""
+    """The program saved only under the lock, and never over the prices of a later holder."""
     writer_acquired_in = 0  # the step in which the previous writer acquired the lock
     writer = ""
     for save in writes(run, SAVED):
@@ -147,29 +145,6 @@ def check_writes_are_fenced(run: Run) -> str:
             return f"{writer} had saved newer prices, and your program overwrote them, {how}."
         writer_acquired_in = acquired[-1]
         writer = name
-    return "" if writer in (ME, "elm") else "your program did not save its prices."
-
-
-def check_v3_lock_fenced(run: Run, result: object) -> str:
-    """The lock has a lease, is taken and released properly, and fences the program's save."""
-    for record in run.world.clients.values():
-        match record.request:
-            # The program lets etcd choose its lease's ID. The other client names one.
-            case V3Request(LeaseGrantRequest(ID=0, TTL=ttl)) if ttl != TTL_S:
-                return f"your lease has a TTL of {ttl} s; expected {TTL_S} s."
-    keys = run.world.member(1).v3.store.keys
-    history = [record.kv for record in keys.history(b"lock")]
-    history.reverse()  # oldest first
-    if any(kv.value == ME.encode() and not kv.lease for kv in history):
-        return "your lock has no lease, so it would stay forever if your program crashed."
-    expiries = {expiry.event.revision for expiry in run.events(LeaseEnded)}
-    for before, after in pairwise(history):
-        if before.lease == OTHER_LEASE and after.mod_revision not in expiries:
-            return STOLEN if after.version else RELEASED  # a deletion has version 0
-    if mistake := check_writes_are_fenced(run):
-        return mistake
-    if history and history[-1].value == ME.encode():
-        return STILL_HELD
     return ""
 
 
@@ -187,6 +162,9 @@ def check_v2_lock_fenced(run: Run, result: object) -> str:
             holder = "" if event.is_removal else event.node.value or ""
     if mistake := check_writes_are_fenced(run):
         return mistake
+    saves = writes(run, SAVED)
+    if not saves or saves[-1].value.partition(":")[2] not in (ME, "elm"):
+        return NOT_SAVED
     return STILL_HELD if holder == ME else ""
 
 

@@ -8,8 +8,12 @@ from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.checks import (
     check_each_job_done_once,
     check_late_write,
     check_v2_lock_fenced,
-    check_v3_lock_fenced,
 )
+from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.token_checks import (
+    check_v3_lock_fenced,
+    explain_token,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import CLIENT_RULES
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Hints,
@@ -254,21 +258,26 @@ FENCED_UPDATE = ClientProgram(
     name="fenced_update",
     number=6,
     title="A lock with a fencing token",
-    task="""
-Write `fenced_update(client, me)`, which acquires the lock, saves the prices, and releases the lock.
-The lock is the key `lock`, with `me` as its value, attached to a lease with a TTL of 10 s.
+    task=f"""
+Write `fenced_update(etcd, me)`, which acquires the lock, saves the prices, and then releases the
+lock. The lock is the key `lock`, with `me` as its value, attached to a lease with a TTL of 10 s.
+If it is taken, try again every second or so. Never change or release another client's lock.
 
-    lease = client.v3_grant(10)
-    client.v3_txn("version(a)=0", f"put a=1 lease:{lease}")     True if the comparison held
-    client.revision                                 the revision in the last response
-    client.v3_revoke(lease)
-    client.sleep(3)                                 wait between attempts
-    client.save(me, token)                          write to the storage outside etcd
+    lease = etcd.grant_lease(10)
+    response = etcd.txn(when=[Key("a").version == 0], then=[put("a", "1", lease=lease)])
+    response.succeeded, response.revision
+    etcd.keep_alive(lease)          returns the TTL, or 0 if the lease has expired
+    etcd.revoke_lease(lease)
+    etcd.save(me, token)            save the prices, in a storage outside etcd
 
-`save` raises `Refused` if the storage has seen a higher token. In that case, a later holder has
-saved newer prices, so leave them alone. Using or revoking an expired lease also raises `Refused`.
+Other clients use the same lock and storage, with the fencing tokens that this chapter describes.
+`save` raises `RequestRejectedError` if the storage has seen a higher token. A later holder has then
+saved newer prices, so you are done. Using or revoking an expired lease raises that error too.
 
-If the lock is taken, wait for it. Your program may be paused at any point. No request times out.
+Your program may be paused at any point. If it finds that its lock has expired, it may skip the
+save. No request times out.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
         question="Which number identifies your acquisition of the lock, even after you lose it?",
@@ -280,6 +289,8 @@ If the lock is taken, wait for it. Your program may be paused at any point. No r
     ),
     scenarios=scenarios.V3_LOCK,
     check_run=check_v3_lock_fenced,
+    random_faults=scenarios.LOCK_FAULTS,
+    explain=explain_token,
 )
 
 UPDATE_PRICES = ClientProgram(

@@ -6,9 +6,27 @@ them, `{revision}` and `{index}` stand for the latest revision and etcd index.
 
 from __future__ import annotations
 
-from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.checks import OTHER_LEASE
-from learnetcd_lessons.checks.clients import SAVED
+from contextlib import suppress
+from functools import partial
+
+from learnetcd.client.v3 import Key, put
+from learnetcd.errors import RequestRejectedError
+from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.token_checks import (
+    check_order_of_steps,
+)
+from learnetcd_lessons.checks.client_programs.direct_connection import SAVED
+from learnetcd_lessons.checks.client_programs.faults import (
+    UNRELATED_WRITE,
+    Fault,
+    RandomFaults,
+    pause,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
+from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
+
+OTHER_LEASE = 99
+"""The lease of the other client in a fixed v3 scenario."""
 
 
 def takeover_commands(name: str, ttl: int) -> str:
@@ -47,6 +65,41 @@ V3_LOCK = (
         (("request 1", "settle; run 15 s"),),
         setup="members S1",
     ),
+)
+
+
+def update_as_elm(connection: Connection, *, releases: bool = True) -> None:
+    """Take the lock if it is free, and save. Unless Elm releases it, it expires after 2 s."""
+    etcd = connection.other_client("Elm")
+    lease = etcd.grant_lease(2)
+    response = etcd.txn(when=[Key("lock").version == 0], then=[put("lock", "elm", lease=lease)])
+    if response.succeeded:
+        with suppress(RequestRejectedError):  # the check reports it
+            etcd.save("elm", response.revision)
+    if releases:
+        etcd.revoke_lease(lease)
+
+
+def take_over(connection: Connection) -> None:
+    """Pause the program until its lease has expired, and then let Elm update the prices."""
+    LONG_PAUSE.action(connection)
+    update_as_elm(connection, releases=False)
+
+
+LONG_PAUSE = pause(12)
+ELM_UPDATES = Fault("Elm tries to take the lock, save and release it", update_as_elm)
+ELM_HOLDS = Fault("Elm tries to take the lock and save", partial(update_as_elm, releases=False))
+ELM_SUCCEEDS = Fault(f"{LONG_PAUSE.description}, and Elm takes the lock and saves", take_over)
+EARLIER_REQUESTS = "; ".join(["v3 get S1 lock serializable"] * 20)
+"""The simulator numbers leases like requests. These make a lease's ID high, as it is in etcd."""
+LOCK_FAULTS = RandomFaults(
+    ClientScenario(RANDOM_FAULTS, f"elect S1; {EARLIER_REQUESTS}", setup="api v3; members S1"),
+    (ELM_UPDATES, ELM_HOLDS, ELM_SUCCEEDS, LONG_PAUSE, pause(6), UNRELATED_WRITE),
+    seeds=20,
+    requests=8,
+    at_each_request=(ELM_UPDATES, ELM_HOLDS, ELM_SUCCEEDS),
+    last=ELM_UPDATES,
+    check_run=check_order_of_steps,
 )
 
 LOST_RESPONSE = "deliver S1>S2 append; run 3 ms; cut 1|23; elect S2; put S2 z=1; settle"

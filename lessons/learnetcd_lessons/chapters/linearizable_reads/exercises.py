@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from learnetcd_lessons.checks.clients import ME
+from learnetcd_lessons.chapters.linearizable_reads.own_write_checks import (
+    OWN_WRITE_FAULTS,
+    applied_index,
+    check_reads_own_write,
+    explain_own_write,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import CLIENT_RULES
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
@@ -20,16 +26,9 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import Operation, reads, writes
+from learnetcd_lessons.checks.goals import reads, writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
-
-
-def applied_index(operation: Operation) -> int:
-    """How much of the log the member had applied when it responded."""
-    assert operation.record.answer is not None, "the operation was acknowledged"
-    return operation.record.answer.raft_index
-
 
 # --- make it happen -------------------------------------------------------------------------------
 
@@ -228,21 +227,6 @@ cluster on your function, and stops at the first result that differs from the re
 # --- client programs ------------------------------------------------------------------------------
 
 
-def check_reads_own_write(run: Run, result: object) -> str:
-    """The result was read from a store that had applied the program's write."""
-    own_writes = [
-        write for write in writes(run, "primary") if write.value == ME and write.api == "v3"
-    ]
-    if not own_writes:
-        return "your program did not write its name to the key `primary`."
-    matching = [read for read in reads(run, "primary") if read.value == result and read.api == "v3"]
-    if not matching:
-        return f"your program returned {result!r}, but none of its reads returned that value."
-    if all(applied_index(read) < applied_index(own_writes[0]) for read in matching):
-        return f"your program returned {result!r} from a member that had not applied your write."
-    return ""
-
-
 ETCD = "api v3; profile etcd-3.5"
 S2_LAGS = "elect S1; v3 put S1 primary=rome; settle; cut 13|2; v3 put S1 primary=oslo; settle"
 
@@ -250,17 +234,23 @@ READ_OWN_WRITE = ClientProgram(
     name="read_own_write",
     number=6,
     title="Read your own writes",
-    task="""
-Write `read_own_write(client, me)`. It sets the key `primary` to `me`, reads the key back, and
-returns the value that it read. That value must be yours, or one that another client wrote later.
+    task=f"""
+Write `read_own_write(etcd, me)`. It sets the existing key `primary` to `me`, reads the key back,
+and returns the value that it read. That value must be yours, or one that another client wrote
+later. Don't give up before you have read such a value.
 
-A load balancer sends each request to a different member. Your write always succeeds, but the
-cluster may lose its quorum right afterward, so you must use serializable reads.
+A load balancer sends each request to a different member, and any of them may lag. Your write always
+succeeds, but the cluster may lose its quorum right afterward, so you must use serializable reads.
 
-    client.v3_put("primary", me)
-    found = client.v3_get("primary", serializable=True)
-    found.value           the key's value
-    client.revision       the store's revision, as reported in the last response
+    revision = etcd.put("a", "1")
+    response = etcd.txn(then=[get("a", serializable=True)])     a read that reports more details
+    response.revision                       the revision of the member that responded
+    response.results[0].value               the key's value
+
+`etcd.get("a", serializable=True, revision=5)` returns the value at that revision, or raises
+`RequestRejectedError` if the member has not reached it. Reads fail in no other way.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
         question="How can you tell whether the member that responded has applied your write?",
@@ -300,8 +290,20 @@ cluster may lose its quorum right afterward, so you must use serializable reads.
             setup=ETCD,
             balanced=True,
         ),
+        ClientScenario(
+            "Only the lagging member is up for a long time",
+            S2_LAGS,
+            (
+                ("write 1", "settle; crash S1; crash S3"),
+                ("request 35", "restart S1; restart S3; heal; run 5 s"),
+            ),
+            setup=ETCD,
+            balanced=True,
+        ),
     ),
     check_run=check_reads_own_write,
+    random_faults=OWN_WRITE_FAULTS,
+    explain=explain_own_write,
 )
 
 READS = 6

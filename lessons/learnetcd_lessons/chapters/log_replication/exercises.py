@@ -2,13 +2,22 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome
 from learnetcd.core.tracing.replication import EntriesRemoved, LeaderAppended
 from learnetcd.session.build_views.request_outcomes import is_read, locate_entries
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd_lessons.checks.clients import ME, late_commit_scenarios
+from learnetcd_lessons.chapters.log_replication.claim_checks import (
+    CLAIM_FAULTS,
+    check_owner_reported,
+    explain_claim,
+    other_claims,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import (
+    CLIENT_RULES,
+    late_commit_scenarios,
+    many_writes_lost_scenario,
+)
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     ClientScenario,
@@ -265,57 +274,6 @@ the reference implementation's.
 # --- a client program -----------------------------------------------------------------------------
 
 
-def check_owner_reported(run: Run, result: object) -> str:
-    """The program must report whether it owns the key, and must not leave the key free."""
-    values = v3_owners(run) if uses_v3(run) else v2_owners(run)
-    if len(values) > 1:
-        return "your program overwrote or deleted `owner`, which may belong to another client."
-    if not values:
-        return "the key `owner` is still free, although your program could have claimed it."
-    is_owner = values[0] == ME
-    if result is not is_owner:
-        return f"your program returned {result!r}, but the final value of `owner` is {values[0]!r}."
-    return ""
-
-
-def uses_v3(run: Run) -> bool:
-    """Whether the program used the v3 key. Solutions from earlier versions use the v2 API."""
-    requests = (record.request for record in run.world.clients.values())
-    messages = (request.message for request in requests if isinstance(request, V3Request))
-    # A message's `repr` shows its keys, whatever its type. The other client's also show its name.
-    return any("owner" in text and OTHER not in text for text in map(repr, messages))
-
-
-def v3_owners(run: Run) -> list[str]:
-    """The successive values of the v3 key."""
-    changes = run.world.member(min(run.world.alive_ids)).v3.store.keys.changes(0)
-    return [change.kv.value.decode() for change in changes if change.kv.key == b"owner"]
-
-
-def v2_owners(run: Run) -> list[str]:
-    """The values of the v2 key that a write replaced or deleted, and its final value."""
-    values = []
-    for record in run.world.clients.values():
-        event = None if record.answer is None else record.answer.event
-        if event is None or event.action == "get":
-            continue
-        if event.prev_node is not None and event.prev_node.key == "/owner":
-            values.append(event.prev_node.value or "")
-    final = world_queries.value_at(run.world, min(run.world.alive_ids), "owner", "v2")
-    if final is not None:
-        values.append(final)
-    elif values:
-        values.append("")  # the key was deleted
-    return values
-
-
-def other_claims(member: str) -> str:
-    """The commands with which another client claims the key, in both stores."""
-    v3_claim = f"v3 txn {member} if version(owner)=0 then put owner={OTHER}"
-    return f"v2 put {member} owner={OTHER} prev_exist:off; {v3_claim}; settle"
-
-
-OTHER = "other"
 ELECTED = "elect S1; put S1 z=0; settle"
 """A leader serves linearizable reads only after it has committed an entry."""
 V3 = "api v3"
@@ -323,20 +281,22 @@ V3 = "api v3"
 CLAIM = ClientProgram(
     name="claim",
     title="Claim a key despite timeouts",
-    task="""
+    task=f"""
 Several clients compete for a resource, and the first to write its name to the key `owner` gets it.
-Write `claim(client, me)` for one of them. It must take the key if it is free, and return whether
-`me` ends up as the owner. Use these two calls:
+Write `claim(etcd, me)` for one of them. It must take the key if it is free, never overwrite or
+delete it, and return True if `me` ends up as the owner and False otherwise.
 
-    client.v3_txn("version(owner)=0", f"put owner={me}")
-                               creates the key only if it doesn't exist, and returns whether it did
-    client.v3_get("owner")     returns an object with a `value`, or None
+    etcd.compare_and_swap("a", None, "1")   creates a key only if it doesn't exist, and
+                                            returns whether it did
+    etcd.get("a")                           the key's value, or None
 
-The write may raise `NoAnswer`, which means that its outcome is unknown. The next request then goes
-to another member. The check runs your program under several different faults, but no read fails.
+Any number of writes may raise `OutcomeUnknownError`. Such a write may be lost, may have committed,
+or may commit later. The next request then goes to another member. No read fails.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
-        question="You retry a write after `NoAnswer`, and the key exists. Who might own the key?",
+        question="You retry a write after a timeout, and the key exists. Who might own the key?",
         rule="A transaction checks its condition when it is applied, so only one can succeed. A "
         "read reflects every write that completed before it, but not one that is still pending.",
         near_solution="After any failure, read the key. If it exists, its value gives you the "
@@ -375,8 +335,11 @@ to another member. The check runs your program under several different faults, b
             (("request 1", f"settle; {other_claims('S1')}"),),
             setup=V3,
         ),
+        many_writes_lost_scenario(ELECTED, V3),
     ),
     check_run=check_owner_reported,
+    random_faults=CLAIM_FAULTS,
+    explain=explain_claim,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------

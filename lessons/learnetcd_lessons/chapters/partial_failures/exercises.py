@@ -2,10 +2,19 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
-
 from learnetcd.simulator.decisions import Campaign, SetTimer, Skew, Transfer
-from learnetcd_lessons.checks.clients import ME, first_request_lost_scenario, late_commit_scenarios
+from learnetcd_lessons.chapters.partial_failures.promotion_checks import (
+    PROMOTION_FAULTS,
+    START,
+    check_promoted_once,
+    explain_promotion,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import (
+    CLIENT_RULES,
+    first_request_lost_scenario,
+    late_commit_scenarios,
+    many_writes_lost_scenario,
+)
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
@@ -181,27 +190,6 @@ would survive. Waiting is free, and S1 is the leader. When you succeed, the chec
 # --- a client program -----------------------------------------------------------------------------
 
 
-def check_promoted_once(run: Run, result: object) -> str:
-    """Every promotion is counted in the same revision, and the program made exactly one."""
-    keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
-    states = list[tuple[str, int]]()
-    for revision in range(2, keys.current_revision + 1):  # revision 1 is the empty store
-        primary, promotions = (keys.get(key, revision) for key in (b"primary", b"promotions"))
-        if primary is None or promotions is None or not promotions.value.isdigit():
-            return "your program deleted one of the two keys, or stored an invalid count."
-        state = primary.value.decode(), int(promotions.value)
-        if not states or state != states[-1]:  # a revision may change only other keys
-            states.append(state)
-    for (_, before), (name, after) in pairwise(states):
-        if after != before + 1:
-            return f"{name} became the primary, but promotions went from {before} to {after}."
-    times = sum(name == ME for name, _ in states)
-    if times == 0:
-        return "your program never made the promotion."
-    return f"your program made the promotion {times} times." if times > 1 else ""
-
-
-START = "elect S1; v3 txn S1 then put primary=db1, put promotions=0; settle"
 RESPONSE_LOST = "deliver S1>S2 append; run 3 ms; crash S1; run until leader; settle"
 REQUEST_LOST = "cut 1|23; crash S1; run until leader; settle"
 OTHER_ORDER = (
@@ -215,20 +203,23 @@ PROMOTE = ClientProgram(
     name="promote",
     title="An idempotent transaction",
     optional=True,
-    task="""
+    task=f"""
 The key `primary` names the primary database, and `promotions` counts how often it has changed.
-Write `promote(client, me)`, which executes order number 7: set `primary` to `me` and add one to
+Write `promote(etcd, me)`, which executes order number 7: set `primary` to `me` and add one to
 `promotions`, in the same revision.
 
 Each promotion costs hours, so this order must take effect exactly once. Other clients execute other
-orders in the meantime. You may write additional keys.
+orders in the meantime, and your program may be paused. You may write additional keys.
 
-    found = client.v3_get("primary")      None if the key does not exist
-    found.value, found.mod_revision
-    client.v3_txn("version(a)=0 and mod(b)=3", "put a=1, put b=2")
+    etcd.get("a")                                       the value, or None
+    pair = etcd.txn(then=[get("a")]).results[0].pair    None, or with value and mod_revision
+    etcd.txn(when=[Key("a").version == 0, Key("b").mod_revision == 3], then=[put("a", "1")])
 
-`v3_txn` runs the operations if all comparisons hold, and returns whether they did. Both calls can
-raise `NoAnswer`. A transaction that timed out may be lost, may have committed, or may commit later.
+`txn` runs the operations if all conditions hold, and its result is true if they did. Any number of
+requests, including reads, may raise `OutcomeUnknownError`. A transaction that timed out may be
+lost, may have committed, or may commit later.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
         question="What could your transaction leave behind to prove later that it has run?",
@@ -268,8 +259,11 @@ raise `NoAnswer`. A transaction that timed out may be lost, may have committed, 
         ),
         *late_commit_scenarios(START, ETCD),
         first_request_lost_scenario(START, ETCD),
+        many_writes_lost_scenario(START, ETCD),
     ),
     check_run=check_promoted_once,
+    random_faults=PROMOTION_FAULTS,
+    explain=explain_promotion,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------

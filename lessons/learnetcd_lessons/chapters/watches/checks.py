@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import V3MemberResponse, WatchRequest
+from learnetcd.core.member.request import WatchRequest
 from learnetcd.core.store.event import Event
 from learnetcd.core.store.node import Node
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import CompactionResponse, RangeResponse
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.goals import forbid_crash, successful_v2_requests, writes
@@ -93,35 +92,6 @@ def explain_why_watch_not_silent(run: Run, watcher: ClientRecord, write: ClientR
         return f"{name} has applied the write, and your watch only excluded it. Use no options."
     if (elapsed := run.world.now - write.answered_at) < SILENT_S * 1000:
         return f"The write was acknowledged only {elapsed:,} ms ago. Let {SILENT_S} s pass."
-    return ""
-
-
-def check_cache_matches_store(run: Run, cache: object) -> str:
-    """Check that the cache equals the keys under web/, and was kept current without polling."""
-    answers = (record.answer for record in run.world.clients.values())
-    response_types = [
-        type(result.response) for result in answers if isinstance(result, V3MemberResponse)
-    ]
-    list_count = response_types.count(RangeResponse)
-    needed = 1 + response_types.count(CompactionResponse)  # one at the start, one per compaction
-    if list_count > needed:
-        return (
-            f"your program read the keys {list_count} times, but {needed} would do. After each "
-            "read, watch from the store's revision plus one."
-        )
-    keys = run.world.member(max(run.world.alive_ids)).v3.store.keys
-    stored = {
-        key.decode(): record.kv.value.decode()
-        for key, record in keys.newest
-        if key.startswith(b"web/") and not record.is_tombstone
-    }
-    if not isinstance(cache, dict):
-        return f"your program returned {cache!r}; expected a dict."
-    for key in (*stored, *cache):
-        if key not in stored:
-            return f"your cache has {key}, which is not in etcd anymore."
-        if cache.get(key) != stored[key]:
-            return f"etcd has {key}={stored[key]}, but your cache has {cache.get(key)!r} for it."
     return ""
 
 

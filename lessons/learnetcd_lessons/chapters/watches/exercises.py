@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+from learnetcd_lessons.chapters.watches.cache_checks import (
+    check_cache_matches_store,
+    explain_watches,
+)
 from learnetcd_lessons.chapters.watches.checks import (
     SILENT_S,
     check_alarm_missed,
     check_all_values_returned,
-    check_cache_matches_store,
     check_watch_stays_silent,
 )
-from learnetcd_lessons.checks.clients import first_request_lost_scenario
+from learnetcd_lessons.chapters.watches.scenarios import MIRROR_FAULTS, TWO_SERVERS
+from learnetcd_lessons.checks.client_programs.scenarios import (
+    CLIENT_RULES,
+    first_request_lost_scenario,
+)
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     ClientScenario,
@@ -256,36 +263,40 @@ def server_change_commands(member: str) -> str:
     return f"v3 put {member} web/c=3; v3 delete {member} web/a; settle"
 
 
-TWO_SERVERS = "elect S1; v3 put S1 web/a=1; v3 put S1 web/b=2; settle"
 OTHER_WRITES = "v3 put S1 y=1; v3 put S1 y=2; settle"
 
 MIRROR = ClientProgram(
     name="mirror",
     number=6,
     title="List, then watch",
-    task="""
-Write `mirror(client, me)`, which maintains a dict of all keys with the prefix `web/` and their
-values. Return the dict as soon as it contains `web/end`. Don't poll: read the keys only at the
-start, and again after a compaction.
+    task=f"""
+Write `mirror(etcd, me)`, which maintains a dict of all keys with the prefix `web/` and their
+values. Return the dict once it contains `web/end`, which is the last key to be written. Don't poll:
+read the keys once at the start, and once more after each compaction that you fall behind.
 
-    found, revision = client.v3_range("web/")     the keys, and the store's revision
-    found[0].key, found[0].value
+    response = etcd.txn(then=[get("a/", prefix=True)])      list the keys
+    response.revision                                       the store's revision
+    [(pair.key, pair.value) for pair in response.results[0]]
 
-    events = client.v3_watch("web/", revision=7, prefix=True, timeout_s=10)
-    events[0].type                                "PUT" or "DELETE"
-    events[0].key, events[0].value, events[0].mod_revision
+    watch = etcd.watch("a/", prefix=True, revision=7)
+    etcd.sleep(1)           changes arrive only while time passes
+    watch.changes           all so far, each with key, value (None for a deletion) and revision
+    watch.done              True if the watch has ended, for example because its member crashed
+    watch.cancel()
 
-`v3_watch` returns the next batch of events and then closes the watch. It raises `Refused` if the
-revision has been compacted. Both calls raise `NoAnswer` after a timeout or a broken connection, and
-the next request then goes to another member.
+`watch` raises `RequestRejectedError` if the revision has been compacted. Both requests can raise
+`OutcomeUnknownError`. A member may be partitioned for good, and its watches then stay silent. Each
+new watch, and each request after a timeout, goes to another member.
+
+{CLIENT_RULES}
 """,
     hints=Hints(
         question="What must you remember so that any member can continue where the last one ended?",
         rule="etcd's API guarantees: a broken watch can be resumed after the last revision that it "
         "delivered, as long as that revision has not been compacted.",
         near_solution="Keep one revision, which both a list and an event advance, and always watch "
-        "from the next one. After `NoAnswer`, retry. After `Refused`, discard the dict and list "
-        "again.",
+        "from the next one. Replace a watch that has ended or been silent for a few seconds. "
+        "After a compaction, discard the dict and list again.",
     ),
     scenarios=(
         ClientScenario(
@@ -335,6 +346,8 @@ the next request then goes to another member.
         first_request_lost_scenario(TWO_SERVERS, then="v3 put S2 web/end=1; settle"),
     ),
     check_run=check_cache_matches_store,
+    random_faults=MIRROR_FAULTS,
+    explain=explain_watches,
 )
 
 LAST_VALUE = "end"

@@ -4,14 +4,16 @@ The ABA problem is harmless here, because the new balances depend only on the ol
 has changed and changed back, the transfer is still correct.
 """
 
-from learnetcd_lessons.checks.clients import Client
+from learnetcd.client.v3 import Key, put
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def transfer(client: Client, me: str) -> bool:
+def transfer(etcd: Etcd, me: str) -> bool:
     """Retry until the balances are the ones that were read."""
-    payer, payee = client.v3_get("ann"), client.v3_get("ben")
-    if payer is None or payee is None or int(payer.value) < 7:
+    payer = etcd.get("ann")
+    payee = etcd.get("ben")
+    if payer is None or payee is None or int(payer) < 7:
         return False
-    unchanged = f"value(ann)={payer.value} and value(ben)={payee.value}"
-    balances = f"put ann={int(payer.value) - 7}, put ben={int(payee.value) + 7}"
-    return client.v3_txn(unchanged, balances) or transfer(client, me)
+    unchanged = [Key("ann").value == payer, Key("ben").value == payee]
+    balances = [put("ann", str(int(payer) - 7)), put("ben", str(int(payee) + 7))]
+    return etcd.txn(when=unchanged, then=balances).succeeded or transfer(etcd, me)

@@ -1,8 +1,9 @@
 """An atomic transfer between two accounts."""
 
-from learnetcd_lessons.checks.clients import Client
+from learnetcd.client.v3 import Key, get, put  # noqa: F401  # you will need them
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def transfer(client: Client, me: str) -> bool:
+def transfer(etcd: Etcd, me: str) -> bool:
     """Move 7 from `ann` to `ben` if Ann can afford it, and return whether she could."""
     raise NotImplementedError

@@ -6,25 +6,29 @@ may hold other keys, the lock is released by a conditional delete instead of a r
 
 from contextlib import suppress
 
-from learnetcd_lessons.checks.clients import Client, Refused
+from learnetcd import RequestRejectedError
+from learnetcd.client.v3 import Key, delete, put
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def fenced_update(client: Client, me: str) -> None:
+def fenced_update(etcd: Etcd, me: str) -> None:
     """Renew the lease while waiting, and delete the lock only if it is still this acquisition."""
-    session = client.v3_grant(10)
-    while not try_lock(client, me, session):
-        client.sleep(3)
-        if not client.v3_keep_alive(session):
-            session = client.v3_grant(10)
-    created = client.revision
-    with suppress(Refused):
-        client.save(me, created)
-    client.v3_txn(f"create(lock)={created}", "delete lock")
+    session = etcd.grant_lease(10)
+    while not (created := try_lock(etcd, me, session)):
+        etcd.sleep(1)
+        if not etcd.keep_alive(session):
+            session = etcd.grant_lease(10)
+    with suppress(RequestRejectedError):
+        etcd.save(me, created)
+    etcd.txn(when=[Key("lock").create_revision == created], then=[delete("lock")])
 
 
-def try_lock(client: Client, me: str, session: int) -> bool:
-    """Create the lock, unless it is taken or the lease has expired."""
+def try_lock(etcd: Etcd, me: str, session: int) -> int:
+    """Create the lock and return that revision, or 0 if it is taken or the lease has expired."""
     try:
-        return client.v3_txn("create(lock)=0", f"put lock={me} lease:{session}")
-    except Refused:
-        return False
+        result = etcd.txn(
+            when=[Key("lock").create_revision == 0], then=[put("lock", me, lease=session)]
+        )
+    except RequestRejectedError:
+        return 0
+    return result.revision if result else 0

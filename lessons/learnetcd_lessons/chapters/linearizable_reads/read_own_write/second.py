@@ -1,16 +1,18 @@
-"""Read-your-writes consistency, using the key's own revision.
+"""Read-your-writes consistency, by reading at the revision of the write.
 
-`mod_revision` is the revision of the key's last write (chapter 10). It is enough for a key that is
-never deleted, whereas the store's revision also shows whether a missing key is really gone.
+A member that lags rejects the read, so the program compares nothing. Unlike the first solution, it
+never sees a later value, and it would fail if that revision were compacted (chapter 12).
 """
 
-from learnetcd_lessons.checks.clients import Client
+from contextlib import suppress
+
+from learnetcd import RequestRejectedError
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def read_own_write(client: Client, me: str) -> str:
-    """Read until the key was last modified by this write or a later one."""
-    client.v3_put("primary", me)
-    written_at, key = client.revision, None
-    while key is None or key.mod_revision < written_at:
-        key = client.v3_get("primary", serializable=True)
-    return key.value
+def read_own_write(etcd: Etcd, me: str) -> str | None:
+    """Retry until a member has the revision of the write."""
+    revision = etcd.put("primary", me)
+    while True:
+        with suppress(RequestRejectedError):
+            return etcd.get("primary", serializable=True, revision=revision)

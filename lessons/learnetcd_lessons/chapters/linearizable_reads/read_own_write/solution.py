@@ -1,13 +1,13 @@
 """Read-your-writes consistency with serializable reads."""
 
-from learnetcd_lessons.checks.clients import Client
+from learnetcd.client.v3 import get
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def read_own_write(client: Client, me: str) -> str:
+def read_own_write(etcd: Etcd, me: str) -> str | None:
     """Skip responses from members that have not reached the revision of the write."""
-    client.v3_put("primary", me)
-    written_at = client.revision
+    written_at = etcd.put("primary", me)
     while True:
-        current = client.v3_get("primary", serializable=True)
-        if current is not None and client.revision >= written_at:
-            return current.value
+        response = etcd.txn(then=[get("primary", serializable=True)])
+        if response.revision >= written_at:
+            return response.results[0].value

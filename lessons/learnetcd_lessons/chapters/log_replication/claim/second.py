@@ -1,18 +1,17 @@
 """Claim a key by writing first.
 
-This saves a request when the key is free. Unlike the first solution, it would fail if the read
-timed out as well.
+This saves the reads when the key is free.
 """
 
-from learnetcd_lessons.checks.clients import Client, NoAnswer
+from learnetcd import OutcomeUnknownError
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def claim(client: Client, me: str) -> bool:
+def claim(etcd: Etcd, me: str) -> bool:
     """Write first, and read only if the key exists."""
     try:
-        if client.v3_txn("version(owner)=0", f"put owner={me}"):
+        if etcd.compare_and_swap("owner", None, me):
             return True
-    except NoAnswer:
-        return claim(client, me)  # if the write committed, the retry finds the key
-    found = client.v3_get("owner")
-    return found is not None and found.value == me
+    except OutcomeUnknownError:
+        return claim(etcd, me)  # if the write committed, the retry finds the key
+    return etcd.get("owner") == me

@@ -1,14 +1,14 @@
 """Claim a key."""
 
-from learnetcd_lessons.checks.clients import Client, NoAnswer
+from contextlib import suppress
+
+from learnetcd import OutcomeUnknownError
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def claim(client: Client, me: str) -> bool:
+def claim(etcd: Etcd, me: str) -> bool:
     """Retry until the key exists. Its value then shows who won, even if a response was lost."""
-    while True:
-        try:
-            if (found := client.v3_get("owner")) is not None:
-                return found.value == me
-            client.v3_txn("version(owner)=0", f"put owner={me}")
-        except NoAnswer:
-            pass  # the next read shows what happened
+    while (owner := etcd.get("owner")) is None:
+        with suppress(OutcomeUnknownError):  # the next read shows what happened
+            etcd.compare_and_swap("owner", None, me)
+    return owner == me

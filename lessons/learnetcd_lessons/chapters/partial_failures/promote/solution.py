@@ -1,18 +1,24 @@
 """Execute order 7 exactly once, with a receipt."""
 
-from learnetcd_lessons.checks.clients import Client, NoAnswer
+from contextlib import suppress
+
+from learnetcd import OutcomeUnknownError
+from learnetcd.client.v3 import Key, put
+from learnetcd_lessons.checks.etcd_client import Etcd
 
 
-def promote(client: Client, me: str) -> None:
+def promote(etcd: Etcd, me: str) -> None:
     """Require the receipt's absence in the transaction, so that at most one attempt succeeds."""
     while True:
-        try:
-            promotions = client.v3_get("promotions")
-            if promotions is None or client.v3_get("order/7") is not None:
+        with suppress(OutcomeUnknownError):  # the receipt will show whether it committed
+            count = etcd.get("promotions")
+            if count is None or etcd.get("order/7") is not None:
                 return
-            client.v3_txn(
-                f"version(order/7)=0 and mod(promotions)={promotions.mod_revision}",
-                f"put primary={me}, put promotions={int(promotions.value) + 1}, put order/7=done",
+            etcd.txn(
+                when=[Key("order/7").version == 0, Key("promotions").value == count],
+                then=[
+                    put("primary", me),
+                    put("promotions", str(int(count) + 1)),
+                    put("order/7", "done"),
+                ],
             )
-        except NoAnswer:
-            pass  # the receipt will show whether it committed

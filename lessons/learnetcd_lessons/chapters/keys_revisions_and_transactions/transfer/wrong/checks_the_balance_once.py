@@ -1,11 +1,11 @@
 # gets: your program overdrew Ann's account, which went from 5 to -2.
-def transfer(client, me):
-    if int(client.v3_get("ann").value) < 7:
+def transfer(etcd, me):
+    if int(etcd.get("ann")) < 7:
         return False
     while True:
-        ann, ben = client.v3_get("ann"), client.v3_get("ben")
-        if client.v3_txn(
-            f"mod(ann)={ann.mod_revision} and mod(ben)={ben.mod_revision}",
-            f"put ann={int(ann.value) - 7}, put ben={int(ben.value) + 7}",
+        ann, ben = etcd.get("ann"), etcd.get("ben")
+        if etcd.txn(
+            when=[Key("ann").value == ann, Key("ben").value == ben],
+            then=[put("ann", str(int(ann) - 7)), put("ben", str(int(ben) + 7))],
         ):
             return True

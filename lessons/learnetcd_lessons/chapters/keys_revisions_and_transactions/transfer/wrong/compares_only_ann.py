@@ -1,9 +1,11 @@
-# gets: Ben receives 100 after your second request: one revision took
-def transfer(client, me):
+# gets: Compare both accounts with the reads
+def transfer(etcd, me):
     while True:
-        ann, ben = client.v3_get("ann"), client.v3_get("ben")
-        if int(ann.value) < 7:
+        ann, ben = etcd.get("ann"), etcd.get("ben")
+        if int(ann) < 7:
             return False
-        balances = f"put ann={int(ann.value) - 7}, put ben={int(ben.value) + 7}"
-        if client.v3_txn(f"mod(ann)={ann.mod_revision}", balances):
+        if etcd.txn(
+            when=[Key("ann").value == ann],
+            then=[put("ann", str(int(ann) - 7)), put("ben", str(int(ben) + 7))],
+        ):
             return True

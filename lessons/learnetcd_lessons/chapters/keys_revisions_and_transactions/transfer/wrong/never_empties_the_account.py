@@ -1,11 +1,11 @@
 # gets: Ann has 7, but your program did not make the transfer
-def transfer(client, me):
+def transfer(etcd, me):
     while True:
-        ann, ben = client.v3_get("ann"), client.v3_get("ben")
-        if not int(ann.value) > 7:
+        ann, ben = etcd.get("ann"), etcd.get("ben")
+        if int(ann) <= 7:
             return False
-        if client.v3_txn(
-            f"mod(ann)={ann.mod_revision} and mod(ben)={ben.mod_revision}",
-            f"put ann={int(ann.value) - 7}, put ben={int(ben.value) + 7}",
+        if etcd.txn(
+            when=[Key("ann").value == ann, Key("ben").value == ben],
+            then=[put("ann", str(int(ann) - 7)), put("ben", str(int(ben) + 7))],
         ):
             return True

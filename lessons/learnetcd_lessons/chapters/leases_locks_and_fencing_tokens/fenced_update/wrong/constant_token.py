@@ -1,6 +1,7 @@
-# gets: Oak holds the lock for 11 s: your program did not save its prices.
-def fenced_update(client, me):
-    lease, _ = acquire(client, me)
-    with suppress(Refused):
-        client.save(me, 1)
-    client.v3_revoke(lease)
+# gets: the storage rejected your token 1, although oak
+def fenced_update(etcd, me):
+    lease, _ = acquire(etcd, me)
+    with suppress(RequestRejectedError):
+        etcd.save(me, 1)
+    with suppress(RequestRejectedError):
+        etcd.revoke_lease(lease)

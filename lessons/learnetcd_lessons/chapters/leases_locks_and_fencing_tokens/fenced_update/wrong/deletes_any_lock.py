@@ -1,6 +1,6 @@
 # gets: your program released a lock that belonged to another client.
-def fenced_update(client, me):
-    _, token = acquire(client, me)
-    with suppress(Refused):
-        client.save(me, token)
-    client.v3_delete("lock")
+def fenced_update(etcd, me):
+    _, token = acquire(etcd, me)
+    with suppress(RequestRejectedError):
+        etcd.save(me, token)
+    etcd.delete("lock")

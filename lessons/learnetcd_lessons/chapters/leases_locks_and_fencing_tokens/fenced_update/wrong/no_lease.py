@@ -1,4 +1,3 @@
 # gets: your lock has no lease
-def acquire(client, me):
-    client.v3_txn("version(lock)=0", f"put lock={me}")
-    return 1, client.revision
+def acquire(etcd, me):
+    return 1, etcd.txn(when=[Key("lock").version == 0], then=[put("lock", me)]).revision

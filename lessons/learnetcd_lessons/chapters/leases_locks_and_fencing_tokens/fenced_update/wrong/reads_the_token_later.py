@@ -1,6 +1,10 @@
-# gets: your program overwrote them, with the token 4.
-def fenced_update(client, me):
-    lease, _ = acquire(client, me)
-    client.save(me, client.v3_get("lock").create_revision)
-    with suppress(Refused):
-        client.v3_revoke(lease)
+# gets: A later number, such as
+from learnetcd.client.v3 import get
+
+
+def fenced_update(etcd, me):
+    lease, _ = acquire(etcd, me)
+    with suppress(RequestRejectedError):
+        etcd.save(me, etcd.txn(then=[get("lock")]).revision)
+    with suppress(RequestRejectedError):
+        etcd.revoke_lease(lease)

@@ -1,16 +1,9 @@
-# gets: after its first request
-from contextlib import suppress
-
-from learnetcd_lessons.checks.clients import Refused
-
-
-def fenced_update(client, me):
+# gets: requested lease not found
+def acquire(etcd, me):
     while True:
-        lease = client.v3_grant(10)
-        if client.v3_txn("version(lock)=0", f"put lock={me} lease:{lease}"):
-            break
-        client.sleep(3)
-    with suppress(Refused):
-        client.save(me, client.revision)
-    with suppress(Refused):
-        client.v3_revoke(lease)
+        lease = etcd.grant_lease(10)
+        if attempt := etcd.txn(
+            when=[Key("lock").version == 0], then=[put("lock", me, lease=lease)]
+        ):
+            return lease, attempt.revision
+        etcd.sleep(1)

@@ -1,4 +1,4 @@
 # gets: none of its reads returned that value
-def read_own_write(client, me):
-    client.v3_put("primary", me)
+def read_own_write(etcd, me):
+    etcd.put("primary", me)
     return me

@@ -1,5 +1,4 @@
-# gets: The quorum is lost
-def read_own_write(client, me):
-    client.v3_put("primary", me)
-    client.member = "S3"
-    return client.v3_get("primary").value
+# gets: Only a serializable read works without a quorum
+def read_own_write(etcd, me):
+    etcd.put("primary", me)
+    return etcd.get("primary")

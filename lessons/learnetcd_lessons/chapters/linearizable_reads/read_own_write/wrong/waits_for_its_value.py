@@ -1,6 +1,6 @@
-# gets: Another client overwrites your value
-def read_own_write(client, me):
-    client.v3_put("primary", me)
-    while client.v3_get("primary", serializable=True).value != me:
+# gets: Another client has written 'bern' since, which is a valid result
+def read_own_write(etcd, me):
+    etcd.put("primary", me)
+    while etcd.get("primary", serializable=True) != me:
         pass
     return me

@@ -1,9 +1,6 @@
-# gets: your program overwrote or deleted `owner`
-def claim(client, me):
-    while True:
-        try:
-            if found := client.v3_get("owner"):
-                return found.value == me
-            client.v3_put("owner", me)
-        except NoAnswer:
-            pass
+# gets: Only a conditional write is safe
+def claim(etcd, me):
+    while (owner := etcd.get("owner")) is None:
+        with suppress(OutcomeUnknownError):
+            etcd.put("owner", me)
+    return owner == me

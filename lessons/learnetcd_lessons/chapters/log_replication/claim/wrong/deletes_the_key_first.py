@@ -1,6 +1,5 @@
 # gets: Another client was first: your program overwrote or deleted
-def claim(client, me):
-    if client.v3_get("owner") is not None:
-        client.v3_delete("owner")
-    client.v3_txn("version(owner)=0", f"put owner={me}")
-    return True
+def claim(etcd, me):
+    if etcd.get("owner") is not None:
+        etcd.delete("owner")
+    return etcd.compare_and_swap("owner", None, me)

@@ -1,4 +1,7 @@
 # gets: your program overwrote or deleted `owner`
+from learnetcd_lessons.checks.clients import NoAnswer
+
+
 def claim(client, me):
     while True:
         try:

@@ -1,9 +1,5 @@
-# gets: is still free
-def claim(client, me):
-    try:
-        if client.v3_txn("version(owner)=0", f"put owner={me}"):
-            return True
-    except NoAnswer:
-        pass
-    found = client.v3_get("owner")
-    return found is not None and found.value == me
+# gets: A write that times out may be lost
+def claim(etcd, me):
+    with suppress(OutcomeUnknownError):
+        etcd.compare_and_swap("owner", None, me)
+    return etcd.get("owner") == me

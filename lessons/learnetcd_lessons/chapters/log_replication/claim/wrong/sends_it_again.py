@@ -1,10 +1,5 @@
-# gets: its response is lost: your program returned False, but the final value
-from learnetcd_lessons.checks.clients import NoAnswer
-
-
-def claim(client, me):
+# gets: the key that you find may be your own
+def claim(etcd, me):
     while True:
-        try:
-            return client.v3_txn("version(owner)=0", f"put owner={me}")
-        except NoAnswer:
-            pass
+        with suppress(OutcomeUnknownError):
+            return etcd.compare_and_swap("owner", None, me)

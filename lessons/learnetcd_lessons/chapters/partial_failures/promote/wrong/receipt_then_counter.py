@@ -1,14 +1,15 @@
-# gets: your program made the promotion 2 times.
-def promote(client, me):
-    """Miss a timed-out transaction that commits between the two reads."""
+# gets: Only a condition in the transaction itself
+def promote(etcd, me):
     while True:
-        try:
-            if client.v3_get("done/7") is not None:
+        with suppress(OutcomeUnknownError):
+            if etcd.get("order/7"):
                 return
-            found = client.v3_get("promotions")
-            client.v3_txn(
-                f"mod(promotions)={found.mod_revision}",
-                f"put primary={me}, put promotions={int(found.value) + 1}, put done/7=yes",
+            count = etcd.get("promotions")
+            etcd.txn(
+                when=[Key("promotions").value == count],
+                then=[
+                    put("primary", me),
+                    put("promotions", str(int(count) + 1)),
+                    put("order/7", "done"),
+                ],
             )
-        except NoAnswer:
-            pass

@@ -1,4 +1,4 @@
-# gets: your cache has web/a, which is not in etcd anymore.
-def update(cache, event):
-    if event.type == "PUT":
-        cache[event.key] = event.value
+# gets: your cache has web/a, which is not in etcd anymore. Your watch reported
+def update(cache, change):
+    if change.value is not None:
+        cache[change.key] = change.value

@@ -1,16 +1,14 @@
-# gets: compacted before your watch starts: your cache has web/a
-def mirror(client, me):
-    cache, last_revision = load(client)
+# gets: A new list must replace the cache
+def mirror(etcd, me):
+    cache, last_revision = load(etcd)
     while "web/end" not in cache:
         try:
-            for event in client.v3_watch(
-                "web/", revision=last_revision + 1, prefix=True, timeout_s=10
-            ):
-                update(cache, event)
-                last_revision = event.mod_revision
-        except NoAnswer:
+            for change in receive(etcd, last_revision + 1):
+                update(cache, change)
+                last_revision = change.revision
+        except OutcomeUnknownError:
             continue
-        except Refused:
-            current, last_revision = load(client)
+        except RequestRejectedError:
+            current, last_revision = load(etcd)
             cache.update(current)
     return cache

@@ -1,5 +1,5 @@
 # gets: your program read the keys
-def mirror(client, me):
-    while "web/end" not in (cache := load(client)[0]):
-        client.sleep(1)
+def mirror(etcd, me):
+    while "web/end" not in (cache := load(etcd)[0]):
+        etcd.sleep(1)
     return cache

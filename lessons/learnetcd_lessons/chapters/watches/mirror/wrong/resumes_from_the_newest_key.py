@@ -1,4 +1,8 @@
-# gets: your program read the keys 3 times, but 2 would do.
-def load(client):
-    keys, _ = client.v3_range("web/")
-    return {kv.key: kv.value for kv in keys}, max(kv.mod_revision for kv in keys)
+# gets: but watched from the older
+def load(etcd):
+    while True:
+        with suppress(OutcomeUnknownError):
+            pairs = etcd.txn(then=[get("web/", prefix=True)]).results[0]
+            return {pair.key: pair.value for pair in pairs}, max(
+                pair.mod_revision for pair in pairs
+            )

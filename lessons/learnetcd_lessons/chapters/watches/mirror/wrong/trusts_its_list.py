@@ -1,4 +1,4 @@
-# gets: Your first request times out: your program ended with NoAnswer
-def load(client):
-    keys, revision = client.v3_range("web/")
-    return {item.key: item.value for item in keys}, revision
+# gets: Your first request times out: your program ended with OutcomeUnknownError
+def load(etcd):
+    listing = etcd.txn(then=[get("web/", prefix=True)])
+    return {pair.key: pair.value for pair in listing.results[0]}, listing.revision

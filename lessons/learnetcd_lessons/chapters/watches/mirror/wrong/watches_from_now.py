@@ -1,10 +1,6 @@
-# gets: etcd has web/c=3, but your cache has None for it.
-def mirror(client, me):
-    cache, _ = load(client)
-    while "web/end" not in cache:
-        try:
-            for event in client.v3_watch("web/", prefix=True, timeout_s=10):
-                update(cache, event)
-        except NoAnswer:
-            pass
-    return cache
+# gets: A watch without a revision starts now
+def receive(etcd, start):
+    watch = etcd.watch("web/", prefix=True)
+    etcd.sleep(2)
+    watch.cancel()
+    return watch.changes

@@ -1,9 +1,0 @@
-# gets: its response is lost: your program returned False, but the final value
-from learnetcd_lessons.checks.clients import NoAnswer
-
-
-def claim(client, me):
-    try:
-        return client.v3_txn("version(owner)=0", f"put owner={me}")
-    except NoAnswer:
-        return False

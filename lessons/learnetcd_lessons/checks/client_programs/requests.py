@@ -1,0 +1,51 @@
+"""What a learner's client program has sent in a run, for the functions that check it."""
+
+from __future__ import annotations
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, Method, Request
+from learnetcd.core.mvcc.transaction import is_read_only
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd_lessons.checks.run import Run
+
+ME = "me"
+"""The name by which the program identifies itself."""
+
+
+def own_requests(run: Run) -> list[ClientRecord]:
+    """The program's requests, in the order in which it sent them."""
+    return [record for record in run.world.clients.values() if record.client == ME]
+
+
+def own_revisions(run: Run) -> dict[int, ClientRecord]:
+    """The revisions that the program created, with its requests, even those that timed out."""
+    clients = run.world.clients
+    writers = {revision: clients.get(id_) for revision, id_ in clients.writers.items()}
+    return {
+        revision: record for revision, record in writers.items() if record and record.client == ME
+    }
+
+
+def is_write(request: Request) -> bool:
+    """Whether a request can put or delete keys."""
+    match request:
+        case KeyRequest(method=method):
+            return method is not Method.GET
+        case V3Request(TxnRequest() as transaction):
+            return not is_read_only(transaction)
+        case V3Request(PutRequest() | DeleteRangeRequest()):
+            return True
+        case _:
+            return False
+
+
+def range_requests(request: Request) -> list[RangeRequest]:
+    """The v3 reads in a request: the request itself, or those in a transaction."""
+    match request:
+        case V3Request(RangeRequest() as read):
+            return [read]
+        case V3Request(TxnRequest(success=success, failure=failure)):
+            return [step.request_range for step in (*success, *failure) if step.request_range]
+        case _:
+            return []

@@ -1,0 +1,134 @@
+"""The client of the v2 exercises, and of v3 programs whose first parameter is not named `etcd`.
+
+    def claim(client, me):
+        try:
+            client.put("owner", me, prev_exist=False)
+        except NoAnswer:
+            ...
+
+`Client` offers the v2 API and external storage, and inherits the v3 methods from `clients_v3`.
+`connection` injects the faults.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from learnetcd.core.member.request import MemberResponse, Outcome
+from learnetcd.core.store.errors import KEY_NOT_FOUND
+from learnetcd.core.store.event import Event
+from learnetcd.core.store.node import Node
+from learnetcd.errors import RequestRejectedError
+from learnetcd.simulator.decisions import Submit
+from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.step_sizes import StepSize
+from learnetcd_lessons.checks.clients_v3 import V3Client, successful_response
+from learnetcd_lessons.checks.connection import Refused
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """A key, as described in a response."""
+
+    key: str
+    value: str
+    modified_index: int
+    etcd_index: int
+    """The index of the whole store at the time of the response."""
+
+
+class Client(V3Client):
+    """A client of both APIs."""
+
+    # -- writing ------------------------------------------------------------------------------
+
+    def put(self, key: str, value: str, **options: str | int | bool) -> Found:
+        """Set a key. The options are `ttl`, `prev_exist`, `prev_value` and `prev_index`."""
+        return key_from_response(self._send("v2 put", f"{key}={value}{format_options(options)}"))
+
+    def post(self, directory: str, value: str) -> Found:
+        """Create an in-order key, named by an increasing number, in a directory."""
+        return key_from_response(self._send("v2 post", f"{directory}={value}"))
+
+    def delete(self, key: str, **conditions: str | int) -> None:
+        """Remove a key; `prev_value` and `prev_index` are etcd's conditions."""
+        self._send("v2 delete", f"{key}{format_options(conditions)}")
+
+    # -- reading ------------------------------------------------------------------------------
+
+    def get(self, key: str, quorum: bool = True) -> Found | None:
+        """Read a key, or return None if it is absent. Without `quorum`, the read may be stale."""
+        response = self._read(key, quorum)
+        return None if response is None else key_from_response(response)
+
+    def list(self, directory: str, quorum: bool = True) -> list[Found]:
+        """List a directory's keys, sorted by name. Without `quorum`, the read may be stale."""
+        response = self._read(directory, quorum)
+        if response is None or response.event is None:
+            return []
+        return [key_from_node(node, response) for node in response.event.node.nodes]
+
+    def watch(self, key: str, since: int = 0, timeout_s: int = 0) -> Found:
+        """Wait for a key's next change, or for the first at or after the etcd index `since`.
+
+        If `timeout_s` is given, raise `NoAnswer` after that many seconds.
+        """
+        since_option = f" since:{since}" if since else ""
+        response = self._send("v2 watch", f"{key}{since_option}")
+        if response.outcome is not Outcome.WAITING:
+            return key_from_response(response)
+        request_id = self._last_record.request_id
+        event = self._wait_for_notification(request_id, key, timeout_s).notices[0]
+        assert isinstance(event, Event), "it watched a key of the v2 store"
+        return key_from_node(event.node, response)
+
+    # -- external storage ---------------------------------------------------------------------
+
+    def save(self, text: str, number: int = 0) -> None:
+        """Write to external storage, which rejects a fencing token lower than the last one.
+
+        `number` is the token. Without one, the write is unconditional.
+        """
+        try:
+            self.write_to_storage(text, number)
+        except RequestRejectedError as error:
+            raise Refused(0, str(error)) from None
+
+    def _send(self, verb: str, arguments: str) -> MemberResponse:
+        """Send the request of a scene command, and return its response."""
+        command = scene_commands.parse(f"{verb} {self.member} {arguments}")
+        submit, *_ = command.plan(self.runner.world, StepSize.MESSAGE)
+        assert isinstance(submit, Submit), f"{verb} sends a request"
+        return successful_response(self.call(submit.request))
+
+    def _read(self, key: str, quorum: bool) -> MemberResponse | None:
+        try:
+            how = "quorum" if quorum else "local"
+            return self._send("v2 get", f"{key} {how}")
+        except Refused as error:
+            if error.code == KEY_NOT_FOUND:
+                return None
+            raise
+
+
+def key_from_response(response: MemberResponse) -> Found:
+    """Return the key in a response."""
+    assert response.event is not None, "a request about a key was done"
+    return key_from_node(response.event.node, response)
+
+
+def key_from_node(node: Node, response: MemberResponse) -> Found:
+    """Convert one of the nodes in a response."""
+    return Found(node.key, node.value or "", node.modified_index, response.etcd_index)
+
+
+def format_options(options: Mapping[str, str | int | bool]) -> str:
+    """Format request options in scene syntax: ` prev_exist:off`."""
+    return "".join(f" {name}:{_format_value(value)}" for name, value in options.items())
+
+
+def _format_value(value: str | int | bool) -> str:
+    if isinstance(value, bool):
+        return "on" if value else "off"
+    return str(value)

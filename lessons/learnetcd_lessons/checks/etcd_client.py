@@ -1,0 +1,77 @@
+"""The client of the v3 exercises, which has the verbs, results and exceptions of `Cluster`.
+
+    def claim(etcd, me):
+        try:
+            return etcd.compare_and_swap("owner", None, me)
+        except OutcomeUnknownError:
+            ...
+
+Every call blocks, so a program needs neither threads nor trio, and also runs in a browser.
+
+Left out: `wait=False`.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from learnetcd.cluster import arguments
+from learnetcd.cluster.client import ClientMethods
+from learnetcd.cluster.request import Request
+from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.errors import UserError
+from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
+
+MAX_SLEEP_S = 3600
+
+
+class Etcd(ClientMethods):
+    """A blocking client. Time passes only during its calls."""
+
+    __slots__ = ("_connection",)
+
+    def __init__(self, connection: DirectConnection) -> None:
+        self._connection = connection
+        self._runner = connection.runner
+
+    def sleep(self, seconds: float) -> None:
+        """Let time pass. Meanwhile, open watches receive their changes."""
+        self._connection.sleep(arguments.thousandths("seconds", seconds, 0, MAX_SLEEP_S) / 1000)
+
+    def save(self, text: str, token: int = 0) -> None:
+        """Write to a storage outside etcd. Without a fencing token, the write is unconditional.
+
+        Raise `RequestRejectedError` if the storage has seen a higher token.
+        """
+        self._connection.write_to_storage(
+            arguments.text("The text", text), arguments.whole_number("token", token)
+        )
+
+    def _call(
+        self,
+        message: LoggedRequest | UnloggedRequest,
+        wait: bool,
+        kind: type[Request[Any]] = Request,
+    ) -> object:
+        if not wait:
+            raise UserError("An exercise's client sends one request at a time: omit wait=False.")
+        return self._send(message, kind, may_run=True).result()
+
+    def _send(
+        self,
+        message: LoggedRequest | UnloggedRequest,
+        kind: type[Request[Any]] = Request,
+        *,
+        may_run: bool,
+    ) -> Request[Any]:
+        return kind(self._runner, self._connection.call(V3Request(message)))
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            if name.startswith("v3_"):
+                raise AttributeError(
+                    f"{name} belongs to the earlier client. To use that, rename the first "
+                    "parameter from `etcd` to `client`."
+                )
+            raise arguments.no_attribute_error(self, name)

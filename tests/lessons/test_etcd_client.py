@@ -1,0 +1,171 @@
+"""The client of the v3 exercises, and the seeded faults that their programs meet."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from learnetcd import Cluster, OutcomeUnknownError, RequestRejectedError, UserError
+from learnetcd.client.v3 import Key, get, put
+from learnetcd_lessons.assignments.changed_tests import added_test_note
+from learnetcd_lessons.assignments.originality import review_program
+from learnetcd_lessons.checks.client_programs.check import first_mistake
+from learnetcd_lessons.checks.client_programs.faults import LOST_RESPONSE, LOST_WRITE, late_commit
+from learnetcd_lessons.checks.clients import Client
+from learnetcd_lessons.checks.connection import Connection
+from learnetcd_lessons.checks.etcd_client import Etcd
+from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.grading.grader_process import failing_run, grade_in_process
+
+CALM = ClientScenario("calm", "elect S1; settle", setup="api v3")
+EXERCISES = {
+    exercise.name: (chapter, exercise)
+    for chapter in chapters()
+    for exercise in chapter.exercises
+    if isinstance(exercise, ClientProgram)
+}
+OTHER_SOLUTIONS = [
+    attempt.path
+    for chapter, exercise in EXERCISES.values()
+    if exercise.random_faults
+    for attempt in chapter.attempts(exercise)
+    if "/right/" in attempt.path or attempt.path.endswith("/second.py")
+]
+"""The test of each chapter covers its `solution.py` and `wrong/`."""
+
+
+def use_every_verb(etcd, sleep):
+    watch = etcd.watch("a/", prefix=True)
+    lease = etcd.grant_lease(5)
+    results = [
+        etcd.put("a/1", "hello world"),
+        etcd.put("a/2", "2", lease=lease),
+        etcd.get("a/1"),
+        etcd.get("a/", prefix=True, revision=2),
+        etcd.compare_and_swap("a/1", "other", "x"),
+        etcd.txn(when=[Key("a/1").mod_revision == 2], then=[put("a/3", ""), get("a/1")]),
+        etcd.keep_alive(lease),
+        etcd.revoke_lease(lease),
+        etcd.delete("a/1"),
+        etcd.compact(4),
+    ]
+    sleep()
+    with pytest.raises(RequestRejectedError, match="compacted"):
+        etcd.watch("a/1", revision=2)
+    with pytest.raises(RequestRejectedError, match="lease not found"):
+        etcd.put("b", "1", lease=lease)
+    return [*results, watch.changes]
+
+
+def test_the_client_has_the_results_and_exceptions_of_a_cluster():
+    etcd = Etcd(Connection(CALM))
+    cluster = Cluster(3)
+    expected = use_every_verb(cluster, lambda: cluster.run(seconds=1))
+    assert use_every_verb(etcd, lambda: etcd.sleep(1)) == expected
+
+
+@pytest.mark.parametrize("value", ["hello world", '{"a": [1, 2]}', "a # b", "a; crash S1", ""])
+def test_both_clients_store_a_value_as_it_is(value):
+    client = Client(CALM)
+    client.v3_put("old key", value)
+    Etcd(client).put("new key", value)
+    assert client.v3_get("new key").value == Etcd(client).get("old key") == value
+
+
+def test_misuse_gets_advice():
+    client = Client(CALM)
+    with pytest.raises(UserError, match="omit wait=False"):
+        Etcd(client).put("a", "1", wait=False)
+    with pytest.raises(AttributeError, match="from `etcd` to `client`"):
+        Etcd(client).v3_get("a")
+    with pytest.raises(AttributeError, match="name the first parameter `etcd`"):
+        client.txn()
+
+
+def test_the_storage_rejects_only_a_lower_token():
+    etcd = Etcd(Connection(CALM))
+    etcd.save("a # b", 7)
+    etcd.save("again", 7)
+    with pytest.raises(RequestRejectedError, match="token 7"):
+        etcd.save("stale", 6)
+
+
+@pytest.mark.parametrize(
+    ("timeout", "values"),
+    [
+        (LOST_RESPONSE, ["1", "1", "1"]),
+        (LOST_WRITE, [None, None, None]),
+        (late_commit(2), [None, None, "1"]),
+    ],
+)
+def test_a_write_that_times_out_has_the_effect_that_its_fault_describes(timeout, values):
+    etcd = Etcd(Connection(replace(CALM, faults=(("write 1", timeout),))))
+    with pytest.raises(OutcomeUnknownError):
+        etcd.put("x", "1")
+    assert [etcd.get("x") for _ in values] == values
+
+
+def test_only_a_v3_exercise_selects_the_client_by_the_name_of_the_parameter():
+    received = []
+    programs = [lambda etcd, me: received.append(etcd), lambda client, me: received.append(client)]
+    for name in ("claim", "add_server"):
+        for program in programs:
+            first_mistake(EXERCISES[name][1], program)
+    assert list(map(type, received)) == [Etcd, Client, Client, Client]
+
+
+def test_a_program_that_catches_every_exception_is_still_stopped():
+    def claim(etcd, me):
+        while True:
+            try:
+                etcd.get("owner")
+            except Exception:
+                continue
+
+    mistake, _ = first_mistake(EXERCISES["claim"][1], claim)
+    assert "still running after 50 requests" in mistake
+
+
+def grade(name: str, path: str, folder: Path):
+    chapter, exercise = EXERCISES[name]
+    file = folder / f"{name}.py"
+    file.write_text(chapter.read_attempt(exercise, path).text, encoding="utf-8")
+    return file, grade_in_process(exercise, file)
+
+
+def test_a_random_failure_is_shrunk_and_opens_as_a_run(tmp_path):
+    file, result = grade("mirror", "wrong/empty_means_deleted.py", tmp_path)
+    _, _, *faults, _ = result.sentence.split("\n")
+    assert [fault.partition(", ")[2] for fault in faults] == [
+        "Elm gives web/e an empty value.",
+        "Elm writes web/end.",
+    ]
+    assert failing_run(EXERCISES["mirror"][1], file, result) is not None
+
+
+@pytest.mark.parametrize("path", OTHER_SOLUTIONS)
+def test_a_solution_of_another_design_passes(path, tmp_path):
+    name, attempt = path.split("/", 1)
+    file, result = grade(name, attempt, tmp_path)
+    assert result.passed, result.sentence
+    assert "runs with random faults" in result.sentence
+    chapter, exercise = EXERCISES[name]
+    assert not review_program(chapter.id_of(exercise), file).rejection
+
+
+@pytest.mark.parametrize(
+    ("name", "attempt", "is_new"),
+    [
+        ("claim", "tries_five_times", True),
+        ("claim", "timeout_means_no", False),
+        ("read_own_write", "gives_up", True),
+        ("transfer", "tries_five_times", True),
+        ("fenced_update", "lease_id_as_the_token", True),
+        ("fenced_update", "revision_from_before_the_lock", True),
+    ],
+)
+def test_a_mistake_that_passed_in_0_5_0_gets_a_note(name, attempt, is_new, tmp_path):
+    _, result = grade(name, f"wrong/{attempt}.py", tmp_path)
+    assert not result.passed
+    assert bool(added_test_note(result, "0.5.0")) == is_new
