@@ -123,7 +123,7 @@ def test_a_wrong_client_opens_at_the_response_that_it_returned(lesson_folder: Pa
     lesson = Lesson(9, lesson_folder)
     code = lesson.chapter.text("read_own_write/wrong/trusts_the_first_read.py")
     lesson.check_code(lesson.chapter.exercise("read_own_write"), code)
-    assert "stale" in Stage(lesson.failing_run).view().beat.caption
+    assert Stage(lesson.failing_run).view().beat.topic == "stale-read"
 
 
 def test_a_session_that_reaches_the_goal_is_graded_and_saved(lesson: Lesson):

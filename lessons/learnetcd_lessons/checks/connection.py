@@ -27,7 +27,7 @@ from learnetcd.simulator.decisions import StartClient
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 from learnetcd_lessons.checks.client_programs.faults import Fault, Timeout, late_commit
-from learnetcd_lessons.checks.client_programs.requests import ME, is_write
+from learnetcd_lessons.checks.client_programs.requests import PROGRAM, is_write
 from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
@@ -71,7 +71,7 @@ class Connection(DirectConnection):
         """Start the cluster."""
         # Only the setup is used, but the parser requires a claim.
         setup = parse("client", f"claim: x.\n{setup_line(scenario)}").setup
-        super().__init__(Runner(Session(new_cluster(setup)), calls_hooks=False), ME)
+        super().__init__(Runner(Session(new_cluster(setup)), calls_hooks=False), PROGRAM)
         self._scheduled_commands = dict(scenario.scheduled_commands)
         self._faults = list(scenario.faults)
         if scenario.late_after:
@@ -88,7 +88,7 @@ class Connection(DirectConnection):
         self.fault_log: list[str] = []
         """A sentence for each `Fault` and `Timeout` so far."""
         self.execute(scenario.start)
-        self.runner.execute(StartClient(ME))  # so that the run records who wrote each revision
+        self.runner.execute(StartClient(PROGRAM))  # so that the run records who wrote each revision
 
     @property
     def member_id(self) -> int:

@@ -11,11 +11,13 @@ from learnetcd_lessons.checks.run import Run
 
 ME = "me"
 """The name by which the program identifies itself."""
+PROGRAM = "Your program"
+"""Its name as a client, in a run's pictures."""
 
 
 def own_requests(run: Run) -> list[ClientRecord]:
     """The program's requests, in the order in which it sent them."""
-    return [record for record in run.world.clients.values() if record.client == ME]
+    return [record for record in run.world.clients.values() if record.client == PROGRAM]
 
 
 def own_revisions(run: Run) -> dict[int, ClientRecord]:
@@ -23,7 +25,9 @@ def own_revisions(run: Run) -> dict[int, ClientRecord]:
     clients = run.world.clients
     writers = {revision: clients.get(id_) for revision, id_ in clients.writers.items()}
     return {
-        revision: record for revision, record in writers.items() if record and record.client == ME
+        revision: record
+        for revision, record in writers.items()
+        if record and record.client == PROGRAM
     }
 
 
