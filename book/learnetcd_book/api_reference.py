@@ -37,10 +37,14 @@ _STARS = {ParameterKind.var_positional: "*", ParameterKind.var_keyword: "**"}
 Definition: TypeAlias = griffe.Object | griffe.Alias
 
 
-def reference_pages() -> dict[str, str]:
-    """Return the text of each page by its file name, and the table of contents."""
+def load_package() -> Definition:
+    """Read the source of `learnetcd`, which takes seconds."""
     source = Path(learnetcd.__file__).parents[1]
-    package = griffe.load("learnetcd", search_paths=[source], allow_inspection=False)
+    return griffe.load("learnetcd", search_paths=[source], allow_inspection=False)
+
+
+def reference_pages(package: Definition) -> dict[str, str]:
+    """Return the text of each page by its file name, and the table of contents."""
     contents = "\n".join(["```{toctree}", ":maxdepth: 1", "", *PUBLIC, "```", ""])
     texts = {f"{path}.md": module_page(lookup_module(package, path)) for path in PUBLIC}
     return {**texts, "lists/api.md": contents}

@@ -167,7 +167,8 @@ def build_scene(name: str, has_python: bool) -> Texts:
 
 def build_reference() -> Texts:
     """Make the reference pages of the API and the commands."""
-    pages = api_reference.reference_pages() | command_reference.reference_pages()
+    pages = api_reference.reference_pages(api_reference.load_package())
+    pages |= command_reference.reference_pages()
     return {f"source/{name}": text for name, text in pages.items()}
 
 

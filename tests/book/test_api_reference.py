@@ -12,8 +12,13 @@ from learnetcd_book import api_reference
 
 
 @pytest.fixture(scope="module")
-def pages() -> dict[str, str]:
-    return api_reference.reference_pages()
+def package() -> api_reference.Definition:
+    return api_reference.load_package()
+
+
+@pytest.fixture(scope="module")
+def pages(package) -> dict[str, str]:
+    return api_reference.reference_pages(package)
 
 
 def listed_names(page: str, kinds: str) -> set[str]:
@@ -30,9 +35,9 @@ def test_a_page_shows_the_listed_names_which_include_all_exports(pages: dict[str
     assert names >= set(getattr(module, "__all__", ())) - set(RENAMED.get(name, ()))
 
 
-def test_only_the_listed_members_are_shown(monkeypatch: pytest.MonkeyPatch):
+def test_only_the_listed_members_are_shown(package, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(api_reference, "PUBLIC", {"learnetcd": {"Cluster": ["put", "leader"]}})
-    page = api_reference.reference_pages()["learnetcd.md"]
+    page = api_reference.reference_pages(package)["learnetcd.md"]
     assert listed_names(page, "class|function|data") == {"Cluster"}
     assert listed_names(page, "method|attribute") == {"put", "leader"}  # both are inherited
 
@@ -42,10 +47,12 @@ def test_only_the_listed_members_are_shown(monkeypatch: pytest.MonkeyPatch):
     [{"learnetcd.gone": {}}, {"learnetcd": {"gone": []}}, {"learnetcd": {"Cluster": ["gone"]}}],
     ids=["module", "name", "member"],
 )
-def test_a_listed_name_that_does_not_exist_fails_the_build(public, monkeypatch: pytest.MonkeyPatch):
+def test_a_listed_name_that_does_not_exist_fails_the_build(
+    package, public, monkeypatch: pytest.MonkeyPatch
+):
     monkeypatch.setattr(api_reference, "PUBLIC", public)
     with pytest.raises(UserError, match=r"lists learnetcd\S*\.gone, which does not exist"):
-        api_reference.reference_pages()
+        api_reference.reference_pages(package)
 
 
 def test_a_method_has_its_signature_and_its_docstring(pages: dict[str, str]):
