@@ -32,9 +32,9 @@ def test_chapter_1_shows_a_failover(page, tmp_path):
         player = page.locator(".le-stage").first
         expect(player.locator(".leader")).to_have_count(1)
         player.evaluate("player => player.closest('.jp-Cell').scrollIntoView()")
+        expect(player.get_by_text("Why?")).to_be_in_viewport()
         page.wait_for_function(IDLE)
-        page.wait_for_timeout(1000)
-        page.screenshot(path=ROOT / "docs/notebook.png")
+        page.screenshot(path=ROOT / "docs/notebook.png", animations="disabled")
 
 
 @pytest.mark.parametrize("lecture", ["election"], indirect=True)
@@ -46,5 +46,5 @@ def test_the_election_lecture_asks_its_first_question(lecture, page):
     for _ in range(5):
         page.keyboard.press("PageDown")
     expect(page.locator("#question")).to_contain_text("When does S2 become the leader?")
-    page.wait_for_timeout(1000)
-    page.screenshot(path=ROOT / "docs/lecture.png")
+    expect(page.locator("#options li").last).to_be_in_viewport(ratio=1)
+    page.screenshot(path=ROOT / "docs/lecture.png", animations="disabled")
