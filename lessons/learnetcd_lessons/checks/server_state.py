@@ -90,7 +90,7 @@ def explain_outage(servers: Sequence[Server]) -> str:
                 f"{first.name} and {second.name} have the same member ID. A data directory "
                 "belongs to one member, so it cannot be copied or restored under another's name."
             )
-    quorum = lost_quorum(servers)
+    quorum = _lost_quorum(servers, states)
     if quorum is None:
         return ""
     for (first, one), (second, other) in combinations(states, 2):
@@ -104,7 +104,12 @@ def explain_outage(servers: Sequence[Server]) -> str:
 
 def lost_quorum(servers: Sequence[Server]) -> Quorum | None:
     """Return the quorum of a cluster that has too few running voters, if there is one."""
-    states = _read_states(servers)
+    return _lost_quorum(servers, _read_states(servers))
+
+
+def _lost_quorum(
+    servers: Sequence[Server], states: Sequence[tuple[Server, RecoveredState]]
+) -> Quorum | None:
     known = [server for server, _ in states]
     # A server that has not written its data directory yet may turn out to be a voter.
     starting = [server.name for server in servers if not server.has_exited and server not in known]

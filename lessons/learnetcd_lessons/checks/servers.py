@@ -56,6 +56,8 @@ from learnetcd_lessons.checks.server_state import (
 
 TIMEOUT_S = 40
 """How long to wait for the servers to agree. On an idle machine, they take three seconds."""
+DIAGNOSIS_INTERVAL_S = 2
+"""How often to read the data directories of servers that do not respond."""
 NOT_READY = ("no leader", "not capable", "etcdserver: unhealthy cluster", "in sync with leader")
 """Excerpts of the errors that go away once the cluster is ready."""
 TIMED_OUT = ("did not respond within", "did not finish within", "timed out", "deadline exceeded")
@@ -169,15 +171,20 @@ class Servers:
     def wait(self, check: Callable[[], str], timeout_s: float = TIMEOUT_S) -> str:
         """Run `check` once all servers respond, and return its complaint or why they did not."""
         deadline = time.monotonic() + timeout_s
+        next_diagnosis = time.monotonic() + DIAGNOSIS_INTERVAL_S
         while True:
-            if problem := self._describe_exit() or explain_outage(self.running):
-                return problem
+            if exited := self._describe_exit():
+                return exited
             try:
                 if all(responds_at_url(server) for server in self.running):
                     return check()
                 failure = "another process uses its port"
             except (OSError, ValueError, HTTPException) as error:
                 failure = str(error)
+            if time.monotonic() > next_diagnosis:
+                if outage := explain_outage(self.running):
+                    return outage
+                next_diagnosis = time.monotonic() + DIAGNOSIS_INTERVAL_S
             if time.monotonic() > deadline:
                 return f"A server did not respond within {timeout_s:.0f} s: {failure}."
             time.sleep(0.2)

@@ -208,7 +208,14 @@ def check_member_replaced_safely(servers: Servers) -> str:
                 return f"{server.name} has started a cluster of its own, instead of joining."
         return ""
 
-    return servers.wait(check)
+    mistake = servers.wait(check)
+    state = servers.running[-1].flags.get("initial-cluster-state")
+    if "different cluster" in mistake and (state is None or state.value != "existing"):
+        return (
+            f"Without `--initial-cluster-state existing`, {servers.running[-1].name} starts a "
+            "different cluster instead of joining this one."
+        )
+    return mistake
 
 
 REPLACE = Commands(
