@@ -34,9 +34,9 @@ from learnetcd.source_lookup import defined_names
 from learnetcd.student_code import FUNCTIONS
 from learnetcd_lessons.checks.own_member import describe_share
 from learnetcd_lessons.checks.server_requests import fetch
+from learnetcd_lessons.checks.server_state import last_log_line
 from learnetcd_lessons.checks.servers import (
     environment,
-    last_log_line,
     request_json,
     start_process,
     stop_process,

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import combinations
 from pathlib import Path
 
@@ -31,20 +31,21 @@ class Server:
     """A server that an exercise has started."""
 
     name: str
+    url: str
+    """Its address for clients."""
     process: subprocess.Popen[bytes]
     log_path: Path
-    data_dir: Path
-    flags: dict[str, GivenSetting]
-
-    @property
-    def url(self) -> str:
-        """Its address for clients."""
-        return self.urls("listen-client-urls")[0]
+    data_dir: Path = Path()
+    flags: dict[str, GivenSetting] = field(default_factory=dict, compare=False)
 
     @property
     def has_exited(self) -> bool:
         """Whether its process has ended."""
         return self.process.poll() is not None
+
+    def last_line(self) -> str:
+        """The last line that it wrote, without the time."""
+        return last_log_line(self.log_path)
 
     def urls(self, flag: str) -> list[str]:
         """Return the URLs in one of its flags."""
@@ -213,6 +214,12 @@ def urls_in(flags: dict[str, GivenSetting], flag: str) -> list[str]:
     if flag not in flags:
         return []
     return [*map(str, flags[flag].value)]  # type: ignore[call-overload]  # a list
+
+
+def last_log_line(path: Path) -> str:
+    """The last line of a server log, without the time."""
+    lines = path.read_text("utf-8", "replace").strip().split("\n")
+    return lines[-1].split(" | ")[-1]
 
 
 def port_of(url: str) -> str:

@@ -193,7 +193,7 @@ class Servers:
         """Quote the last line of a server that has exited by itself, or return ""."""
         for server in self.running:
             if server.has_exited:
-                return f"{server.name} exited: {self.restore_ports(last_log_line(server.log_path))}"
+                return f"{server.name} exited: {self.restore_ports(server.last_line())}"
         return ""
 
     def restore_ports(self, text: str) -> str:
@@ -317,7 +317,7 @@ class Servers:
                 return _Result(f"{other.name} is still running, and already listens at {url}.")
         log_path = self.folder / f"{name}.journal"
         process = start_learnetcd(["serve", *flags], self.folder, log_path)
-        server = Server(name, process, log_path, self.folder / data_dir, given)
+        server = Server(name, urls[0], process, log_path, self.folder / data_dir, given)
         self.running.append(server)
         for url in urls:
             self._client_ports[port_of(url)] = server
@@ -440,12 +440,6 @@ def start_process(
             stdout=file,
             stderr=file,
         )
-
-
-def last_log_line(path: Path) -> str:
-    """The last line of a server log, without the time."""
-    lines = path.read_text("utf-8", "replace").strip().split("\n")
-    return lines[-1].split(" | ")[-1]
 
 
 def error_line(code: int, output: str) -> str:

@@ -21,7 +21,8 @@ from learnetcd.errors import UserError
 from learnetcd.server.local.local_member import LEARNETCD_SERVE, free_ports, localhost_url
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd_lessons.checks.server_requests import fetch, post_v3
-from learnetcd_lessons.checks.servers import environment, last_log_line, stop_process
+from learnetcd_lessons.checks.server_state import last_log_line
+from learnetcd_lessons.checks.servers import environment, stop_process
 
 PORTS = range(2379, 2397)
 """A client port and a peer port for each of m1 to m9."""
