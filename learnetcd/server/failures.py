@@ -13,12 +13,22 @@ from __future__ import annotations
 from pathlib import Path
 from traceback import extract_tb
 
-from learnetcd.errors import unwrap_exception_group
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.server import server_log
 
 # A client chooses the path, and an exception may quote a request, so both are cut short.
 MAX_PATH_LENGTH = 200
 MAX_CAUSE_LENGTH = 1000
+
+
+def with_advice(failure: BaseException) -> BaseException:
+    """Say what to do about a member's failure, if it is not a bug but a lost log."""
+    if isinstance(failure, AssertionError) and str(failure).startswith("tocommit("):
+        return UserError(
+            f"{failure} This member has lost entries that it acknowledged, as happens when its "
+            "data directory is emptied or replaced. Remove it from the cluster, and add it again."
+        )
+    return failure
 
 
 def log_failed_request(path: str, error: BaseException) -> None:

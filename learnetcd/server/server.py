@@ -29,6 +29,7 @@ from learnetcd.server import server_log
 from learnetcd.server.assembly import Server, StartupValues, assemble
 from learnetcd.server.bootstrap import attributes, preflight
 from learnetcd.server.data_directory import MemberData, is_first_start, open_or_create_data
+from learnetcd.server.failures import with_advice
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.member_driver import ignore
@@ -132,7 +133,7 @@ async def run(server: Server, started: Callable[[Server], None]) -> int:
             await stop_gracefully(driver, server.clients_server, server.ports)
             nursery.cancel_scope.cancel()
     if driver.failure is not None:
-        raise driver.failure
+        raise with_advice(driver.failure)
     server.data.storage.sync()
     if driver.database.has_unsaved_changes:
         server.data.storage.save_v3(driver.database.take_snapshot())

@@ -11,8 +11,13 @@ from typing import Any, NoReturn
 import pytest
 import trio
 
+from learnetcd.core.raft import Config, Raft
+from learnetcd.core.raft.configuration import Configuration
+from learnetcd.core.raft.entry import Snapshot, StoredState
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
+from learnetcd.errors import UserError
 from learnetcd.etcd.api.http import HttpResponse, SlowWork
+from learnetcd.server.failures import with_advice
 from learnetcd.server.http.responder import Stream
 from learnetcd.server.v3.call import Call
 from tests.processes import Process
@@ -175,3 +180,14 @@ def test_a_failed_background_task_is_named_instead_of_its_exception_group(start)
     server = start("learnetcd.server.bootstrap.attributes:publish")
     assert server.exit_code() != 0
     assert "stopped by KeyError: 'planted'" in server.server_log()
+
+
+def test_a_lost_log_is_reported_with_advice_and_any_other_failure_as_a_bug():
+    raft = Raft(1, Config(), StoredState(Snapshot(0, 0, Configuration((1, 2, 3)))), seed=1)
+    with pytest.raises(AssertionError) as failure:
+        raft.log.commit_to(5)
+    advice = with_advice(failure.value)
+    assert isinstance(advice, UserError)
+    assert str(advice).startswith(str(failure.value))
+    bug = AssertionError("only a leader appends proposals")
+    assert with_advice(bug) is bug
