@@ -77,6 +77,8 @@ def test_misuse_gets_advice():
     client = Client(CALM)
     with pytest.raises(UserError, match="omit wait=False"):
         Etcd(client).put("a", "1", wait=False)
+    with pytest.raises(UserError, match="number of seconds"):
+        Etcd(client).sleep("1")
     with pytest.raises(AttributeError, match="from `etcd` to `client`"):
         Etcd(client).v3_get("a")
     with pytest.raises(AttributeError, match="name the first parameter `etcd`"):

@@ -13,6 +13,7 @@ Left out: `wait=False`.
 
 from __future__ import annotations
 
+from math import isfinite
 from typing import TYPE_CHECKING, Any
 
 from learnetcd.cluster import arguments
@@ -21,8 +22,6 @@ from learnetcd.cluster.request import Request
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
-
-MAX_SLEEP_S = 3600
 
 
 class Etcd(ClientMethods):
@@ -36,7 +35,9 @@ class Etcd(ClientMethods):
 
     def sleep(self, seconds: float) -> None:
         """Let time pass. Meanwhile, open watches receive their changes."""
-        self._connection.sleep(arguments.thousandths("seconds", seconds, 0, MAX_SLEEP_S) / 1000)
+        if not isinstance(seconds, int | float) or seconds < 0 or not isfinite(seconds):
+            raise UserError(f"sleep needs a number of seconds, such as 0.5, not {seconds!r}.")
+        self._connection.sleep(seconds)
 
     def save(self, text: str, token: int = 0) -> None:
         """Write to a storage outside etcd. Without a fencing token, the write is unconditional.

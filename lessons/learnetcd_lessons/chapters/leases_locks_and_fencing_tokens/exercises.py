@@ -272,7 +272,7 @@ If it is taken, try again every second or so. Never change or release another cl
 
 Other clients use the same lock and storage, with the fencing tokens that this chapter describes.
 `save` raises `RequestRejectedError` if the storage has seen a higher token. A later holder has then
-saved newer prices, so you are done. Using or revoking an expired lease raises that error too.
+saved newer prices, so you need not try again. Using or revoking an expired lease raises it too.
 
 Your program may be paused at any point. If it finds that its lock has expired, it may skip the
 save. No request times out.

@@ -260,6 +260,18 @@ lost, may have committed, or may commit later.
         *late_commit_scenarios(START, ETCD),
         first_request_lost_scenario(START, ETCD),
         many_writes_lost_scenario(START, ETCD),
+        ClientScenario(
+            "The request is lost, and another order follows",
+            START,
+            (("write 1", f"{REQUEST_LOST}; {OTHER_ORDER}"),),
+            setup=ETCD,
+        ),
+        ClientScenario(
+            "The response is lost, and your program pauses",
+            START,
+            (("write 1", f"{RESPONSE_LOST}; run 70 s"),),
+            setup=ETCD,
+        ),
     ),
     check_run=check_promoted_once,
     random_faults=PROMOTION_FAULTS,

@@ -11,6 +11,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cut
 from learnetcd_lessons.checks.client_programs.requests import own_requests, range_requests
+from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run
 
 PREFIX = "web/"
@@ -45,11 +46,9 @@ def check_cache_matches_store(run: Run, cache: object) -> str:
 
 def check_listed_at_the_start(run: Run, cache: object) -> str:
     """Check that the program did not merely wait for the last key, and read everything then."""
-    for record in own_requests(run):
-        if range_requests(record.request):
-            break
-        if any(change.key == LAST_KEY for change in changes_of(record)):
-            return "your program listed the keys only at the end, so it had no cache until then."
+    reads = [record for record in own_requests(run) if range_requests(record.request)]
+    if reads and any(write.record.asked_in < reads[0].asked_in for write in writes(run, LAST_KEY)):
+        return "your program listed the keys only at the end, so it had no cache until then."
     return ""
 
 

@@ -12,7 +12,11 @@ from learnetcd_lessons.chapters.watches.checks import (
     check_all_values_returned,
     check_watch_stays_silent,
 )
-from learnetcd_lessons.chapters.watches.scenarios import MIRROR_FAULTS, TWO_SERVERS
+from learnetcd_lessons.chapters.watches.scenarios import (
+    MIRROR_FAULTS,
+    SECOND_LIST_LOST,
+    TWO_SERVERS,
+)
 from learnetcd_lessons.checks.client_programs.scenarios import (
     CLIENT_RULES,
     first_request_lost_scenario,
@@ -279,7 +283,7 @@ read the keys once at the start, and once more after each compaction that you fa
     [(pair.key, pair.value) for pair in response.results[0]]
 
     watch = etcd.watch("a/", prefix=True, revision=7)
-    etcd.sleep(1)           changes arrive only while time passes
+    etcd.sleep(1)           wait for changes to arrive
     watch.changes           all so far, each with key, value (None for a deletion) and revision
     watch.done              True if the watch has ended, for example because its member crashed
     watch.cancel()
@@ -344,6 +348,7 @@ new watch, and each request after a timeout, goes to another member.
             (("request 2", "settle; v3 put S1 web/b=4; v3 put S1 web/end=1; settle"),),
         ),
         first_request_lost_scenario(TWO_SERVERS, then="v3 put S2 web/end=1; settle"),
+        SECOND_LIST_LOST,
     ),
     check_run=check_cache_matches_store,
     random_faults=MIRROR_FAULTS,

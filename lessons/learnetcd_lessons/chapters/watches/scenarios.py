@@ -44,6 +44,16 @@ REPLACEMENT = transaction(
     "one transaction writes web/c and web/d, and deletes web/a",
     {"web/c": "{}", "web/d": "{}", "web/a": None},
 )
+LAST_WRITE = transaction(f"Elm writes {LAST_KEY}", {LAST_KEY: "1"})
+LONG_PARTITION = Fault(
+    "your member is partitioned, while keys change and the history is compacted",
+    compact_during_partition,
+)
+SECOND_LIST_LOST = ClientScenario(
+    "The list after a compaction times out",
+    TWO_SERVERS,
+    faults=(("request 2", COMPACTION), ("request 3", LOST_RESPONSE), ("request 5", LAST_WRITE)),
+)
 MIRROR_FAULTS = RandomFaults(
     ClientScenario(RANDOM_FAULTS, TWO_SERVERS, setup="api v3; profile etcd-3.5"),
     (
@@ -56,13 +66,10 @@ MIRROR_FAULTS = RandomFaults(
         COMPACTION,
         FAILOVER,
         LOST_RESPONSE,
-        Fault(
-            "your member is partitioned, while keys change and the history is compacted",
-            compact_during_partition,
-        ),
+        LONG_PARTITION,
     ),
-    seeds=15,
-    at_each_request=(REPLACEMENT,),
-    last=transaction(f"Elm writes {LAST_KEY}", {LAST_KEY: "1"}),
+    seeds=10,
+    at_each_request=(REPLACEMENT, LOST_RESPONSE, LONG_PARTITION),
+    last=LAST_WRITE,
     check_run=check_listed_at_the_start,
 )

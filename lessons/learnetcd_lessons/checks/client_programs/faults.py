@@ -75,6 +75,9 @@ class RandomFaults:
         """Yield a schedule for each run. They are the same in every check."""
         for fault, number in product(self.at_each_request, range(1, self.requests + 1)):
             yield ((f"request {number}", fault),)
+        for fault in self.allowed:  # so that no fault depends on the luck of a seed
+            if isinstance(fault, Fault) and fault not in self.at_each_request:
+                yield (("request 2", fault),)
         for seed in range(self.seeds):
             random = Random(seed)
             faults = random.choices(self.allowed, k=random.randint(2, MAX_FAULTS))
