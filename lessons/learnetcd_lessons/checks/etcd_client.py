@@ -35,7 +35,7 @@ class Etcd(ClientMethods):
 
     def sleep(self, seconds: float) -> None:
         """Let time pass. Meanwhile, open watches receive their changes."""
-        if not isinstance(seconds, int | float) or seconds < 0 or not isfinite(seconds):
+        if not _is_duration(seconds):
             raise UserError(f"sleep needs a number of seconds, such as 0.5, not {seconds!r}.")
         self._connection.sleep(seconds)
 
@@ -76,3 +76,7 @@ class Etcd(ClientMethods):
                     "parameter from `etcd` to `client`."
                 )
             raise arguments.no_attribute_error(self, name)
+
+
+def _is_duration(seconds: object) -> bool:
+    return isinstance(seconds, int | float) and isfinite(seconds) and seconds >= 0
