@@ -6,16 +6,18 @@ import shlex
 import shutil
 import subprocess
 import sys
+import webbrowser
 from pathlib import Path
 
 import pytest
 from jupyter_client.manager import KernelManager
+from jupyter_server.serverapp import ServerApp
 
 from learnetcd.cli import main
 from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import grader_process
-from learnetcd_lessons.jupyter import lab_server
+from learnetcd_lessons.jupyter import lab_server, snap_browser
 from learnetcd_lessons.jupyter.kernel_specs import CourseKernelSpecs
 from tests.waiting import TIMEOUT_S
 
@@ -101,12 +103,35 @@ def test_an_ordinary_browser_gets_jupyters_own_file():
     assert lab_server.browser_options() == []
 
 
-def test_a_snap_browser_gets_a_private_file_that_is_not_hidden(home: Path):
+def test_a_snap_browser_gets_a_private_copy_that_is_not_hidden(home: Path, monkeypatch):
+    (redirect := home / ".local/the page.html").parent.mkdir()
+    redirect.write_text("token")
+    opened = []
+
+    def open_in_browser(url: str) -> bool:
+        (copy,) = home.glob("[!.]*")
+        opened.append((url == copy.as_uri(), copy.read_text(), copy.stat().st_mode & 0o777))
+        return True
+
+    monkeypatch.setattr(snap_browser.webbrowser, "open", open_in_browser)
+    monkeypatch.setattr(snap_browser, "BROWSER_START_S", 0)
+    snap_browser.open_copy(redirect.as_uri())
+    assert opened == [(True, "token", 0o600)]
+    assert list(home.iterdir()) == [redirect.parent]
+
+
+def test_jupyter_accepts_the_command_for_a_snap_browser():
     (lab_server.SNAP_PROGRAMS / "firefox").touch()
-    file = home / lab_server.REDIRECT_FILE
-    file.write_text("left by a server that was killed")
-    assert lab_server.browser_options() == [f"--ServerApp.browser_open_file={file}"]
-    assert (file.read_text(), file.stat().st_mode & 0o777) == ("", 0o600)
+    server = ServerApp()
+    server.parse_command_line(lab_server.browser_options())
+    browser = webbrowser.get(server.browser)
+    assert [browser.name, *browser.args] == [
+        sys.executable,
+        "-P",
+        "-m",
+        snap_browser.__name__,
+        "%s",
+    ]
 
 
 def test_under_wsl_the_browser_gets_an_http_address(monkeypatch: pytest.MonkeyPatch):

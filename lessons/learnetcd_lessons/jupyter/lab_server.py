@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import platform
+import shlex
 import sys
 import tempfile
 from importlib import import_module
@@ -20,8 +21,6 @@ from learnetcd_lessons.jupyter.programs import search_path
 KERNEL_SPECS = f"{__package__}.kernel_specs.CourseKernelSpecs"
 SNAP_PROGRAMS = Path("/snap/bin")
 SNAP_BROWSERS = ("firefox", "chromium", "brave", "opera", "vivaldi")
-REDIRECT_FILE = "open-learnetcd-lab.html"
-"""The page that takes a snap browser to JupyterLab, which deletes it when it stops."""
 WINDOWS_BROWSER = "rundll32.exe url.dll,FileProtocolHandler %s"
 """Opens an address in Windows' default browser, also from within WSL."""
 STATE_FOLDER = ".jupyter"
@@ -66,13 +65,10 @@ def browser_options() -> list[str]:
             return [*address_with_token, f"--ServerApp.browser={WINDOWS_BROWSER}"]
         return address_with_token
     if any((SNAP_PROGRAMS / name).exists() for name in SNAP_BROWSERS):
-        path = Path.home() / REDIRECT_FILE
-        try:
-            path.unlink(missing_ok=True)
-            path.touch(mode=0o600, exist_ok=False)  # Jupyter would let everyone read it
-        except OSError:
+        if not _is_writable(Path.home()):
             return address_with_token
-        return [f"--ServerApp.browser_open_file={path}"]
+        opener = shlex.join([sys.executable, "-P", "-m", f"{__package__}.snap_browser"])
+        return [f"--ServerApp.browser={opener} %s &"]  # in the syntax of `webbrowser.get`
     return []
 
 
