@@ -70,7 +70,6 @@ QUICK = (
     "tui/test_diagram.py",
     "tui/test_screen.py",
     "test_architecture.py",
-    "test_compatibility.py::test_every_class",
     "test_second_start.py",
     "test_text.py",
     "test_units.py",
