@@ -22,7 +22,7 @@ HERE = Path(__file__).parent
 @pytest.fixture(autouse=True)
 def hide_unix_from_subprocesses(monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(HERE / "without_unix"))
-    monkeypatch.syspath_prepend(HERE / "without_unix")  # some helpers pass on `sys.path`
+    monkeypatch.syspath_prepend(HERE / "without_unix")  # `isolated_environment` passes it on
 
 
 def run_python(*args, timeout_s=TIMEOUT_S):
