@@ -9,8 +9,8 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.exercises import TRANSFER
+from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
-from learnetcd_lessons.checks.connection import StopProgram
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario, Hints
 from learnetcd_lessons.checks.run import Run
 

@@ -129,6 +129,54 @@ def test_a_program_that_catches_every_exception_is_still_stopped():
     assert "still running after 50 requests" in mistake
 
 
+def grade_claim(source: str, folder: Path):
+    file = folder / "claim.py"
+    file.write_text(source, encoding="utf-8")
+    return grade_in_process(EXERCISES["claim"][1], file)
+
+
+def retry_loop(body: str, caught: str = "Exception") -> str:
+    return f"while True:\n  try: {body}\n  except {caught}: pass"
+
+
+CLAIM = "etcd.compare_and_swap('owner', None, me)"
+
+
+@pytest.mark.parametrize(
+    ("body", "feedback"),
+    [
+        (CLAIM, "returned None; expected a bool"),
+        (f"{CLAIM}; return me", "returned 'me'; expected a bool"),
+        ("etcd.txn(then=[etcd.put('a', '1')])", "The call is on line 2."),
+        ("etcd.compare_and_set()", "Did you mean 'compare_and_swap'?\n"),
+        (retry_loop("etcd.compare_and_set()"), "kept catching AttributeError on line 3: Etcd has"),
+        (retry_loop("etcd.get('a'); put('a')"), "kept catching NameError on line 3"),
+        (retry_loop("etcd.put('a', 1)", ""), "kept catching UserError on line 3"),
+        (retry_loop("etcd.get('owner')", ""), "50 requests. The last one was `get owner`, with"),
+        (retry_loop("etcd.revoke_lease(77)"), "The last one failed: "),
+        ("import time\n while True: time.sleep(100)", "after 300 s.\nUse `etcd.sleep` instead"),
+    ],
+)
+def test_a_slip_is_named(body, feedback, tmp_path):
+    result = grade_claim(f"def claim(etcd, me):\n {body}\n", tmp_path)
+    assert not result.passed
+    assert feedback in result.sentence
+
+
+def test_an_async_program_is_not_called(tmp_path, recwarn):
+    result = grade_claim("async def claim(etcd, me): pass", tmp_path)
+    assert not result.passed
+    assert result.sentence.startswith("Define claim with `def`, not `async def`")
+    assert not recwarn
+
+
+def test_a_correct_program_that_sleeps_in_real_time_passes_with_advice(tmp_path):
+    loop = retry_loop(f"{CLAIM}; return etcd.get('owner') == me").replace("pass", "sleep(1)")
+    result = grade_claim(f"from time import sleep\ndef claim(etcd, me):\n {loop}\n", tmp_path)
+    assert result.passed
+    assert "Use `etcd.sleep` instead of `time.sleep`" in result.sentence
+
+
 def grade(name: str, path: str, folder: Path):
     chapter, exercise = EXERCISES[name]
     file = folder / f"{name}.py"
@@ -163,6 +211,9 @@ def test_a_solution_of_another_design_passes(path, tmp_path):
         ("claim", "timeout_means_no", False),
         ("read_own_write", "gives_up", True),
         ("transfer", "tries_five_times", True),
+        ("transfer", "trusts_a_stale_balance", True),
+        ("promote", "failed_retry_means_done", True),
+        ("fenced_update", "waits_half_a_minute", True),
         ("fenced_update", "lease_id_as_the_token", True),
         ("fenced_update", "revision_from_before_the_lock", True),
     ],

@@ -148,6 +148,11 @@ def test_a_missed_key_keeps_its_row_among_many(play):
     assert ("3", "b", "filled") in tiles(board, "x")
 
 
+def test_a_deletion_is_not_shown_as_a_lost_update(play):
+    board = last_board(play(f"{BOTH_READ}; Ann: v3 put S1 x=b; Bob: v3 delete S1 x"))
+    assert "bad" not in (card(board, "Ann")[0], card(board, "Bob")[0])
+
+
 def test_a_lost_update_shows_on_both_cards(play):
     board = last_board(play(f"{BOTH_READ}; Ann: v3 put S1 x=b; Bob: v3 put S1 x=c"))
     assert card(board, "Ann") == ("bad", "wrote x=b", "lost: Bob overwrote it")

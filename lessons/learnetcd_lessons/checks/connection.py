@@ -27,7 +27,8 @@ from learnetcd.simulator.decisions import StartClient
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 from learnetcd_lessons.checks.client_programs.faults import Fault, Timeout, late_commit
-from learnetcd_lessons.checks.client_programs.requests import PROGRAM, is_write
+from learnetcd_lessons.checks.client_programs.requests import PROGRAM, describe_last, is_write
+from learnetcd_lessons.checks.client_programs.watchdog import StopProgram, tracing
 from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
@@ -60,10 +61,6 @@ class Refused(Exception):
         self.code = code
 
 
-class StopProgram(BaseException):
-    """Ends the program, even inside `except Exception`. Its text is the mistake, if any."""
-
-
 class Connection(DirectConnection):
     """Sends requests to one member, and fails over to the next live one."""
 
@@ -80,6 +77,7 @@ class Connection(DirectConnection):
         self._held_writes: list[tuple[str, int]] = []
         """The link of each delayed write, and the number of the request after which it goes on."""
         self._requests = self._writes = self._saves = self._slept_ms = 0
+        self._last_request_id = 0
         self._position = 0
         """The progress of the scenario: the requests so far, and those that `skip_ahead` adds."""
         self._watched_member = ""
@@ -95,6 +93,7 @@ class Connection(DirectConnection):
         """The ID of the member that receives the next request."""
         return int(self.member.removeprefix("S"))
 
+    @tracing(None)
     def call(self, request: Request) -> ClientRecord:
         """Send a request, with the faults that are scheduled for it, and wait for its outcome."""
         names = [self._begin_request()]
@@ -108,6 +107,7 @@ class Connection(DirectConnection):
             request_id = self.submit(self.member_id, request)
         return self._finish_request(request_id, names)
 
+    @tracing(None)
     def write_to_storage(self, text: str, token: int) -> None:
         """Write to the storage outside etcd, which counts as a request."""
         self._begin_request()
@@ -118,6 +118,7 @@ class Connection(DirectConnection):
         names = [f"save {self._saves}", f"request {self._position}"]
         self._finish_request(self.submit(member, request), names)
 
+    @tracing(None)
     def sleep(self, seconds: float) -> None:
         """Let time pass."""
         self._slept_ms += max(round(seconds * 1000), 0)
@@ -130,6 +131,7 @@ class Connection(DirectConnection):
             self.skip_ahead()
         super().sleep(seconds)
 
+    @tracing(None)
     def skip_ahead(self) -> bool:
         """Let the scenario go on as if there had been a request. Return False if it has ended."""
         times = [*self._scheduled_commands, *(when for when, _ in self._faults)]
@@ -174,7 +176,8 @@ class Connection(DirectConnection):
         retries = REQUESTS_PER_FAULT * len(self.fault_log)
         limit = MAX_REQUESTS + min(polls, POLLING_REQUESTS) + retries
         if self._requests > limit:
-            raise StopProgram(f"your program is still running after {limit} requests.")
+            last = describe_last(self.runner.world.clients[self._last_request_id])
+            raise StopProgram(f"your program is still running after {limit} requests. {last}")
         self._advance(f"Before your request {self._requests}")
         return f"request {self._position}"
 
@@ -213,6 +216,7 @@ class Connection(DirectConnection):
 
     def _finish_request(self, request_id: int, names: list[str]) -> ClientRecord:
         """Run the commands that are scheduled after a request, and wait for its outcome."""
+        self._last_request_id = request_id
         for name in names:
             self.execute(self._scheduled_commands.pop(name, ""))
         record = self.wait_for_response(request_id)

@@ -27,7 +27,7 @@ from learnetcd.simulator.kubernetes.objects import ApiObject
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
-from learnetcd_lessons.checks.connection import StopProgram
+from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 

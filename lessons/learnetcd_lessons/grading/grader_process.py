@@ -33,7 +33,11 @@ from learnetcd.student_code.subprocess_run import (
     run_isolated,
     set_resource_limits,
 )
-from learnetcd_lessons.checks.client_programs.check import describe_success, first_mistake
+from learnetcd_lessons.checks.client_programs.check import (
+    describe_success,
+    first_mistake,
+    sleep_note,
+)
 from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, LabStage, OwnMember
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure, describe_share
@@ -148,13 +152,15 @@ def result_from_mistake(mistake: str) -> ExerciseResult:
 
 def grade_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
     """Report the first scenario in which a client fails, and a command that opens its run."""
-    mistake, run = first_mistake(exercise, getattr(load_module(path), exercise.name))
+    program = getattr(load_module(path), exercise.name)
+    mistake, run = first_mistake(exercise, program)
+    note = sleep_note(exercise, program, path.read_bytes())
     if run is None:
-        return ExerciseResult(True, describe_success(exercise))
+        return ExerciseResult(True, describe_success(exercise) + note)
     file = recording_path(exercise, path)
     run.save(file, exercise.title)
     watch = f"{open_in_tui_command(file)} --step {run.program_end_step}"
-    return ExerciseResult(False, f"{mistake}\n{watch}")
+    return ExerciseResult(False, f"{mistake}{note}\n{watch}")
 
 
 def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:

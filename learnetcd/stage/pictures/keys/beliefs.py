@@ -105,6 +105,8 @@ def find_lost_update(store: Versions, client: Client) -> LostUpdate | None:
     if write.kind != "write" or not write.written:
         return None
     written = write.written[0]
+    if written.value is None:
+        return None  # a deletion is not computed from what the client has read
     earlier = client.exchanges[:-1]
     read = knowledge(earlier).get(written.key)
     if read is None or not any(read in exchange.seen for exchange in earlier):

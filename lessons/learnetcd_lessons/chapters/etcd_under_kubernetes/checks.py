@@ -10,7 +10,7 @@ from learnetcd.simulator.kubernetes import watch_cache
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.objects import ApiObject, key_of
 from learnetcd.simulator.world import World
-from learnetcd_lessons.checks.connection import StopProgram
+from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.kubernetes import FaultyApiServer, run_scenario
 from learnetcd_lessons.checks.run import Run

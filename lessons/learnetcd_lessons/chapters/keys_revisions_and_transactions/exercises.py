@@ -12,6 +12,7 @@ from learnetcd_lessons.chapters.keys_revisions_and_transactions.transfer_checks 
     AMOUNT,
     BUSY_ACCOUNT,
     FUNDED,
+    LAGGING_MEMBER,
     TRANSFER_FAULTS,
     check_transfer,
 )
@@ -294,7 +295,8 @@ TRANSFER = ClientProgram(
 The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(etcd, me)`, which
 moves {AMOUNT} from `ann` to `ben` in one revision and returns True. If Ann has less than {AMOUNT},
 change nothing and return False. Other clients update both accounts while you work, any number of
-times, and take no locks. No request times out.
+times. They take no locks, and never delete an account. Your member may lag behind the leader, but
+no request times out.
 
     response = etcd.txn(then=[get("a"), get("b")])      read keys, with their revisions
     pair = response.results[0].pair
@@ -326,6 +328,7 @@ compare a key's `value`, and `etcd.get("a")` returns just the value.
         *interference_scenarios("Ben receives 100", "if value(ben)=0 then put ben=100"),
         *interference_scenarios("Ann spends 5", "if value(ann)=10 then put ann=5"),
         BUSY_ACCOUNT,
+        LAGGING_MEMBER,
     ),
     check_run=check_transfer,
     random_faults=TRANSFER_FAULTS,

@@ -6,8 +6,19 @@ from functools import partial
 from itertools import pairwise
 
 from learnetcd.client.v3 import put
-from learnetcd_lessons.checks.client_programs.faults import UNRELATED_WRITE, Fault, RandomFaults
-from learnetcd_lessons.checks.client_programs.requests import own_revisions
+from learnetcd.core.tracing import member_name
+from learnetcd_lessons.checks.client_programs.faults import (
+    UNRELATED_WRITE,
+    Fault,
+    RandomFaults,
+    at_first_requests,
+)
+from learnetcd_lessons.checks.client_programs.requests import (
+    header_revision,
+    own_requests,
+    own_revisions,
+    range_requests,
+)
 from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
@@ -35,16 +46,38 @@ def check_transfer(run: Run, result: object) -> str:
             transfers += 1
     if transfers > 1:
         return f"your program made the transfer {transfers} times."
-    if not transfers and all(ann >= AMOUNT for ann, _ in balances):
+    since_start = balances[_start_revision(run) - FUNDED_REVISION :]
+    if not transfers and all(ann >= AMOUNT for ann, _ in since_start):
         ann_at_end, _ = balances[-1]
         return (
-            f"Ann has {ann_at_end}, but your program did not make the transfer. Keep trying for as "
-            f"long as she has at least {AMOUNT}."
+            f"Ann has {ann_at_end}, but your program did not make the transfer. "
+            f"{_explain_refusal(run)}"
         )
+    if not isinstance(result, bool):
+        return f"your program returned {result!r}; expected a bool (True or False)."
     if result is not bool(transfers):
         did = "made" if transfers else "did not make"
         return f"your program {did} the transfer, but returned {result!r}."
     return ""
+
+
+def _start_revision(run: Run) -> int:
+    """The latest revision that was acknowledged before the program's first request."""
+    start = min((record.asked_in for record in own_requests(run)), default=run.program_end_step)
+    earlier = [record for record in run.world.clients.values() if record.answered_in < start]
+    return max([FUNDED_REVISION, *map(header_revision, earlier)])
+
+
+def _explain_refusal(run: Run) -> str:
+    """Name a stale read, if the program made one."""
+    start = _start_revision(run)
+    for record in own_requests(run):
+        if range_requests(record.request) and 0 < header_revision(record) < start:
+            return (
+                f"{member_name(record.member)} answered your serializable read at revision "
+                f"{header_revision(record)}, although revision {start} had been committed."
+            )
+    return f"Keep trying for as long as she has at least {AMOUNT}."
 
 
 def _check_change(before: tuple[int, int], after: tuple[int, int]) -> str:
@@ -96,7 +129,14 @@ BEN_RECEIVES = payment("Ben receives 1", ben=1)
 BUSY_ACCOUNT = ClientScenario(
     "Ben receives many payments",
     FUNDED,
-    faults=tuple((f"request {number + 1}", BEN_RECEIVES) for number in range(BUSY_REQUESTS)),
+    faults=at_first_requests(BUSY_REQUESTS, BEN_RECEIVES),
+)
+LAGGING_MEMBER = ClientScenario(
+    "Your member has not applied a deposit yet",
+    "elect S2; v3 txn S2 then put ann=3, put ben=0; settle; "
+    "cut 2>1; v3 txn S2 then put ann=10; settle",
+    (("request 1", "heal"),),
+    setup="api v3; profile etcd-3.5",
 )
 TRANSFER_FAULTS = RandomFaults(
     ClientScenario(RANDOM_FAULTS, FUNDED, setup="api v3; members S1"),

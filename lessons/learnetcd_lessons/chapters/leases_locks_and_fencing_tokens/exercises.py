@@ -261,7 +261,8 @@ FENCED_UPDATE = ClientProgram(
     task=f"""
 Write `fenced_update(etcd, me)`, which acquires the lock, saves the prices, and then releases the
 lock. The lock is the key `lock`, with `me` as its value, attached to a lease with a TTL of 10 s.
-If it is taken, try again every second or so. Never change or release another client's lock.
+If it is taken, try again every second or so, however long that takes. Never change or release
+another client's lock.
 
     lease = etcd.grant_lease(10)
     response = etcd.txn(when=[Key("a").version == 0], then=[put("a", "1", lease=lease)])

@@ -25,8 +25,8 @@ from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
 
-OTHER_LEASE = 99
-"""The lease of the other client in a fixed v3 scenario."""
+OTHER_LEASE = 9999
+"""The other client's lease in a fixed v3 scenario. The program's leases have lower IDs."""
 
 
 def takeover_commands(name: str, ttl: int) -> str:
@@ -63,6 +63,13 @@ V3_LOCK = (
         "Your program pauses for 15 s after its first request",
         "elect S1; settle",
         (("request 1", "settle; run 15 s"),),
+        setup="members S1",
+    ),
+    ClientScenario(
+        "Oak holds the lock for a long time",
+        f"elect S1; settle; {takeover_commands('oak', 70)}",
+        # A program that polls often must not reach the limit on requests first.
+        (("request 150", f"settle; v3 lease S1 revoke {OTHER_LEASE}; settle"),),
         setup="members S1",
     ),
 )

@@ -124,6 +124,8 @@ def _check_completion(run: Run) -> str:
     history = _lock_history(run)
     savers = {save.name for save in _saves(run)}
     was_paused = "elm" in savers or run.decisions_of_type(PauseClient)
+    if not any(kv.value == ME.encode() for kv in history) and ME not in savers:
+        return "your program ended without ever acquiring the lock. Keep trying until it has."
     if ME not in savers and not (was_paused and _has_lock_expired(run)):
         return NOT_SAVED
     return STILL_HELD if history and history[-1].value == ME.encode() else ""

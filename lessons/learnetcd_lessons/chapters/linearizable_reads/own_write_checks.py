@@ -5,8 +5,15 @@ from __future__ import annotations
 from functools import partial
 
 from learnetcd.cluster.request import status_of
+from learnetcd.core.tracing import member_name
 from learnetcd_lessons.checks.client_programs.faults import UNRELATED_WRITE, Fault, RandomFaults
-from learnetcd_lessons.checks.client_programs.requests import ME, own_requests, range_requests
+from learnetcd_lessons.checks.client_programs.requests import (
+    ME,
+    header_revision,
+    own_requests,
+    range_requests,
+    request_number,
+)
 from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
@@ -57,7 +64,9 @@ def explain_own_write(run: Run) -> str:
     current = [read for read in reads(run, "primary") if applied_index(read) >= written_at]
     if not current and range_requests(last.request):
         return (
-            "Only a response's revision shows that a member has caught up. Keep reading until then."
+            f"Your write created revision {header_revision(own_writes[0].record)}, but "
+            f"{member_name(last.member)} was at revision {header_revision(last)} when it answered "
+            f"your last read (request {request_number(run, last)})."
         )
     if len(current) > 3 and current[-1].value != ME:
         return f"Another client has written {current[-1].value!r} since, which is a valid result."

@@ -29,6 +29,8 @@ def check_owner_reported(run: Run, result: object) -> str:
         )
     if not values:
         return "the key `owner` is still free, although your program could have claimed it."
+    if not isinstance(result, bool):
+        return f"your program returned {result!r}; expected a bool (True or False)."
     is_owner = values[0] == ME
     if result is not is_owner:
         return f"your program returned {result!r}, but the final value of `owner` is {values[0]!r}."

@@ -274,7 +274,7 @@ the reference implementation's.
 # --- a client program -----------------------------------------------------------------------------
 
 
-ELECTED = "elect S1; put S1 z=0; settle"
+ELECTED = "elect S1; put S1 unrelated=0; settle"
 """A leader serves linearizable reads only after it has committed an entry."""
 V3 = "api v3"
 
@@ -311,7 +311,8 @@ or may commit later. The next request then goes to another member. No read fails
             (
                 (
                     "write 1",
-                    "deliver S1>S2 append; run 3 ms; crash S1; elect S2; put S2 z=1; settle",
+                    "deliver S1>S2 append; run 3 ms; crash S1; elect S2; "
+                    "put S2 unrelated=1; settle",
                 ),
             ),
             setup=V3,
@@ -319,7 +320,7 @@ or may commit later. The next request then goes to another member. No read fails
         ClientScenario(
             "The write is lost",
             ELECTED,
-            (("write 1", "cut 1|23; crash S1; elect S2; put S2 z=1; settle"),),
+            (("write 1", "cut 1|23; crash S1; elect S2; put S2 unrelated=1; settle"),),
             setup=V3,
         ),
         ClientScenario(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from learnetcd.simulator.decisions import Campaign, SetTimer, Skew, Transfer
 from learnetcd_lessons.chapters.partial_failures.promotion_checks import (
+    BUSY_SCENARIOS,
     PROMOTION_FAULTS,
     START,
     check_promoted_once,
@@ -205,11 +206,12 @@ PROMOTE = ClientProgram(
     optional=True,
     task=f"""
 The key `primary` names the primary database, and `promotions` counts how often it has changed.
-Write `promote(etcd, me)`, which executes order number 7: set `primary` to `me` and add one to
-`promotions`, in the same revision.
+Both keys always exist. Write `promote(etcd, me)`, which executes order number 7: set `primary` to
+`me` and add one to `promotions`, in the same revision.
 
-Each promotion costs hours, so this order must take effect exactly once. Other clients execute other
-orders in the meantime, and your program may be paused. You may write additional keys.
+Each promotion costs hours, so this order must take effect exactly once. Don't give up before it
+has. Other clients execute any number of other orders in the meantime, which write only these two
+keys. You may write additional keys. Your program may be paused for any length of time.
 
     etcd.get("a")                                       the value, or None
     pair = etcd.txn(then=[get("a")]).results[0].pair    None, or with value and mod_revision
@@ -272,6 +274,7 @@ lost, may have committed, or may commit later.
             (("write 1", f"{RESPONSE_LOST}; run 70 s"),),
             setup=ETCD,
         ),
+        *BUSY_SCENARIOS,
     ),
     check_run=check_promoted_once,
     random_faults=PROMOTION_FAULTS,

@@ -6,21 +6,38 @@ from itertools import pairwise
 
 from learnetcd.client.v3 import Key, put
 from learnetcd.cluster.request import status_of
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import V3MemberResponse
+from learnetcd.core.tracing.v3 import LeaseEnded
+from learnetcd.core.wire.rpcpb.kv import TxnRequest, TxnResponse
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.text import bytes_to_text
 from learnetcd_lessons.checks.client_programs.faults import (
     FAILOVER,
     LOST_RESPONSE,
+    LOST_WRITE,
     WRITE_TIMEOUTS,
     Fault,
     RandomFaults,
+    at_first_requests,
     pause,
 )
-from learnetcd_lessons.checks.client_programs.requests import ME, own_requests, own_revisions
-from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
+from learnetcd_lessons.checks.client_programs.requests import (
+    ME,
+    is_write,
+    own_requests,
+    own_revisions,
+    request_number,
+)
+from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS, TIMEOUTS_IN_A_ROW
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 
 START = "elect S1; v3 txn S1 then put primary=db1, put promotions=0; settle"
+SETUP = "api v3; profile etcd-3.5"
+BUSY_REQUESTS = 36
+"""For how many of the program's requests the busiest scenario keeps executing other orders."""
 
 
 def check_promoted_once(run: Run, result: object) -> str:
@@ -47,22 +64,54 @@ def check_promoted_once(run: Run, result: object) -> str:
 
 
 def explain_promotion(run: Run) -> str:
-    """Name the mistake of a program that has mishandled a timeout."""
-    timed_out = [record for record in own_requests(run) if status_of(record) == "unknown"]
-    if not timed_out:
-        return ""
+    """Say which requests repeated the promotion, or after which one the program gave up."""
     keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
-    promotions = sum(record.kv.value == ME.encode() for record in keys.history(b"primary"))
-    if promotions > 1:
-        return (
-            "A write that timed out has committed. Only a condition in the transaction itself can "
-            "keep a retry from repeating it."
-        )
-    if promotions:
+    own = own_revisions(run)
+    written = sorted(record.kv.mod_revision for record in keys.history(b"primary"))
+    promotions = [revision for revision in written if revision in own]
+    if len(promotions) > 1:
+        return _explain_repetition(run, promotions[0], promotions[1])
+    writes = [record for record in own_requests(run) if is_write(record.request)]
+    if promotions or not writes:
         return ""
-    if own_revisions(run):
-        return "A key that you write in a separate request does not prove that the order is done."
-    return "A request that times out may be lost, so retry until you know that the order is done."
+    sentences = [_explain_last_write(run, writes[-1])]
+    if own:
+        sentences.append("A key that you write in a separate request does not prove the promotion.")
+    return " ".join(filter(None, sentences))
+
+
+def _explain_last_write(run: Run, write: ClientRecord) -> str:
+    subject = f"Your last write, request {request_number(run, write)},"
+    if write in own_revisions(run).values():
+        return ""
+    if status_of(write) == "unknown":
+        return f"{subject} timed out and had no effect. Retry until you know the outcome."
+    if _has_failed_comparison(write):
+        return f"{subject} failed its comparison, which does not prove that the order is done."
+    return ""
+
+
+def _explain_repetition(run: Run, first: int, second: int) -> str:
+    """Describe the requests that wrote `primary` in two revisions."""
+    own = own_revisions(run)
+    how = "timed out, but committed" if status_of(own[first]) == "unknown" else "committed"
+    facts = (
+        f"Your request {request_number(run, own[first])} {how} in revision {first}, and request "
+        f"{request_number(run, own[second])} wrote `primary` again in revision {second}."
+    )
+    if any(first < end.event.revision < second for end in run.events(LeaseEnded)):
+        return f"{facts} In between, one of your leases ended, which deleted its keys."
+    match own[second].request:
+        case V3Request(TxnRequest(compare=conditions)) if conditions:
+            names = sorted({f"`{bytes_to_text(condition.key)}`" for condition in conditions})
+            return f"{facts} What it compared ({', '.join(names)}) did not prevent that."
+        case _:
+            return f"{facts} It had no condition."
+
+
+def _has_failed_comparison(record: ClientRecord) -> bool:
+    response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
+    return isinstance(response, TxnResponse) and not response.succeeded
 
 
 def execute_other_order(connection: Connection) -> None:
@@ -77,8 +126,18 @@ def execute_other_order(connection: Connection) -> None:
 
 
 OTHER_PROMOTION = Fault("Elm executes another order", execute_other_order)
+SOME_ORDERS = at_first_requests(BUSY_REQUESTS // 3, OTHER_PROMOTION)
+BUSY_SCENARIOS = tuple(
+    ClientScenario(name, START, setup=SETUP, faults=faults)
+    for name, faults in {
+        "Many other orders are executed": at_first_requests(BUSY_REQUESTS, OTHER_PROMOTION),
+        "A write is lost among other orders": (("write 1", LOST_WRITE), *SOME_ORDERS),
+        "A response is lost among other orders": (("request 1", LOST_RESPONSE), *SOME_ORDERS),
+        "Many responses in a row are lost": at_first_requests(TIMEOUTS_IN_A_ROW, LOST_RESPONSE),
+    }.items()
+)
 PROMOTION_FAULTS = RandomFaults(
-    ClientScenario(RANDOM_FAULTS, START, setup="api v3; profile etcd-3.5"),
+    ClientScenario(RANDOM_FAULTS, START, setup=SETUP),
     (
         *WRITE_TIMEOUTS,
         LOST_RESPONSE,

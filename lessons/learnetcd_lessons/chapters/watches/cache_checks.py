@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from learnetcd.cluster.request import changes_of, status_of
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cut
-from learnetcd_lessons.checks.client_programs.requests import own_requests, range_requests
+from learnetcd_lessons.checks.client_programs.requests import (
+    header_revision,
+    own_requests,
+    range_requests,
+    request_number,
+)
 from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run
 
@@ -72,7 +78,7 @@ def explain_watches(run: Run) -> str:
                     return f"You knew revision {known}, but watched from the older {start}."
                 known = max([known, *(change.revision for change in changes_of(record))])
             case _ if _is_list(record):
-                known = _header_revision(record)
+                known = header_revision(record)
                 is_compacted = False
     return _explain_last_watch(run)
 
@@ -105,9 +111,25 @@ def _check_read_count(run: Run) -> str:
     count = max(lists, len(reads) - lists)
     if count > needed:
         return (
-            f"your program read the keys {count} times, but {needed} would do. After each "
-            "read, watch from the store's revision plus one."
+            f"your program read the keys {count} times, but {needed} would do: once at the start, "
+            f"and once after each compaction.{_explain_extra_list(run)}"
         )
+    return ""
+
+
+def _explain_extra_list(run: Run) -> str:
+    """Say, after a space, if the program listed again right after a watch that was not rejected."""
+    has_listed = False
+    for before, record in pairwise(own_requests(run)):
+        has_listed = has_listed or _is_list(before)
+        match before.request, status_of(before):
+            case V3Request(WatchCreateRequest()), "unknown" | "closed" as status:
+                if has_listed and _is_list(record):
+                    ending = "timed out" if status == "unknown" else "ended"
+                    return (
+                        f" Your request {request_number(run, record)} listed them after a watch "
+                        f"had {ending}. A new watch can resume from there without a list."
+                    )
     return ""
 
 
@@ -132,9 +154,3 @@ def _is_list(record: ClientRecord) -> bool:
     return status_of(record) == "ok" and any(
         read.range_end for read in range_requests(record.request)
     )
-
-
-def _header_revision(record: ClientRecord) -> int:
-    assert isinstance(record.answer, V3MemberResponse), "a v3 request has succeeded"
-    header = getattr(record.answer.response, "header", None)
-    return header.revision if header else 0

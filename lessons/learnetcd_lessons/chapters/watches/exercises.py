@@ -13,6 +13,7 @@ from learnetcd_lessons.chapters.watches.checks import (
     check_watch_stays_silent,
 )
 from learnetcd_lessons.chapters.watches.scenarios import (
+    MANY_RESPONSES_LOST,
     MIRROR_FAULTS,
     SECOND_LIST_LOST,
     TWO_SERVERS,
@@ -289,8 +290,8 @@ read the keys once at the start, and once more after each compaction that you fa
     watch.cancel()
 
 `watch` raises `RequestRejectedError` if the revision has been compacted. Both requests can raise
-`OutcomeUnknownError`. A member may be partitioned for good, and its watches then stay silent. Each
-new watch, and each request after a timeout, goes to another member.
+`OutcomeUnknownError`, any number of times. A member may be partitioned for good, and its watches
+then stay silent. Each new watch, and each request after a timeout, goes to another member.
 
 {CLIENT_RULES}
 """,
@@ -349,6 +350,7 @@ new watch, and each request after a timeout, goes to another member.
         ),
         first_request_lost_scenario(TWO_SERVERS, then="v3 put S2 web/end=1; settle"),
         SECOND_LIST_LOST,
+        MANY_RESPONSES_LOST,
     ),
     check_run=check_cache_matches_store,
     random_faults=MIRROR_FAULTS,

@@ -11,8 +11,9 @@ from learnetcd_lessons.checks.client_programs.faults import (
     PARTITION,
     Fault,
     RandomFaults,
+    at_first_requests,
 )
-from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS
+from learnetcd_lessons.checks.client_programs.scenarios import RANDOM_FAULTS, TIMEOUTS_IN_A_ROW
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.exercise import ClientScenario
 
@@ -53,6 +54,14 @@ SECOND_LIST_LOST = ClientScenario(
     "The list after a compaction times out",
     TWO_SERVERS,
     faults=(("request 2", COMPACTION), ("request 3", LOST_RESPONSE), ("request 5", LAST_WRITE)),
+)
+MANY_RESPONSES_LOST = ClientScenario(
+    "Many responses in a row are lost",
+    TWO_SERVERS,
+    faults=(
+        *at_first_requests(TIMEOUTS_IN_A_ROW, LOST_RESPONSE),
+        (f"request {TIMEOUTS_IN_A_ROW + 3}", LAST_WRITE),
+    ),
 )
 MIRROR_FAULTS = RandomFaults(
     ClientScenario(RANDOM_FAULTS, TWO_SERVERS, setup="api v3; profile etcd-3.5"),

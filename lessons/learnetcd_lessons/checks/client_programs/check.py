@@ -3,23 +3,36 @@
 from __future__ import annotations
 
 import inspect
+import re
+import threading
+import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, TypeAlias
 
 from learnetcd.client.v3 import TxnResult
-from learnetcd.errors import UserError
+from learnetcd.errors import RequestError, UserError
 from learnetcd_lessons.checks.client_programs.faults import RandomFaults, Schedule, shrink
 from learnetcd_lessons.checks.client_programs.requests import ME
+from learnetcd_lessons.checks.client_programs.watchdog import (
+    StopProgram,
+    Watchdog,
+    describe_error,
+    tracing,
+)
 from learnetcd_lessons.checks.clients_v2 import Client
-from learnetcd_lessons.checks.connection import StopProgram
+from learnetcd_lessons.checks.connection import NoAnswer, Refused
 from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
 from learnetcd_lessons.checks.run import Run
 
 Program: TypeAlias = Callable[[Any, str], object]
+
+REQUEST_ERRORS = (RequestError, NoAnswer, Refused)
+"""The exceptions that a correct program catches."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +46,11 @@ class Failure:
 
 def first_mistake(exercise: ClientProgram, program: Program) -> tuple[str, Run | None]:
     """Run a program in each scenario; return its first mistake and that run, or ("", None)."""
+    if inspect.iscoroutinefunction(program):
+        raise UserError(
+            f"Define {exercise.name} with `def`, not `async def`, and remove each `await`: the "
+            "client's calls block."
+        )
     for scenario in exercise.scenarios:
         if failure := _run_scenario(exercise, scenario, program):
             return f"{scenario.name}: {failure.mistake}", failure.run
@@ -52,6 +70,14 @@ def describe_success(exercise: ClientProgram) -> str:
         runs = len(list(exercise.random_faults.schedules()))
         tested += f" and {runs} runs with random faults"
     return f"Your program passed {tested}."
+
+
+def sleep_note(exercise: ClientProgram, program: Program, source: bytes) -> str:
+    """Return a line of advice, after a newline, if a program uses `time.sleep`. Else return ""."""
+    if exercise.play or not re.search(rb"(?m)^[^#\n]*(time\.sleep\(|from time .*sleep)", source):
+        return ""
+    sleep = f"{_client_name(program)}.sleep"
+    return f"\nUse `{sleep}` instead of `time.sleep`: the cluster's time is simulated."
 
 
 def _find_random_failure(
@@ -82,7 +108,8 @@ def _run_scenario(
         return Failure(mistake, played) if mistake else None
     client = Client(scenario)
     is_v3 = exercise.random_faults is not None
-    result, mistake = _call(program, Etcd(client) if is_v3 and _takes_etcd(program) else client)
+    takes_etcd = is_v3 and _client_name(program) == "etcd"
+    result, mistake = _call(program, client, Etcd(client) if takes_etcd else client)
     run = client.run(faults.last if faults else None)
     assert exercise.check_run is not None, f"{exercise.name} has no check"
     mistake = mistake or exercise.check_run(run, result)
@@ -95,30 +122,53 @@ def _run_scenario(
     return Failure(mistake, run, tuple(client.fault_log))
 
 
-def _takes_etcd(program: Program) -> bool:
-    """Whether a program asks for `Etcd`. Any other name gets the client of earlier versions."""
-    return next(iter(inspect.signature(program).parameters), "") == "etcd"
+def _client_name(program: Program) -> str:
+    """The first parameter. `etcd` gets an `Etcd`, and any other the client of earlier versions."""
+    return next(iter(inspect.signature(program).parameters), "")
 
 
-def _call(program: Program, client: Etcd | Client) -> tuple[object, str]:
+def _call(program: Program, connection: Client, client: Etcd | Client) -> tuple[object, str]:
     """Return a program's result, or else the reason why it has none."""
+    path = inspect.getfile(program) if inspect.isfunction(program) else ""
+    watchdog = Watchdog(path, lambda: connection.runner.world.step, REQUEST_ERRORS)
     try:
-        result = program(client, ME)
-    except (StopProgram, UserError) as error:
-        return None, str(error)
+        with _simulated_sleep(program, connection), tracing(watchdog.trace):
+            result = program(client, ME)
+    except StopProgram as error:
+        return None, f"{error} {watchdog.repeated_error()}".rstrip()
+    except UserError as error:
+        line = _line_of(error, path)
+        return None, f"{error} The call is on line {line}." if line else str(error)
     except (NotImplementedError, MemoryError):
         raise  # a run would not explain these
     except Exception as error:  # a learner's code may raise anything
-        description = f"{type(error).__name__}{_line_of(error, program)}: {error}"
-        return None, f"your program ended with {description.rstrip('.: ')}."
+        return None, f"your program ended with {describe_error(error, _line_of(error, path))}"
     if isinstance(result, TxnResult):  # it reads as True or False
         return result.succeeded, ""
     return result, ""
 
 
-def _line_of(error: Exception, program: Program) -> str:
-    """Return the last line of the program's file in a traceback, as ` on line 7`."""
-    path = inspect.getfile(program) if inspect.isfunction(program) else ""
+@contextmanager
+def _simulated_sleep(program: Program, connection: Client) -> Iterator[None]:
+    """Make `time.sleep` pass the cluster's time. Real waits would add up to minutes."""
+    real_sleep = time.sleep
+    program_thread = threading.get_ident()
+
+    def sleep(seconds: float) -> None:
+        (connection.sleep if threading.get_ident() == program_thread else real_sleep)(seconds)
+
+    namespaces = (vars(time), getattr(program, "__globals__", {}))
+    users = [names for names in namespaces if names.get("sleep") is real_sleep]
+    for names in users:
+        names["sleep"] = sleep
+    try:
+        yield
+    finally:
+        for names in users:
+            names["sleep"] = real_sleep
+
+
+def _line_of(error: Exception, path: str) -> int | None:
+    """Return the last line of the program's file in a traceback."""
     frames = traceback.extract_tb(error.__traceback__)
-    lines = [frame.lineno for frame in frames if frame.filename == path]
-    return f" on line {lines[-1]}" if lines else ""
+    return next((frame.lineno for frame in reversed(frames) if frame.filename == path), None)

@@ -89,6 +89,11 @@ class RandomFaults:
         return f"request {random.randint(1, self.requests)}"
 
 
+def at_first_requests(count: int, fault: Fault | Timeout) -> Schedule:
+    """Schedule a fault for each of the program's first requests."""
+    return tuple((f"request {number + 1}", fault) for number in range(count))
+
+
 def shrink(schedule: Schedule, fails: Callable[[Schedule], object]) -> Schedule:
     """Remove faults from a failing schedule until each remaining one is needed for the failure."""
     for position in range(len(schedule)):

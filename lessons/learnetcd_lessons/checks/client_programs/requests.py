@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from learnetcd.cluster.request import error_of
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, Method, Request
+from learnetcd.core.member.request import KeyRequest, Method, Request, V3MemberResponse
 from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.formatting import request_text, response_text
 from learnetcd_lessons.checks.run import Run
 
 ME = "me"
@@ -20,6 +22,18 @@ def own_requests(run: Run) -> list[ClientRecord]:
     return [record for record in run.world.clients.values() if record.client == PROGRAM]
 
 
+def request_number(run: Run, record: ClientRecord) -> int:
+    """The position of one of the program's requests, counted from 1."""
+    return own_requests(run).index(record) + 1
+
+
+def header_revision(record: ClientRecord) -> int:
+    """The store's revision in the header of a v3 response, or 0 if there is none."""
+    response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
+    header = getattr(response, "header", None)
+    return header.revision if header else 0
+
+
 def own_revisions(run: Run) -> dict[int, ClientRecord]:
     """The revisions that the program created, with its requests, even those that timed out."""
     clients = run.world.clients
@@ -29,6 +43,14 @@ def own_revisions(run: Run) -> dict[int, ClientRecord]:
         for revision, record in writers.items()
         if record and record.client == PROGRAM
     }
+
+
+def describe_last(record: ClientRecord) -> str:
+    """Quote the last request of a program that was stopped, with its error or its result."""
+    if error := error_of(record):
+        return f"The last one failed: {error}"
+    result = response_text(record.request, record.answer) if record.answer else "no response"
+    return f"The last one was `{request_text(record.request)}`, with the result: {result}."
 
 
 def is_write(request: Request) -> bool:

@@ -1,4 +1,4 @@
-# gets: your program pauses: your program made the promotion 2 times.
+# gets: In between, one of your leases ended
 def promote(etcd, me):
     while True:
         with suppress(OutcomeUnknownError):

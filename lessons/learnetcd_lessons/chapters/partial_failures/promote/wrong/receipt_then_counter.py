@@ -1,4 +1,4 @@
-# gets: Only a condition in the transaction itself
+# gets: What it compared (`promotions`) did not prevent that.
 def promote(etcd, me):
     while True:
         with suppress(OutcomeUnknownError):

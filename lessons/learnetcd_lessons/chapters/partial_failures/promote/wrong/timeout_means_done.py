@@ -1,4 +1,4 @@
-# gets: A request that times out may be lost
+# gets: timed out and had no effect
 def promote(etcd, me):
     with suppress(OutcomeUnknownError):
         while True:
