@@ -141,7 +141,7 @@ LINES_WITH_NUMBERS = [
 ]
 
 
-@pytest.mark.parametrize("digits", [21, 5000])
+@pytest.mark.parametrize("digits", [21, 4500])  # `int` rejects more than 4,300 digits
 def test_every_number_has_a_range(digits: int):
     tried = 0
     for line in LINES_WITH_NUMBERS:
