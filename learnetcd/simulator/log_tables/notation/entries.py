@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from decimal import Decimal
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
@@ -20,7 +21,7 @@ HOLE = 0
 GAP = "____"
 """A blank for an index that the pairs of a row skip."""
 BLANK = re.compile(r"[-_.\N{EN DASH}—·∅]|--+|__+|empty|none", re.IGNORECASE)
-ENTRY = re.compile(r"(?:(?P<command>\S*)@)?[tT]?(?P<term>[0-9]{1,40})")
+ENTRY = re.compile(r"(?:(?P<command>\S*)@)?[tT]?(?P<term>[0-9]+)")
 PAIR = re.compile(r"(?P<command>\S*@|)(?P<first>[0-9]{1,9})\.(?P<t>t?)(?P<second>[0-9]{1,9})")
 
 
@@ -61,13 +62,13 @@ def _read_entry(word: str, place: str) -> Entry:
             f"Found {word[:20]!r} in {place}, which is not a term. "
             "Write an entry of term 3 as 3, or with its command as x=1@3."
         )
-    term = int(matched["term"])
+    term = Decimal(matched["term"])  # `int` raises its own error for thousands of digits
     if not 1 <= term <= MAX_TERM:
         raise UserError(
-            f"Found term {term} in {place}, but terms must be from 1 to {MAX_TERM}. "
+            f"Found term {term:.20g} in {place}, but terms must be from 1 to {MAX_TERM}. "
             "Put spaces between the entries, and write - for an empty log."
         )
-    return Entry(term, matched["command"] or "")
+    return Entry(int(term), matched["command"] or "")
 
 
 def without_indexes(rows: list[list[str]]) -> list[list[str]]:
