@@ -26,11 +26,14 @@ def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page)
     )
     try:
         wait_until_responding(f"http://127.0.0.1:{port}/api", 5 * TIMEOUT_S)
+        page.set_viewport_size({"width": 1280, "height": 720})
         page.goto(f"http://127.0.0.1:{port}/?token=let-me-in")
         heading = page.locator(".jp-Notebook h1").first
         expect(heading).to_contain_text(chapter_by_number(1).title, timeout=TIMEOUT_S * 1000)
         picture = page.locator(".jp-OutputArea .jp-RenderedSVG img").first
         expect(picture).to_be_attached()  # Jupyter shows it only if it trusts the notebook
+        page.wait_for_function("image => image.naturalWidth > 0", arg=picture.element_handle())
+        assert picture.evaluate("image => image.width <= image.parentElement.clientWidth")
         written_in_background = "raft/03_*/*.ipynb"
         wait_until(lambda: any(tmp_path.glob(written_in_background)), timeout_s=5 * TIMEOUT_S)
     finally:

@@ -26,6 +26,9 @@ BOARD_WIDTH = 560
 THUMBNAIL_RATIO = 8 / 5
 MAX_BEATS = 60
 
+MAX_DISPLAYED_WIDTH = 840
+"""What fits beside JupyterLab's sidebar on a screen of 1280 pixels. It does not shrink an SVG."""
+
 KIND_PRIORITY = (
     "violation",
     "overwrite",
@@ -215,6 +218,7 @@ def placed(at: Box, *parts: Markup) -> Markup:
 def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
     """An SVG document with its own background, so that it is also readable on a dark page."""
     background = element("rect", width=width, height=height, rx=10, fill=GROUND)
+    scale = min(1, MAX_DISPLAYED_WIDTH / width)
     return element(
         "svg",
         element("title", title),
@@ -222,8 +226,8 @@ def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
         *parts,
         xmlns="http://www.w3.org/2000/svg",
         viewBox=f"0 0 {width:.0f} {height:.0f}",
-        width=width,
-        height=height,
+        width=width * scale,
+        height=height * scale,
         role="img",
         font_family=sprites.SANS,
         font_size=13,
