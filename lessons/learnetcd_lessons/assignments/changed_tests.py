@@ -29,7 +29,7 @@ ADDED_TESTS = {
     "Ben receives many payments": "0.6.0",
     "The list after a compaction times out": "0.6.0",
     "The request is lost, and another order follows": "0.6.0",
-    "The response is lost, and your program pauses": "0.6.0",
+    "The response is lost, and all leases end": "0.6.0",
     "Many other orders are executed": "0.6.0",
     "A write is lost among other orders": "0.6.0",
     "A response is lost among other orders": "0.6.0",

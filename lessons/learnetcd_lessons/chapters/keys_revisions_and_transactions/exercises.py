@@ -15,6 +15,7 @@ from learnetcd_lessons.chapters.keys_revisions_and_transactions.transfer_checks 
     LAGGING_MEMBER,
     TRANSFER_FAULTS,
     check_transfer,
+    explain_transfer,
 )
 from learnetcd_lessons.checks.client_programs.requests import ME
 from learnetcd_lessons.checks.client_programs.scenarios import (
@@ -303,8 +304,8 @@ no request times out.
     pair.value, pair.mod_revision
     etcd.txn(when=[Key("a").mod_revision == 3], then=[put("a", "1")]).succeeded
 
-`txn` runs the operations in `then` if all the conditions in `when` hold. A condition can also
-compare a key's `value`, and `etcd.get("a")` returns just the value.
+`txn` runs the operations in `then` if all the conditions in `when` hold, or else those in
+`otherwise`. A condition can also compare a key's `value`, and `etcd.get("a")` returns just that.
 
 {CLIENT_RULES}
 """,
@@ -332,6 +333,7 @@ compare a key's `value`, and `etcd.get("a")` returns just the value.
     ),
     check_run=check_transfer,
     random_faults=TRANSFER_FAULTS,
+    explain=explain_transfer,
 )
 
 

@@ -6,7 +6,9 @@ from functools import partial
 from itertools import pairwise
 
 from learnetcd.client.v3 import put
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import Compare, CompareResult, CompareTarget, TxnRequest
 from learnetcd_lessons.checks.client_programs.faults import (
     UNRELATED_WRITE,
     Fault,
@@ -59,6 +61,20 @@ def check_transfer(run: Run, result: object) -> str:
         did = "made" if transfers else "did not make"
         return f"your program {did} the transfer, but returned {result!r}."
     return ""
+
+
+def explain_transfer(run: Run) -> str:
+    """Warn a program that compares the order of balances in a transaction."""
+    for record in own_requests(run):
+        match record.request:
+            case V3Request(TxnRequest(compare=conditions)) if any(map(_orders_values, conditions)):
+                return 'etcd compares values as bytes, not as numbers, so "10" is less than "7".'
+    return ""
+
+
+def _orders_values(condition: Compare) -> bool:
+    is_ordering = condition.result in (CompareResult.LESS, CompareResult.GREATER)
+    return is_ordering and condition.target == CompareTarget.VALUE
 
 
 def _start_revision(run: Run) -> int:

@@ -87,6 +87,12 @@ def update_as_elm(connection: Connection, *, releases: bool = True) -> None:
         etcd.revoke_lease(lease)
 
 
+def update_twice_as_elm(connection: Connection) -> None:
+    """Move the storage's token past the one that a program could have predicted from a read."""
+    update_as_elm(connection)
+    update_as_elm(connection)
+
+
 def take_over(connection: Connection) -> None:
     """Pause the program until its lease has expired, and then let Elm update the prices."""
     LONG_PAUSE.action(connection)
@@ -95,6 +101,7 @@ def take_over(connection: Connection) -> None:
 
 LONG_PAUSE = pause(12)
 ELM_UPDATES = Fault("Elm tries to take the lock, save and release it", update_as_elm)
+ELM_UPDATES_TWICE = Fault(f"{ELM_UPDATES.description}, twice", update_twice_as_elm)
 ELM_HOLDS = Fault("Elm tries to take the lock and save", partial(update_as_elm, releases=False))
 ELM_SUCCEEDS = Fault(f"{LONG_PAUSE.description}, and Elm takes the lock and saves", take_over)
 EARLIER_REQUESTS = "; ".join(["v3 get S1 lock serializable"] * 20)
@@ -104,7 +111,7 @@ LOCK_FAULTS = RandomFaults(
     (ELM_UPDATES, ELM_HOLDS, ELM_SUCCEEDS, LONG_PAUSE, pause(6), UNRELATED_WRITE),
     seeds=20,
     requests=8,
-    at_each_request=(ELM_UPDATES, ELM_HOLDS, ELM_SUCCEEDS),
+    at_each_request=(ELM_UPDATES, ELM_HOLDS, ELM_SUCCEEDS, ELM_UPDATES_TWICE),
     last=ELM_UPDATES,
     check_run=check_order_of_steps,
 )

@@ -62,14 +62,17 @@ def explain_own_write(run: Run) -> str:
         return "A lagging member rejects a read at a revision that it has not reached. Try again."
     written_at = applied_index(own_writes[0])
     current = [read for read in reads(run, "primary") if applied_index(read) >= written_at]
-    if not current and range_requests(last.request):
+    created = f"Your write created revision {header_revision(own_writes[0].record)}"
+    if len(current) > 3:
+        if current[-1].value != ME:
+            newer = current[-1].value
+            return f"Another client has written {newer!r} since, which is a valid result."
+        return f"{created}, and a member at that revision or a later one has applied it."
+    if range_requests(last.request) and all(read.record != last for read in current):
         return (
-            f"Your write created revision {header_revision(own_writes[0].record)}, but "
-            f"{member_name(last.member)} was at revision {header_revision(last)} when it answered "
-            f"your last read (request {request_number(run, last)})."
+            f"{created}, but {member_name(last.member)} was at revision {header_revision(last)} "
+            f"when it answered your last read (request {request_number(run, last)})."
         )
-    if len(current) > 3 and current[-1].value != ME:
-        return f"Another client has written {current[-1].value!r} since, which is a valid result."
     return ""
 
 

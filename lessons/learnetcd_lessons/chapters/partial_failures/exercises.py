@@ -5,6 +5,7 @@ from __future__ import annotations
 from learnetcd.simulator.decisions import Campaign, SetTimer, Skew, Transfer
 from learnetcd_lessons.chapters.partial_failures.promotion_checks import (
     BUSY_SCENARIOS,
+    LONG_PAUSE_SCENARIO,
     PROMOTION_FAULTS,
     START,
     check_promoted_once,
@@ -210,8 +211,8 @@ Both keys always exist. Write `promote(etcd, me)`, which executes order number 7
 `me` and add one to `promotions`, in the same revision.
 
 Each promotion costs hours, so this order must take effect exactly once. Don't give up before it
-has. Other clients execute any number of other orders in the meantime, which write only these two
-keys. You may write additional keys. Your program may be paused for any length of time.
+has. In the meantime, other clients promote other databases any number of times, and write only
+these two keys. You may write additional keys. Your program may be paused for any length of time.
 
     etcd.get("a")                                       the value, or None
     pair = etcd.txn(then=[get("a")]).results[0].pair    None, or with value and mod_revision
@@ -268,12 +269,7 @@ lost, may have committed, or may commit later.
             (("write 1", f"{REQUEST_LOST}; {OTHER_ORDER}"),),
             setup=ETCD,
         ),
-        ClientScenario(
-            "The response is lost, and your program pauses",
-            START,
-            (("write 1", f"{RESPONSE_LOST}; run 70 s"),),
-            setup=ETCD,
-        ),
+        LONG_PAUSE_SCENARIO,
         *BUSY_SCENARIOS,
     ),
     check_run=check_promoted_once,

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from itertools import pairwise
 
 from learnetcd.client.v3 import Key, put
 from learnetcd.cluster.request import status_of
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import V3MemberResponse
+from learnetcd.core.member.request import Request, V3MemberResponse
 from learnetcd.core.tracing.v3 import LeaseEnded
 from learnetcd.core.wire.rpcpb.kv import TxnRequest, TxnResponse
+from learnetcd.errors import RequestRejectedError
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.text import bytes_to_text
 from learnetcd_lessons.checks.client_programs.faults import (
@@ -19,7 +21,9 @@ from learnetcd_lessons.checks.client_programs.faults import (
     WRITE_TIMEOUTS,
     Fault,
     RandomFaults,
+    Timeout,
     at_first_requests,
+    lose_response,
     pause,
 )
 from learnetcd_lessons.checks.client_programs.requests import (
@@ -100,7 +104,10 @@ def _explain_repetition(run: Run, first: int, second: int) -> str:
         f"{request_number(run, own[second])} wrote `primary` again in revision {second}."
     )
     if any(first < end.event.revision < second for end in run.events(LeaseEnded)):
-        return f"{facts} In between, one of your leases ended, which deleted its keys."
+        return (
+            f"{facts} In between, one of your leases ended, which deleted its keys. A pause can "
+            "outlast any TTL."
+        )
     match own[second].request:
         case V3Request(TxnRequest(compare=conditions)) if conditions:
             names = sorted({f"`{bytes_to_text(condition.key)}`" for condition in conditions})
@@ -125,6 +132,23 @@ def execute_other_order(connection: Connection) -> None:
         )
 
 
+def lose_response_and_leases(connection: Connection, request: Request) -> int:
+    """Lose a response, and revoke every lease, since simulating a long TTL would take minutes."""
+    request_id = lose_response(connection, request)
+    leader = connection.runner.world.member(connection.wait_for_leader())
+    etcd = connection.other_client("The check")
+    for lease, _ in list(leader.v3.store.leases.by_id):
+        with suppress(RequestRejectedError):  # it has just expired
+            etcd.revoke_lease(lease)
+    return request_id
+
+
+LONG_PAUSE_SCENARIO = ClientScenario(
+    "The response is lost, and all leases end, as they would during a long pause",
+    START,
+    setup=SETUP,
+    faults=(("write 1", Timeout("loses its response", lose_response_and_leases)),),
+)
 OTHER_PROMOTION = Fault("Elm executes another order", execute_other_order)
 SOME_ORDERS = at_first_requests(BUSY_REQUESTS // 3, OTHER_PROMOTION)
 BUSY_SCENARIOS = tuple(

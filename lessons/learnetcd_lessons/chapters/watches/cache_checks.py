@@ -45,7 +45,7 @@ def check_cache_matches_store(run: Run, cache: object) -> str:
         if key not in stored:
             return f"your cache has {key}, which is not in etcd anymore.{_explain_key(run, key)}"
         if cache.get(key) != stored[key]:
-            found = f"your cache has {cache.get(key)!r} for it"
+            found = f"your cache has {cache[key]!r}" if key in cache else "your cache lacks it"
             return f"etcd has {key}={stored[key]!r}, but {found}.{_explain_key(run, key)}"
     return ""
 
