@@ -153,6 +153,20 @@ def test_a_deletion_is_not_shown_as_a_lost_update(play):
     assert "bad" not in (card(board, "Ann")[0], card(board, "Bob")[0])
 
 
+@pytest.mark.parametrize(
+    ("writes", "is_lock"),
+    [
+        ("put job=a lease:7", True),
+        ("put job=a lease:7, put x=1", False),
+        ("put lock=a lease:7, put x=1", True),
+    ],
+)
+def test_a_leased_receipt_for_other_writes_is_not_shown_as_a_lock(play, writes, is_lock):
+    txn = f"v3 txn S1 if version(job)=0 and version(lock)=0 then {writes}"
+    board = last_board(play(f"Ann: v3 lease S1 grant 60 id:7; Ann: {txn}"))
+    assert ("holds the lock" in card(board, "Ann")) == is_lock
+
+
 def test_a_lost_update_shows_on_both_cards(play):
     board = last_board(play(f"{BOTH_READ}; Ann: v3 put S1 x=b; Bob: v3 put S1 x=c"))
     assert card(board, "Ann") == ("bad", "wrote x=b", "lost: Bob overwrote it")

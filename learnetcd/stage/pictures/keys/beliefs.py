@@ -258,9 +258,11 @@ def _acquired_lock(exchange: Exchange) -> Version | None:
         absent = [version.key for version in exchange.written]
     elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
         absent = [compare.key for compare in message.compare if tests_absence(compare)]
+    # A key that is created along with updates to others is a receipt, even if it has a lease.
+    only_creates = all(version.key in absent for version in exchange.written)
     for version in exchange.written:
         has_lock_name = any(word in version.key for word in LOCK_WORDS)
-        if version.key in absent and (version.lease or has_lock_name):
+        if version.key in absent and (has_lock_name or (version.lease and only_creates)):
             return version
     return None
 
