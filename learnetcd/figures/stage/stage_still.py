@@ -27,7 +27,7 @@ THUMBNAIL_RATIO = 8 / 5
 MAX_BEATS = 60
 
 MAX_DISPLAYED_WIDTH = 840
-"""What fits beside JupyterLab's sidebar on a screen of 1280 pixels. It does not shrink an SVG."""
+"""JupyterLab does not shrink an SVG. This fits its output area on a screen of 1280 pixels."""
 
 KIND_PRIORITY = (
     "violation",

@@ -62,13 +62,13 @@ def _read_entry(word: str, place: str) -> Entry:
             f"Found {word[:20]!r} in {place}, which is not a term. "
             "Write an entry of term 3 as 3, or with its command as x=1@3."
         )
-    term = matched["term"]
-    if not 1 <= Decimal(term) <= MAX_TERM:  # `int` raises its own error for thousands of digits
+    term = Decimal(matched["term"])  # `int` raises its own error for thousands of digits
+    if not 1 <= term <= MAX_TERM:
         raise UserError(
-            f"Found term {term[:20]} in {place}, but terms must be from 1 to {MAX_TERM}. "
-            "Put spaces between the entries, and write - for an empty log."
+            f"Found term {matched['term'][:20]} in {place}, but terms must be from 1 to "
+            f"{MAX_TERM}. Put spaces between the entries, and write - for an empty log."
         )
-    return Entry(int(Decimal(term)), matched["command"] or "")
+    return Entry(int(term), matched["command"] or "")
 
 
 def without_indexes(rows: list[list[str]]) -> list[list[str]]:

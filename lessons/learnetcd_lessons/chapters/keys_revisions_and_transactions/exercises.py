@@ -305,7 +305,7 @@ no request times out.
     etcd.txn(when=[Key("a").mod_revision == 3], then=[put("a", "1")]).succeeded
 
 `txn` runs the operations in `then` if all the conditions in `when` hold, or else those in
-`otherwise`. A condition can also compare a key's `value`, and `etcd.get("a")` returns just that.
+`otherwise`. A condition can also compare a key's `value`. `etcd.get("a")` returns only the value.
 
 {CLIENT_RULES}
 """,

@@ -64,7 +64,7 @@ def check_transfer(run: Run, result: object) -> str:
 
 
 def explain_transfer(run: Run) -> str:
-    """Warn a program that compares the order of balances in a transaction."""
+    """Explain how etcd orders values, if a transaction compares one with `<` or `>`."""
     for record in own_requests(run):
         match record.request:
             case V3Request(TxnRequest(compare=conditions)) if any(map(_orders_values, conditions)):

@@ -88,7 +88,7 @@ def update_as_elm(connection: Connection, *, releases: bool = True) -> None:
 
 
 def update_twice_as_elm(connection: Connection) -> None:
-    """Move the storage's token past the one that a program could have predicted from a read."""
+    """Update twice, so that the storage rejects a token predicted from an earlier read."""
     update_as_elm(connection)
     update_as_elm(connection)
 

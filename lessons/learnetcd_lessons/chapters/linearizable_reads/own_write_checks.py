@@ -63,7 +63,7 @@ def explain_own_write(run: Run) -> str:
     written_at = applied_index(own_writes[0])
     current = [read for read in reads(run, "primary") if applied_index(read) >= written_at]
     created = f"Your write created revision {header_revision(own_writes[0].record)}"
-    if len(current) > 3:
+    if len(current) > 3:  # the program kept reading after it had a valid result
         if current[-1].value != ME:
             newer = current[-1].value
             return f"Another client has written {newer!r} since, which is a valid result."
