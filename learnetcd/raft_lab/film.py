@@ -20,9 +20,9 @@ from learnetcd.raft_lab.history import Finding, History, Moment
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.runner import Failure, replay
+from learnetcd.stage.drawing import NOUNS, Animation, arrival, departure
 from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import Entry, Record
-from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, departure
 
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""

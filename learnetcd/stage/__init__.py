@@ -5,7 +5,7 @@ The terminal and the browser draw the same beats, which are computed from the se
 Modules, in reading order: `sentence`, `palette`, `model`, `labels`, `meters`, `frames`, `steps`,
 `spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `animation`, `beats`,
 `foreground`, `log_grid`, `board`, `live_board`, `passage`, `outline`, `goals`, `code`, `review`,
-`incident`, `debrief`, `stage`, `run`, `repair_film`.
+`incident`, `debrief`, `stage`, `run`, `drawing`, `repair_film`.
 """
 
 from learnetcd.stage.model import (

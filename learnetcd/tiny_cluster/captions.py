@@ -7,12 +7,12 @@ from dataclasses import replace
 from textwrap import shorten
 from typing import NamedTuple
 
+from learnetcd.stage.drawing import NOUNS, Animation, command_text
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_cluster.frames import QUORUM, drawn
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.step import Effect, Step
 from learnetcd.tiny_cluster.world import Packet
-from learnetcd.verification.tiny.drawing import NOUNS, Animation, command_text
 
 MAX_TEXT_LENGTH = 20
 MAX_PROBLEM_LENGTH = 80

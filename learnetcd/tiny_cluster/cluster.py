@@ -15,6 +15,7 @@ from learnetcd.errors import (
     UserError,
     unknown_name_error,
 )
+from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Verb
 from learnetcd.tiny_cluster.client import Response
 from learnetcd.tiny_cluster.handles import TinyMember, TinyMessage
@@ -23,7 +24,6 @@ from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.run import TinyRun, title_of
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.tiny_cluster.world import Hook
-from learnetcd.verification.tiny.drawing import command_text
 
 LIMIT_MS = 20_000
 MAX_STEPS = 1000

@@ -6,12 +6,12 @@ from functools import lru_cache
 
 import trio
 
+from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Topic
 from learnetcd.tiny.raft import Entry, HardState, Snapshot
 from learnetcd.tiny_cluster.disk import File
 from learnetcd.tiny_cluster.machine import Machine
 from learnetcd.tiny_cluster.state import read_record
-from learnetcd.verification.tiny.drawing import command_text
 
 
 def details_of(machine: Machine) -> dict[Topic, list[str]]:

@@ -7,12 +7,12 @@ from dataclasses import replace
 
 from learnetcd import stage
 from learnetcd.stage.animation.journeys import client_message
+from learnetcd.stage.drawing import MIDWAY, Animation, arrival, departure
 from learnetcd.stage.frames.members import with_outdated_leaders
 from learnetcd.tiny_cluster.client import Request
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.state import State
 from learnetcd.tiny_cluster.world import TICK_MS, Packet, World
-from learnetcd.verification.tiny.drawing import MIDWAY, Animation, arrival, departure
 
 MAX_CLIENTS = 3
 QUORUM = len(NAMES) // 2 + 1

@@ -10,6 +10,7 @@ from itertools import combinations
 from learnetcd import stage
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
+from learnetcd.stage.drawing import Animation
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.captions import describe
 from learnetcd.tiny_cluster.code import code_of
@@ -18,7 +19,6 @@ from learnetcd.tiny_cluster.machine import NAMES, Gate
 from learnetcd.tiny_cluster.moment import Command, Moment
 from learnetcd.tiny_cluster.step import Step
 from learnetcd.tiny_cluster.world import Packet, World
-from learnetcd.verification.tiny.drawing import Animation
 
 HEALTHY_TICKS = 5
 """How long Next waits for something to happen while all running members follow one leader."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.stage.drawing import command_text
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_cluster.state import State
-from learnetcd.verification.tiny.drawing import command_text
 
 
 class Safety:

@@ -8,12 +8,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from learnetcd import code_view, stage
+from learnetcd.stage.drawing import Animation
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.host import Host
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.tiny_cluster.world import World
-from learnetcd.verification.tiny.drawing import Animation
 
 SNAPSHOT_COUNT = 5
 

@@ -11,9 +11,9 @@ from learnetcd.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.retries.service import NOBODY, Service
 from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.stage.drawing import Animation
 from learnetcd.stage.model import CLIENT, Waypoint
 from learnetcd.tiny.raft import Log, Message
-from learnetcd.verification.tiny.drawing import Animation
 
 HALFWAY = 0.5
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 from itertools import combinations
 from typing import Any, Protocol
 
-from learnetcd import stage
+from learnetcd.stage import model
 from learnetcd.stage.model import EntryState, Fate, MessageKind, Waypoint
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
@@ -50,14 +50,14 @@ class Animation:
 
     def __init__(self, names: Sequence[str]) -> None:
         self.ids = {name: number for number, name in enumerate(names, start=1)}
-        self.beats: list[stage.Beat] = []
+        self.beats: list[model.Beat] = []
 
     def add(
         self,
         kind: str,
         caption: str,
-        frame: stage.Frame,
-        *flights: stage.Flight,
+        frame: model.Frame,
+        *flights: model.Flight,
         why: str,
         label: str,
         focus: str,
@@ -74,7 +74,7 @@ class Animation:
             after = _with_replaced_entries(after, before)
         moving = {flight.message.id for flight in flights}
         resting = (
-            stage.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="travels")
+            model.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="travels")
             for message in after.messages
             if message.id not in moving
         )
@@ -82,7 +82,7 @@ class Animation:
         if any(flight.message.kind == "response" for flight in flights):
             changed = replace(changed, clients=before.clients)
         focus_ids = (self.ids[focus],) if focus else ()
-        beat = stage.Beat(
+        beat = model.Beat(
             first=max(1, after.step),
             last=after.step,
             kind=kind,
@@ -102,11 +102,11 @@ class Animation:
 
     def frame(
         self,
-        members: Sequence[stage.Member],
-        messages: Iterable[stage.Message] = (),
-        meters: Iterable[stage.Meter] = (),
+        members: Sequence[model.Member],
+        messages: Iterable[model.Message] = (),
+        meters: Iterable[model.Meter] = (),
         now_ms: int = 0,
-    ) -> stage.Frame:
+    ) -> model.Frame:
         """Draw the cluster, with only the end of the logs."""
         last = max(member.last_index for member in members)
         first = max(1, last - MAX_TILES + 1)
@@ -115,11 +115,11 @@ class Animation:
             tail = tuple(tile for tile in member.log if tile.index >= first)
             trimmed.append(replace(member, log=tail))
         pairs = combinations(self.ids.values(), 2)
-        return stage.Frame(
+        return model.Frame(
             step=0,
             now_ms=now_ms,
             members=tuple(trimmed),
-            links=tuple(stage.Link(a, b, a_to_b=True, b_to_a=True) for a, b in pairs),
+            links=tuple(model.Link(a, b, a_to_b=True, b_to_a=True) for a, b in pairs),
             groups=(),
             messages=tuple(messages),
             clients=(),
@@ -138,17 +138,17 @@ class Animation:
         log: LogView,
         commit_index: int,
         is_saved: Callable[[Entry], bool] = lambda _: True,
-    ) -> stage.Member:
+    ) -> model.Member:
         """Draw a member, without its timer. Its role may be "down"."""
 
-        def tile(entry: Entry) -> stage.Tile:
+        def tile(entry: Entry) -> model.Tile:
             state: EntryState = "committed" if entry.index <= commit_index else "disk"
             if not is_saved(entry):
                 state = "memory"
-            return stage.Tile(entry.index, entry.term, command_text(entry.command), state)
+            return model.Tile(entry.index, entry.term, command_text(entry.command), state)
 
         last_index = log.entries[-1].index if log.entries else log.snapshot.index
-        return stage.Member(
+        return model.Member(
             id=self.ids[name],
             name=name,
             role=role,
@@ -164,7 +164,7 @@ class Animation:
             snapshot_index=log.snapshot.index,
         )
 
-    def message(self, message: Message, key: str) -> stage.Message:
+    def message(self, message: Message, key: str) -> model.Message:
         """Draw a message at rest. The key distinguishes it from the others on its link."""
         try:
             kind, label = message_kind_and_label(message)
@@ -173,20 +173,20 @@ class Animation:
         sender = self.ids[message.sender]
         receiver = self.ids[message.receiver]
         message_id = f"{sender}-{receiver}-{key}"
-        return stage.Message(
+        return model.Message(
             message_id, kind, sender, receiver, label, str(message.body), message.term, MIDWAY
         )
 
 
-def departure(message: stage.Message, is_lost: bool) -> stage.Flight:
+def departure(message: model.Message, is_lost: bool) -> model.Flight:
     """The flight from the sender onto the link, in a beat's second hop."""
     fate: Fate = "lost" if is_lost else "travels"
-    return stage.Flight(message, departs=0.5, arrives=1, start=0, end=MIDWAY, fate=fate)
+    return model.Flight(message, departs=0.5, arrives=1, start=0, end=MIDWAY, fate=fate)
 
 
-def arrival(message: stage.Message) -> stage.Flight:
+def arrival(message: model.Message) -> model.Flight:
     """The flight from the link to the receiver, in a beat's first hop."""
-    return stage.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=1, fate="arrives")
+    return model.Flight(message, departs=0, arrives=0.5, start=MIDWAY, end=1, fate="arrives")
 
 
 def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
@@ -226,7 +226,7 @@ def command_text(command: object) -> str:
     return f"get {name}" if method == "GET" else f"{name}={value}"
 
 
-def _with_replaced_entries(frame: stage.Frame, earlier: stage.Frame) -> stage.Frame:
+def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:
     """Annotate each entry that has overwritten another with the old entry's text."""
     old_tiles = {(member.id, tile.index): tile for member in earlier.members for tile in member.log}
     members = []
