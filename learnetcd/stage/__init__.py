@@ -2,7 +2,8 @@
 
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
-Modules, in reading order: `sentence`, `palette`, `model`, `labels`, `meters`, `frames`, `steps`,
+Modules, in reading order: `sentence`, `palette`, `occurrences`, `model`,
+`labels`, `meters`, `frames`, `steps`,
 `spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `animation`, `beats`,
 `foreground`, `log_grid`, `board`, `live_board`, `passage`, `outline`, `goals`, `code`, `review`,
 `incident`, `debrief`, `stage`, `run`, `drawing`, `repair_film`.

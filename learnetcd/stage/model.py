@@ -22,6 +22,7 @@ from typing import Any, Literal, NamedTuple
 from learnetcd.code_view import CodeView
 from learnetcd.stage.board import Board
 from learnetcd.stage.log_grid import LogGrid
+from learnetcd.stage.occurrences import Occurrence
 from learnetcd.stage.sentence import Noun, Sentence
 
 NOT_STARTED = "not started"
@@ -33,6 +34,9 @@ MAX_CAPTION_WORDS = 16
 
 UNHURRIED_HOPS = 2
 """A beat with more hops plays each of them faster."""
+
+_DIAGRAM_FIELDS = ("occurrences", "single_steps")
+"""A browser gets the diagram's rows instead of these, and only when it shows them."""
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 EntryState = Literal["memory", "disk", "committed"]
@@ -366,6 +370,8 @@ class Beat:
     """The states that the animation passes through between `ready` and `after`."""
     verdicts: LogGrid | None = None
     """At a table of logs, the grid to draw while the reason is shown."""
+    occurrences: tuple[Occurrence, ...] = ()
+    """What happened in it, from which the sequence diagram is built."""
 
     @property
     def hops(self) -> list[Hop]:
@@ -423,6 +429,8 @@ class StageView:
     """The run has departed from the scene's script, so the remaining captions are not shown."""
     rules: str = ""
     """Whose rules the members follow: `Raft paper` or `etcd 3.5`; empty if that is unknown."""
+    single_steps: frozenset[int] = frozenset()
+    """The steps that the user took one message at a time. The diagram never folds an arrival."""
 
 
 def map_frames(beat: Beat, change: Callable[[Frame], Frame]) -> Beat:
@@ -457,7 +465,7 @@ def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
 
 def _json_names(value: object) -> list[str]:
     assert is_dataclass(value)
-    names = [field.name for field in fields(value)]
+    names = [field.name for field in fields(value) if field.name not in _DIAGRAM_FIELDS]
     if isinstance(value, Member | Client):
         names.append("status")
     if isinstance(value, Beat):
