@@ -9,10 +9,11 @@ import io
 import os
 import sys
 from collections.abc import Callable, Sequence
-from functools import partial
 
 from learnetcd.ctl.failures import CommandEnded, print_error
 from learnetcd.text import bytes_to_text
+
+USE_V2 = "To run v2 commands as they are, use `ETCDCTL_API=2 learnetcd ctl`.\n"
 
 
 def run(args: Sequence[str]) -> int:
@@ -41,10 +42,19 @@ def run_etcdutl(args: Sequence[str]) -> int:
 
 def run_v3(program: str, args: Sequence[str]) -> int:
     """Run one of the programs that have the v3 verbs."""
+    from learnetcd.ctl.v3.hints import is_meant_for_v2
     from learnetcd.ctl.v3.line import execute
     from learnetcd.ctl.v3.programs import PROGRAMS
 
-    return run_command_line(partial(execute, program=PROGRAMS[program]), args)
+    def execute_with_hint(words: list[str]) -> None:
+        try:
+            execute(words, program=PROGRAMS[program])
+        except CommandEnded as end:
+            if program != "etcdutl" and is_meant_for_v2(words, end.text):
+                raise CommandEnded(end.exit_code, end.text + USE_V2) from None
+            raise
+
+    return run_command_line(execute_with_hint, args)
 
 
 def run_command_line(execute: Callable[[list[str]], None], args: Sequence[str]) -> int:

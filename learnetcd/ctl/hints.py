@@ -23,7 +23,7 @@ from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.verbs import HINTS, Verb
 
 USE_V3 = "belongs to the v3 API: use `learnetcd etcdctl` or set ETCDCTL_API=3"
-V2_EQUIVALENTS = {"put": "set", "del": "rm", "endpoint": "cluster-health"}
+V2_EQUIVALENTS = {"put": "set", "del": "rm"}
 """The v3 verbs that have a v2 equivalent."""
 FLAG = re.compile(r"--?(?P<name>[A-Za-z][\w-]*)(?:=(?P<value>.*))?", re.DOTALL)
 """`-name`, `--name` or `--name=value`."""
@@ -87,8 +87,10 @@ def verb_hint(name: str) -> str:
     v3_name, _ = split_verb(ETCDCTL, name.split())
     if not (ETCDCTL.find(v3_name) or ETCDCTL.is_group(v3_name)):
         return ""
-    alternative = f", or type `{V2_EQUIVALENTS[name]}`" if name in V2_EQUIVALENTS else ""
-    return f"`{v3_name}` {USE_V3}{alternative}.\n"
+    hint = f"`{v3_name}` {USE_V3}."
+    if name in V2_EQUIVALENTS:
+        hint += f" For v2's separate keys, type `{V2_EQUIVALENTS[name]}`."
+    return f"{hint}\n"
 
 
 def flag_hint(verb: str, name: str) -> str:

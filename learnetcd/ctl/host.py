@@ -16,6 +16,7 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, TypeVar
 
 from learnetcd.platforms import uptime_s
+from learnetcd.text import text_to_bytes
 
 if TYPE_CHECKING:
     from learnetcd.core.wire.proto3 import Message
@@ -110,6 +111,15 @@ class Host:
     def keep_alive(self, lease_session: Session, call: Call) -> AbstractContextManager[Session]:
         """Renew a session in the background until the block ends."""
         return lease_session.renew_in_thread(call)
+
+    def start_command(self, command: Sequence[str], variables: Mapping[str, str]) -> None:
+        """Start a command, without waiting for it."""
+        import subprocess
+        from threading import Thread
+
+        words = [text_to_bytes(word) for word in command]
+        process = subprocess.Popen(words, env={**os.environ, **variables})
+        Thread(target=process.wait, daemon=True).start()  # collects the exit code
 
     def run_command(
         self, command: Sequence[str], variables: Mapping[str, str], lease_session: Session | None

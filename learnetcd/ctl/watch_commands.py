@@ -20,10 +20,7 @@ Source: etcd 3.4 etcdctl/ctlv2/command/watch_command.go, exec_watch_command.go, 
 
 from __future__ import annotations
 
-import os
-import subprocess
 from collections.abc import Iterator, Sequence
-from threading import Thread
 
 from learnetcd.ctl import keys, output
 from learnetcd.ctl.call import Call
@@ -35,8 +32,7 @@ from learnetcd.ctl.failures import (
     print_error,
     usage_error,
 )
-from learnetcd.ctl.host import print_line
-from learnetcd.text import text_to_bytes
+from learnetcd.ctl.host import host, print_line
 
 
 def watch(call: Call) -> None:
@@ -107,10 +103,8 @@ def run(command: Sequence[str], event: keys.Result) -> None:
         "ETCD_WATCH_KEY": event.node.key,
         "ETCD_WATCH_VALUE": event.node.value,
     }
-    args = [text_to_bytes(word) for word in command]
     try:
-        process = subprocess.Popen(args, env={**os.environ, **variables})
+        host().start_command(command, variables)
     except (OSError, IndexError, ValueError) as failure:
         reason = getattr(failure, "strerror", None) or str(failure)
         raise CommandEnded(BAD_USAGE, f"{' '.join(command)}: {reason}\n") from None
-    Thread(target=process.wait, daemon=True).start()  # collects the exit code

@@ -6,7 +6,7 @@ from importlib import import_module
 
 import pytest
 
-from learnetcd.ctl.v3.hints import NOT_IN_V3, UNSUPPORTED_VERBS, V3_EQUIVALENTS, V3_FLAG_NAMES
+from learnetcd.ctl.v3.hints import UNSUPPORTED_VERBS, V3_EQUIVALENTS, V3_FLAG_NAMES
 from learnetcd.ctl.v3.verbs import VERBS, find
 from tests.certificates import SecureCluster, pki
 from tests.conformance.clusters import STABLE_LEADER, Cluster
@@ -66,11 +66,21 @@ def test_every_verb_is_in_the_help_and_has_help_of_its_own():
         assert result.out.startswith(f"NAME:\n   learnetcd ctl {verb.name} - {verb.usage}\n")
 
 
-@pytest.mark.parametrize("verb", [*V3_EQUIVALENTS, *NOT_IN_V3, *UNSUPPORTED_VERBS])
+@pytest.mark.parametrize("verb", UNSUPPORTED_VERBS)
 def test_a_verb_that_v3_does_not_have_is_explained(verb):
     result = run(*verb.split(), "/k")
     assert (result.code, result.out) == (1, "")
     assert f"`{verb}`" in result.err.splitlines()[-1]
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["mk k v", "update k v", "rmdir /d", "ls /d", "mkdir /d", "backup", "watch --recursive /d"],
+)
+def test_a_v2_command_without_an_equivalent_is_not_translated(line):
+    error = run(*line.split()).err
+    assert "in v3" not in error.lower()
+    assert "`ETCDCTL_API=2 learnetcd ctl`" in error.splitlines()[-1]
 
 
 def test_suggested_replacements_for_v2_verbs_exist():

@@ -71,7 +71,7 @@ def test_the_controller_shows_the_output_as_its_notice(session):
         ("pt x", "pt: command not found", "Did you mean 'put'?"),
         ("undo", "undo: command not found", "go back to an earlier step"),
         ("reset", "reset: command not found", "go back to an earlier step"),
-        ("set x 1", "set: command not found", "in v3, type `put KEY VALUE`"),
+        ("set x 1", "set: command not found", "`export ETCDCTL_API=2`"),
         ("put x", "Error: put command needs", "Usage: etcdctl put <key>"),
         ("get x --rev=9", "future revision", "The latest revision is 1."),
         ("put x 1 --lease=694da2a7c73acb0b", "lease not found", "`lease list`"),

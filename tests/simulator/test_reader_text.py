@@ -50,3 +50,9 @@ def test_only_plain_faults_stay_as_they_are():
     for form in FORMS:
         text = reader_text(form.example)
         assert text != form.example or (text.startswith(PLAIN_FAULTS) and TYPED.match(text))
+
+
+def test_a_v2_request_is_not_shown_as_a_command_with_another_effect():
+    assert reader_text("v2 watch S1 x since:7").endswith("watch --after-index=6 x")
+    assert "etcdctl" not in reader_text("v2 watch S1 x since:1")
+    assert "etcdctl" not in reader_text("v2 put S1 x ttl:5 refresh:on")

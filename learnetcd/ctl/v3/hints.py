@@ -1,33 +1,33 @@
 """Hints about verbs and flags that belong to v2 or are not supported: what to type instead.
 
-$ learnetcd etcdctl mk /msg hello
-...
-`mk` belongs to the v2 API; in v3, type `put KEY VALUE`.
+    $ learnetcd etcdctl set /msg hello
+    ...
+    `set` belongs to the v2 API. In v3, `set KEY VALUE` is `put KEY VALUE`.
+
+Users follow a hint literally, so it offers only a command with the same effect. Most of v2 has
+none: `put` overwrites a key that `mk` would keep, `del --prefix /dir` also deletes /dir2, and
+`snapshot save` omits the keys that `backup` saves.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 
+from learnetcd.ctl import flags as v2_flags
+from learnetcd.ctl import verbs as v2_verbs
 from learnetcd.ctl.failures import print_error
-from learnetcd.ctl.flags import Value
+from learnetcd.ctl.flags import UsageError, Value
+from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.v3.failures import BAD_FEATURE, error
 
 V3_EQUIVALENTS = {
-    "set": "put KEY VALUE",
-    "mk": "put KEY VALUE",
-    "update": "put KEY VALUE",
-    "ls": "get --prefix --keys-only KEY",
-    "rm": "del KEY",
-    "rmdir": "del --prefix KEY",
+    "set KEY VALUE": "put KEY VALUE",
+    "rm KEY": "del KEY",
     "cluster-health": "endpoint health --cluster",
-    "exec-watch": "watch KEY -- COMMAND",
-    "backup": "snapshot save FILE",
-    "restore": "snapshot restore FILE",
 }
-"""The v2 verbs and their v3 equivalents."""
-NOT_IN_V3 = ("mkdir", "setdir", "updatedir")
-"""v3 has no directories."""
+"""The v2 commands that v3 has under another name."""
+SYNTAX_ERROR = re.compile(r"Error: (unknown (command|flag|shorthand flag)|too many arguments)")
 UNSUPPORTED_VERBS = {
     "migrate": "it converts data between etcd versions, and learnetcd writes only 3.4's format",
     "downgrade": "it changes the cluster's version, and learnetcd members always run as 3.4",
@@ -46,20 +46,20 @@ V3_FLAG_NAMES = {
     "--cert-file": "--cert",
     "--key-file": "--key",
     "--username": "--user",
-    "--timeout": "--command-timeout",
     "--total-timeout": "--command-timeout",
-    "--output": "--write-out",
-    "--recursive": "--prefix",
 }
 """Flags of the v2 API, and their names in v3."""
 
 
 def hint(name: str, program: str = "ctl") -> str:
     """Return a line about a verb that belongs to the v2 API or is not supported, or nothing."""
-    if name in V3_EQUIVALENTS and program != "etcdutl":
-        return f"`{name}` belongs to the v2 API; in v3, type `{V3_EQUIVALENTS[name]}`.\n"
-    if name in NOT_IN_V3:
-        return f"`{name}` belongs to the v2 API; v3 has no directories, so just `put` the key.\n"
+    if name == "restore":
+        return "To restore a v3 snapshot, type `snapshot restore FILE`.\n"
+    if v2_verbs.find(name) and program != "etcdutl":
+        for old, new in V3_EQUIVALENTS.items():
+            if old.split()[0] == name:
+                return f"`{name}` belongs to the v2 API. In v3, `{old}` is `{new}`.\n"
+        return f"`{name}` belongs to the v2 API.\n"
     if name in UNSUPPORTED_VERBS:
         return (
             f"learnetcd does not support `{name}`: {UNSUPPORTED_VERBS[name]}. Use etcd's own "
@@ -73,6 +73,27 @@ def flag_hint(spelling: str) -> str:
     if spelling in V3_FLAG_NAMES:
         return f"\n`{spelling}` belongs to the v2 API; in v3, type `{V3_FLAG_NAMES[spelling]}`."
     return ""
+
+
+def is_meant_for_v2(arguments: Sequence[str], v3_error: str) -> bool:
+    """Whether a command line that has failed in v3 has the syntax of v2 instead."""
+    if not SYNTAX_ERROR.match(v3_error):
+        return False
+    try:
+        _, words = v2_flags.parse(GLOBAL_FLAGS, arguments)
+    except UsageError:
+        return False
+    for verb in v2_verbs.VERBS:
+        name = verb.name.split()
+        if words[: len(name)] == name:
+            flags = [word for word in words if re.match("--?[a-z]", word)]
+            return not flags or _has_v2_flag(verb, flags[0]) or "unknown command" in v3_error
+    return False
+
+
+def _has_v2_flag(verb: v2_verbs.Verb, word: str) -> bool:
+    name, _, _ = word.lstrip("-").partition("=")
+    return any(name in flag.names for flag in verb.flags)
 
 
 def report_unsupported_flags(flags: Mapping[str, Value], *, needs_server: bool) -> None:

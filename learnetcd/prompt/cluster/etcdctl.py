@@ -8,6 +8,7 @@ from functools import partial
 
 from learnetcd.ctl import line as v2_line
 from learnetcd.ctl.failures import CommandEnded
+from learnetcd.ctl.hints import USE_V3
 from learnetcd.ctl.v3 import line
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL, Program
@@ -93,10 +94,15 @@ def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: Comma
     elif verb == "get":
         context.hint(host.connection.miss_hint)
     elif verb == "member add" and not ended.exit_code:
-        if membership.starts_added_members(context.scheduler):
-            context.hint_once(etcdctl_lines.AUTO_START)
-        elif not world.setup.takes_no_shortcuts:  # in an incident, that is for the reader to find
-            context.hint(etcdctl_lines.start_hint(world))
+        _explain_addition(context)
+
+
+def _explain_addition(context: Context) -> None:
+    world = context.scheduler.world
+    if membership.starts_added_members(context.scheduler):
+        context.hint_once(etcdctl_lines.AUTO_START)
+    elif not world.setup.takes_no_shortcuts:  # in an incident, that is for the reader to find
+        context.hint(etcdctl_lines.start_hint(world))
 
 
 def run_etcdutl(context: Context, arguments: list[str]) -> Steps[int]:
@@ -129,9 +135,14 @@ def _run_v2(context: Context, arguments: Sequence[str]) -> Steps[int]:
     v2.check_simulated(arguments)
     host = SimulatedHost(context, arguments)
     ended = yield from host.run(partial(v2_line.execute, arguments))
-    context.stderr.write(ended.text)
+    context.stderr.write(ended.text.replace(USE_V3, etcdctl_lines.USE_V3))
     if host.was_interrupted:
         raise Interrupted
+    verb, _ = split_verb(ETCDCTL, arguments)
+    if verb == "member add" and not ended.exit_code:
+        _explain_addition(context)
+    elif any(word.startswith("--ttl") for word in arguments) and not ended.exit_code:
+        context.hint_once(etcdctl_lines.TIME_IS_STOPPED)
     return ended.exit_code
 
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.ctl.flags import UsageError
+from learnetcd.ctl.v3 import hints
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL
@@ -57,6 +58,9 @@ SHORTCUTS = (AUTO_START, OTHER_ENDPOINT)
 """The hints that announce a shortcut, which a program must learn of too."""
 TRANSPORT_CLOSING = "rpc error: code = Unavailable desc = transport is closing"
 FOR_EACH_ENDPOINT = ("defrag", "endpoint status", "endpoint health", "endpoint hashkv")
+USE_V2 = "To run v2 commands as they are, first type `export ETCDCTL_API=2`."
+USE_V3 = "belongs to the v3 API: first type `export ETCDCTL_API=3`"
+TIME_IS_STOPPED = "Time stops while the prompt waits. To let a TTL run out, type `sleep SECONDS`."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
 ACCOUNTS = "needs a server that checks passwords and certificates"
@@ -216,6 +220,10 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
     """Advice after etcdctl's error. `member` was the last to be contacted, or 0."""
     name, _ = split_verb(ETCDCTL, arguments)
     verb = ETCDCTL.find(name)
+    if hints.is_meant_for_v2(arguments, error) and not world.node:  # a node's etcd has no v2
+        return USE_V2
+    if verb is None and hints.hint(name):
+        return ""  # the error ends with that hint
     if verb is None:
         group, _, word = name.rpartition(" ")
         return did_you_mean(word, ETCDCTL.subcommands(group)) or "Type `help`."

@@ -40,7 +40,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.text import bytes_to_text, text_to_bytes
 
-ACTORS = ("watch", "lock", "elect", "lease keep-alive")
+ACTORS = ("watch", "exec-watch", "lock", "elect", "lease keep-alive")
 """The verbs that keep running. Each such command is a client of its own in the pictures."""
 TRANSACTION_PARTS = ("compares> ", "success> ", "failure> ")
 VARIABLES = (
@@ -281,6 +281,11 @@ class SimulatedHost(Host):
     def seconds_left(self, session: Session) -> float:
         """How much longer a lease is certain to exist, at this moment of the simulation."""
         return session.valid_until - self._scheduler.world.now / 1000
+
+    def start_command(self, command: Sequence[str], variables: Mapping[str, str]) -> None:
+        """Start a command of the prompt's shell, without waiting for it."""
+        context = self.context.with_variables(variables)
+        self.journal.once(lambda: self._scheduler.start_subtask(context.run(command)))
 
     def run_command(
         self, command: Sequence[str], variables: Mapping[str, str], lease_session: Session | None

@@ -1,17 +1,25 @@
 """The v2 API of a simulated member, for `ETCDCTL_API=2 etcdctl`. The server's handlers respond.
 
-Left out: users, backups, membership changes and `exec-watch`.
+Left out: users, backups and `member update`.
 """
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import cast
 
+from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing import discard, member_name
+from learnetcd.core.wire.rpcpb.cluster import (
+    MemberAddRequest,
+    MemberAddResponse,
+    MemberRemoveRequest,
+)
+from learnetcd.core.wire.rpcpb.errors import PEER_URLS_EXIST, RpcError
 from learnetcd.ctl import flags, verbs
 from learnetcd.ctl.client import KEYS, MEMBERS
 from learnetcd.ctl.endpoints import Endpoint
@@ -19,9 +27,11 @@ from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.settings import CREDENTIALS, GLOBAL_FLAGS
 from learnetcd.etcd.api.api import Api
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Submission
+from learnetcd.etcd.api.member_changes import URL_EXISTS
 from learnetcd.etcd.api.members import member_json
+from learnetcd.etcd.api.responses import INTERNAL_ERROR, json_error, json_line_response
 from learnetcd.etcd.api.server_info import ServerInfo
-from learnetcd.prompt.cluster import roster
+from learnetcd.prompt.cluster import membership, roster
 from learnetcd.prompt.cluster.connection import Connection
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps
@@ -43,9 +53,13 @@ VERBS = (
     "updatedir",
     "rmdir",
     "watch",
+    "exec-watch",
     "cluster-health",
     "member list",
+    "member add",
+    "member remove",
 )
+REAL_MEMBERS = "In a terminal, start `learnetcd cluster`, and run it with `learnetcd ctl`."
 
 
 def is_selected(context: Context) -> bool:
@@ -68,7 +82,8 @@ def check_simulated(arguments: Sequence[str]) -> None:
     is_other_verb = verb is not None and verb.name not in VERBS
     is_other_group = words[0] in verbs.GROUPS and " ".join(words[:2]) not in VERBS
     if is_other_verb or is_other_group:
-        raise UnsupportedError("this command with ETCDCTL_API=2", f"It has {', '.join(VERBS)}.")
+        name = verb.name if verb else " ".join(words[:2])
+        raise UnsupportedError(f"`{name}` with ETCDCTL_API=2", REAL_MEMBERS)
 
 
 def send(
@@ -77,6 +92,8 @@ def send(
     """Return a member's response. A watch's response arrives with its event."""
     member = connection.dial(endpoint)
     yield from connection.reach(member, deadline)
+    if request.path.startswith(MEMBERS) and request.method != "GET":
+        return (yield from _change_members(connection, member, request, deadline))
     if request.path.startswith(MEMBERS):
         return _list_members(connection, member, request.path)
     api = Api(connection.world.member(member), ServerInfo(member_name(member), CLUSTER_ID))
@@ -120,3 +137,25 @@ def _list_members(connection: Connection, member: int, path: str) -> HttpRespons
     if leader not in listed:
         return HttpResponse(503, ())
     return HttpResponse(200, (), listed[leader].encode())
+
+
+def _change_members(
+    connection: Connection, member: int, request: Request, deadline: int | None
+) -> Steps[HttpResponse]:
+    """Add or remove a member. Both APIs have the same members, and the same rules for them."""
+    try:
+        if request.method == "DELETE":
+            removal = MemberRemoveRequest(int(request.path.removeprefix(f"{MEMBERS}/"), 16))
+            yield from membership.handle(connection, member, removal, deadline)
+            return HttpResponse(204, ())
+        urls = tuple(json.loads(request.body or "")["peerURLs"])
+        response = yield from membership.handle(
+            connection, member, MemberAddRequest(urls), deadline
+        )
+    except RpcError as error:
+        if error.status == PEER_URLS_EXIST:
+            return json_error(409, URL_EXISTS)
+        return INTERNAL_ERROR  # etcd's v2 API does not tell the client why a change is unsafe
+    added = cast("MemberAddResponse", response).member
+    assert added is not None
+    return json_line_response(member_json(ClusterMember(added.ID, peer_urls=urls)), 201)

@@ -72,6 +72,8 @@ def _run_program(context: Context, words: list[str], builtin: Builtin | None) ->
     name, *arguments = words
     if faults.is_fault(words) and name not in processes.COMMANDS:
         return (yield from faults.run(context, words))
+    if builtin and v2.is_selected(context) and name in v2.VERBS:
+        context.hint_once(f"`{name}` alone works on files. For keys, type `etcdctl {name}`.")
     if builtin:
         try:
             return (yield from run_builtin(builtin, context, arguments))
@@ -96,6 +98,8 @@ def _report_unknown_command(context: Context, words: list[str]) -> int:
         raise UnsupportedError(f"`{name}`", advice)
     context.stderr.write(f"{name}: command not found\n")
     context.hint(advice)
+    if name in v2.VERBS and not context.scheduler.node:
+        context.hint(etcdctl_lines.USE_V2)
     return NOT_FOUND
 
 

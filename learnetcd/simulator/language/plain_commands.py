@@ -33,10 +33,10 @@ V3_EQUIVALENTS = {
     "refresh": "a lease: 'v3 lease S1 keep-alive 7'",
     "prev_value": "a transaction: 'v3 txn S1 if value(x)=0 then put x=1'",
     "prev_index": "a transaction: 'v3 txn S1 if mod(x)=5 then put x=1'",
-    "prev_exist": "a transaction: 'v3 txn S1 if version(x)=0 then put x=1'",
+    "prev_exist": "a transaction that compares version(x), which is 0 only if x is missing",
     "is_dir": "keys with a common prefix, such as jobs/1 and jobs/2",
-    "recursive": "'prefix'",
-    "since": "'revision:'",
+    "recursive": "'prefix', with a key that ends in a slash",
+    "since": "'revision:', with the first revision to report",
 }
 """What to use in v3 instead of a word that only v2 has."""
 

@@ -33,6 +33,8 @@ REQUEST = re.compile(
     r"(?P<member>S\d+) (?P<arguments>.+?)(?: as:(?P<user>\S+))?"
 )
 V2_ONLY = re.compile(rf" (?:{OPTION}|recursive|stream|since:\d+)(?= |$)")
+NOT_IN_ETCDCTL = re.compile(r" (?:refresh:on|since:1)(?= |$)")
+"""`update` would overwrite the value, and `--after-index=0` would watch only future events."""
 READ_KIND = re.compile(r" (?:serializable|local|linearizable|index|quorum)\b")
 V2_FLAGS = {
     "ttl": "--ttl", "prev_value": "--swap-with-value", "prev_index": "--swap-with-index",
@@ -63,6 +65,8 @@ def reader_text(line: str, api: str = "v3") -> str:
     request = REQUEST.fullmatch(command)
     if request and request["verb"] == "txn":
         return f"{client or 'a client'} sends {request['member']} {_transaction(request)}"
+    if request and NOT_IN_ETCDCTL.search(request["arguments"]):
+        return f"{client or 'a client'} asks {request['member']} to {_http_only(request)}"
     text = _request_line(request, api) if request else _apply(RULES, command)
     return f"{client}$ {text}" if client else text
 
@@ -100,6 +104,13 @@ def _request_line(request: re.Match[str], api: str) -> str:
         arguments += " serializable"  # the default of a plain `get`, but not of etcdctl
     user = f" --user={request['user']}" if request["user"] else ""
     return f"{program}{user} {_v3_arguments(verb, arguments)}"
+
+
+def _http_only(request: re.Match[str]) -> str:
+    key, _, _ = V2_ONLY.sub("", request["arguments"]).partition("=")
+    if request["verb"] == "watch":
+        return f"watch {key} from index 1"
+    return f"refresh the TTL of {key}"
 
 
 def _v3_arguments(verb: str, arguments: str) -> str:
@@ -143,6 +154,8 @@ def _v2_flags(options: dict[str, str]) -> list[str]:
             continue
         if value in ("", "on"):
             flags.append(V2_FLAGS[name])
+        elif name == "since":  # it includes its index, unlike the flag
+            flags.append(f"{V2_FLAGS[name]}={max(int(value) - 1, 0)}")
         else:
             flags.append(f"{V2_FLAGS[name]}={value}")
     return flags
@@ -151,7 +164,7 @@ def _v2_flags(options: dict[str, str]) -> list[str]:
 def _v2_write_command(verb: str, options: dict[str, str]) -> str:
     if verb == "post":
         return "mk --in-order"
-    must_exist = options.get("prev_exist") or options.get("refresh")
+    must_exist = options.get("prev_exist")
     if must_exist == "on":
         return "update"
     if must_exist == "off":

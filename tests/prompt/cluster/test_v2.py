@@ -1,10 +1,15 @@
 """etcdctl's v2 verbs at the prompt. tests/conformance compares the same code with etcd's."""
 
+import re
+import shlex
+
 import pytest
 
 from learnetcd.prompt import Prompt
+from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import Setup
+from tests.ctl import article
 from tests.prompt.cluster.test_repairs import SETUP, Operator
 
 
@@ -42,6 +47,37 @@ def test_a_member_that_is_cut_off_is_stale_and_unhealthy(operator):
     assert health.endswith("cluster is degraded")
 
 
-@pytest.mark.parametrize("words", ["backup", "exec-watch x -- true", "member remove 3", "-u a ls"])
+@pytest.mark.parametrize("words", ["backup", "user list", "member update 3 x", "-u a ls"])
 def test_what_needs_a_real_machine_is_refused(operator, words):
     assert "not support" in operator.types(f"etcdctl {words}")
+
+
+def test_exec_watch_runs_a_command_for_each_change(operator):
+    operator.succeeds("exec-watch --recursive / -- sh -c 'echo $ETCD_WATCH_VALUE >> seen'")
+    operator.succeeds("set /x 1; set /y 2", "^C")
+    assert operator.types("cat seen; jobs") == "1\n2"
+
+
+def test_members_are_added_and_removed(operator):
+    assert "with ID 4" in operator.types("member add etcd3 http://192.168.1.100:2380")
+    assert "192.168.1.100" in operator.types("ETCDCTL_API=3 etcdctl member list")
+    assert operator.types("member remove 4") == "Removed member 4 from cluster"
+    assert "peerURL exists" in operator.types("member add again http://127.0.0.1:2380")
+    assert len(operator.types("member list").splitlines()) == 3
+
+
+def test_each_v2_line_that_fails_in_v3_says_how_to_run_it():
+    prompt = Prompt(Session.open())
+    typed = {shlex.join(step["args"]) for step in article.LINES + article.SESSION if "args" in step}
+    hints = {}
+    for line in sorted(typed):
+        printed = prompt.run(f"etcdctl {line}")
+        if any(re.match("Error: (unknown|too many)", shown.text) for shown in printed):
+            hints[line] = [shown.text for shown in printed if shown.kind == "hint"]
+    assert len(hints) > 30
+    assert {line for line in hints if hints[line] != [etcdctl_lines.USE_V2]} == set()
+
+
+@pytest.mark.parametrize("line", ["get x --prefx", "etcdctl gte x", "get x --rev=9", "put x"])
+def test_a_mistake_in_v3_does_not_lead_to_v2(line):
+    assert etcdctl_lines.USE_V2 not in [shown.text for shown in Prompt(Session.open()).run(line)]
