@@ -28,6 +28,7 @@ from .store import EtcdError, Event, Node, Request
 MAX_REQUEST_BYTES = 2**20
 MAX_MESSAGE_BYTES = 2**30  # a snapshot travels in one piece
 PEER_TIMEOUT_SECONDS = 10
+PEER_IDLE_SECONDS = 0.3  # longer than a heartbeat interval, and shorter than an election timeout
 STATUS_OF_ERROR = {100: 404, 101: 412, 105: 412, 300: 500}  # all other errors are 400
 UNSUPPORTED_OPTIONS = ("ttl", "refresh", "dir", "recursive", "stream")
 
@@ -121,11 +122,15 @@ async def send_to_peer(address: Address, outbox: trio.MemoryReceiveChannel[Messa
     """Post each message to a peer. If that fails, drop the message: Raft will try again."""
     async for message in outbox:
         with suppress(OSError, trio.BrokenResourceError, trio.TooSlowError, h11.ProtocolError):
-            async with await trio.open_tcp_stream(*address) as stream:
+            with trio.fail_after(PEER_TIMEOUT_SECONDS):
+                stream = await trio.open_tcp_stream(*address)
+            async with stream:
                 connection = Connection(stream, h11.Connection(h11.CLIENT))
                 while True:
                     await post(connection, encode(message))
-                    message = await outbox.receive()
+                    # Close an idle connection: if the peer restarted, it would lose a message.
+                    with trio.fail_after(PEER_IDLE_SECONDS):
+                        message = await outbox.receive()
 
 
 async def post(connection: Connection, data: bytes) -> None:
