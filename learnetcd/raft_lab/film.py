@@ -21,6 +21,7 @@ from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.runner import Failure, replay
 from learnetcd.stage.drawing import NOUNS, Animation, arrival, departure
+from learnetcd.raft_lab.tallies import tally
 from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import Entry, Record
 
@@ -74,9 +75,14 @@ def verdict(failure: Failure | RetryFailure) -> str:
     return error.detail
 
 
-def record(program: Program, failure: Failure, suspects: Sequence[str] = ()) -> Film:
-    """Replay a failure in front of a camera. `suspects` are lines of code to point out."""
-    camera = Camera(Cluster(program, failure.setup), failure)
+def record(
+    program: Program, failure: Failure, suspects: Sequence[str] = (), method: str = ""
+) -> Film:
+    """Replay a failure in front of a camera. `suspects` are lines of code to point out.
+
+    If the student has written only one `method` of our Raft, each step that runs it shows it.
+    """
+    camera = Camera(Cluster(program, failure.setup), failure, method)
     program.around_call = camera.trace
     with program.watchdog():
         replay(camera.cluster, failure.events, failure.goal, camera.on_healing)
@@ -93,8 +99,9 @@ def record(program: Program, failure: Failure, suspects: Sequence[str] = ()) -> 
 class Camera:
     """Takes a shot after each step of a cluster."""
 
-    def __init__(self, cluster: Cluster, failure: Failure) -> None:
+    def __init__(self, cluster: Cluster, failure: Failure, method: str = "") -> None:
         self.cluster = cluster
+        self.method = method
         self.failure = failure
         self.animation = Animation(cluster.names)
         self.absent: list[str] = []
@@ -370,6 +377,7 @@ class Camera:
         failed_calls = [call for call in self.calls if call.raised_at]
         if step.has_failed and failed_calls:
             calls = [failed_calls[-1]]
+        calls = [call for call in calls if call.function == self.method] or calls
         clue = self._clue(member, step)
         call = code_view.most_relevant(calls, clue)
         if not call:
@@ -402,7 +410,13 @@ class Camera:
         return self.animation.message(self.cluster.messages[packet], key)
 
     def _frame(self) -> stage.Frame:
-        return self.animation.frame(list(map(self._draw_member, self.cluster.members.values())))
+        members = self.cluster.members.values()
+        meters = []
+        if self.method:  # another design may keep its counts anywhere
+            running = [member for member in members if member.name not in self.absent]
+            counting = [member for member in running if member.role != "follower"]
+            meters = [tally(member, self.animation.ids) for member in counting]
+        return self.animation.frame(list(map(self._draw_member, members)), meters=meters)
 
     def _draw_member(self, member: Member) -> stage.Member:
         role = "down" if member.name in self.absent else member.role
