@@ -136,16 +136,16 @@ class Event:
 def _plain(value: object) -> object:
     """Convert a field's value to strings, numbers and lists."""
     match value:
-        case Member() | Message():
-            return str(value)
         case Entry():
             return value.command
         case Request():
             return f"{value.name} {value.command}"
         case tuple():
             return [_plain(item) for item in value]
-        case _:
+        case str() | int() | float() | None:
             return value
+        case _:  # a member of either edition, or a message
+            return str(value)
 
 
 # --- requests -------------------------------------------------------------------------------------

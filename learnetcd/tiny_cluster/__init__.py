@@ -6,6 +6,6 @@ commands, so going back and acting differently replays them.
 
 Modules, in reading order: the simulation (`disk`, `sources`, `guard`, `state`, `machine`, `client`,
 `safety`, `world`) and its thread (`host`); the beats (`step`, `frames`, `captions`, `code`,
-`details`, `moment`, `recorder`); `run` for a view, and `cluster` and `handles` for a program; the
-films `failover` and `walk`.
+`details`, `events`, `moment`, `recorder`); `run` for a view; `cluster`, `handles`, `hooks` and
+`alternatives` for a program; the films `failover` and `walk`.
 """

@@ -52,6 +52,8 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
             )
         case "idle":
             return _idle(step)
+        case "wait":
+            return Words("Time passes, and no member changes.", "The program has run the clock.")
         case "request" | "response":
             return _client(step)
         case "fsync":

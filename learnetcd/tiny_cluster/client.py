@@ -72,6 +72,8 @@ async def serve_request(machine: Machine, request: Request) -> None:
     """Let a member's server handle a client's request, and record the response."""
     gate = Gate("response", machine.name, machine.calls, request=request)
     request.calls = machine.calls
+    writes = [other for other in machine.world.requests if other.method == "PUT"]
+    acknowledged = [write for write in writes if write.response.state == "ok"]
 
     async def on_send() -> None:
         if not gate.opened.is_set():
@@ -84,6 +86,8 @@ async def serve_request(machine: Machine, request: Request) -> None:
         request.response = _read_response(request, http)
     except (h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError):
         request.response = Response("unknown", "malformed response")
+    if request.method == "GET" and not request.is_local and request.response.state == "ok":
+        machine.world.safety.check_read(request, acknowledged)
 
 
 async def _exchange(

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from inspect import isfunction, signature
 from pathlib import Path
-from typing import TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from learnetcd.cluster import arguments, notebook
+from learnetcd.cluster.base import check_filter
+from learnetcd.cluster.cluster import Cluster
+from learnetcd.cluster.hooks import Hook, check_function
 from learnetcd.errors import (
     OutcomeUnknownError,
     RequestRejectedError,
@@ -15,22 +19,29 @@ from learnetcd.errors import (
     UserError,
     unknown_name_error,
 )
+from learnetcd.events import Event, InvariantViolated
+from learnetcd.simulator.language import limits
 from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Verb
+from learnetcd.tiny_cluster.alternatives import missing_attribute_error
 from learnetcd.tiny_cluster.client import Response
+from learnetcd.tiny_cluster.events import parse_types
 from learnetcd.tiny_cluster.handles import TinyMember, TinyMessage
+from learnetcd.tiny_cluster.hooks import TinyHooks
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.run import TinyRun, title_of
 from learnetcd.tiny_cluster.sources import read_sources
-from learnetcd.tiny_cluster.world import Hook
 
 LIMIT_MS = 20_000
+"""How long a call waits for a leader or a response."""
 MAX_STEPS = 1000
-"""How long, and for how many steps, a call waits for a leader or a response."""
+"""How many steps it takes while the clock stands still."""
+POLL_MS = 2000
 MAX_PRINTED_ENTRIES = 6
 
-Function = TypeVar("Function", bound=Hook)
+Value = TypeVar("Value")
+Filter = Callable[[Any], object]
 
 
 class TinyCluster:
@@ -62,7 +73,8 @@ class TinyCluster:
         sources = read_sources(folder, raft, member)
         seed = arguments.whole_number("seed", seed)
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
-        self._hooks: list[tuple[notebook.Cell | None, Hook]] = []
+        self._hooks = TinyHooks(self._run)
+        self._run.after_step = lambda: self._hooks.announce(self._events(self._run.number))
         self._report_failures()
 
     @property
@@ -86,34 +98,114 @@ class TinyCluster:
         """The messages in flight, in order of arrival, except for idle heartbeats."""
         return [TinyMessage(self, message) for message in self._run.moment.beat.after.messages]
 
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock, which starts at 0. Messages and fsyncs take none."""
+        return self._run.moment.beat.after.now_ms
+
+    @property
+    def violations(self) -> list[InvariantViolated]:
+        """The first violation of each invariant that this run has broken."""
+        return self.trace(InvariantViolated)
+
+    def __iter__(self) -> Iterator[TinyMember]:
+        return iter(self.members)
+
+    def __len__(self) -> int:
+        return len(NAMES)
+
     def __getitem__(self, name: TinyMember | str) -> TinyMember:
         """Return a member by its name."""
+        if name is None:
+            raise UserError("Expected a member, found None. Call wait_for_leader() first.")
         if str(name) not in NAMES:
             raise unknown_name_error("member", str(name), NAMES)
         return TinyMember(self, str(name))
 
-    def on(self, hook: Function) -> Function:
-        """Call the tiny edition's trace hook, `hook(member, verb, subject)`, in every new step.
+    def on(
+        self,
+        hook: object = Event,
+        *more: object,
+        where: Filter | None = None,
+        once: bool = False,
+    ) -> Any:  # noqa: ANN401 (the function, or a decorator)
+        """Call a function for events, as `Cluster.on` does: `on(events.BecameLeader, print)`.
 
+        A function alone is the tiny edition's trace hook, `hook(member, verb, subject)`.
         Running a notebook's cell again replaces the hooks that it added before.
         """
-        if isinstance(hook, type) or not callable(hook):
-            raise UserError(f"Expected a function of (member, verb, subject), but got {hook!r}.")
-        cell = notebook.running_cell()
-        if cell and cell.id:
-            self._hooks = [
-                (other, earlier)
-                for other, earlier in self._hooks
-                if other == cell or not other or other.id != cell.id
-            ]
-        self._hooks.append((cell, hook))
-        self._run.hooks = [function for _, function in self._hooks]
-        return hook
+        given: list[Any] = [hook, *more]
+        function = None
+        if callable(given[-1]) and not isinstance(given[-1], type):
+            function = given.pop()
+            if not (given or where or once or _takes_only_an_event(function)):
+                self._hooks.add_tracer(function)
+                return function
+        types = parse_types(given)
+        check_filter(where)
+
+        def add(function: Filter) -> Filter:
+            check_function("A hook", function, "event")
+            self._hooks.add(Hook(function, types, where, once, notebook.running_cell()))
+            return function
+
+        return add if function is None else add(function)
+
+    def off(self, hook: Callable[..., object] | None = None) -> None:
+        """Remove a function that `on` has added, or remove them all."""
+        if hook is not None and (isinstance(hook, type) or not callable(hook)):
+            raise UserError(f"off() takes the function that on() has added, not {hook!r}.")
+        self._hooks.remove_function(hook)
+
+    def trace(self, *types: type[Event], where: Filter | None = None) -> list[Any]:
+        """List the events so far, or those of some types."""
+        return list(filter(_event_filter(types, where), self._events(0)))
 
     def step(self) -> str:
         """Run until something other than an idle heartbeat happens, and return its caption."""
+        number = self._run.number + 1  # a hook may add further steps
         self._perform(Command("next"))
-        return self._run.moment.beat.caption
+        return self._run.moments[number].beat.caption
+
+    def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
+        """Run for exactly this long."""
+        if (ms is None) == (seconds is None):
+            raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
+        if seconds is not None:
+            ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
+        self._run_to(self.now_ms + arguments.whole_number("ms", ms), lambda: None)
+
+    def run_until(
+        self, *until: object, where: Filter | None = None, limit_ms: int = LIMIT_MS
+    ) -> Any:  # noqa: ANN401 (an event, or the predicate's value)
+        """Run until a new event of these types, or until a predicate is true, and return that.
+
+        A predicate is tested before the first step. After `limit_ms`, raise `TimeLimitError`.
+        """
+        match until:
+            case () | (None,):
+                raise UserError("run_until() needs a type of event, or a predicate.")
+            case (predicate,) if not isinstance(predicate, type | tuple | str):
+                check_function("A predicate", predicate)
+                if where is not None:
+                    raise UserError("where= filters events. Add its condition to the predicate.")
+                assert callable(predicate)
+                return self._run_until(predicate, "The predicate did not become true", limit_ms)
+        is_wanted = _event_filter(until, where)
+        seen = self._run.number
+
+        def find_event() -> Event | None:
+            nonlocal seen
+            events = self._events(seen + 1)
+            seen = self._run.number
+            return next(filter(is_wanted, events), None)
+
+        return self._run_until(find_event, "There was no such event", limit_ms)
+
+    def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> TinyMember:
+        """Run until there is a leader that is not about to be replaced, and return it."""
+        problem = "No leader was elected"
+        return self[self._run_until(lambda: self._run.moment.lasting_leader, problem, limit_ms)]
 
     def back(self, steps: int = 1) -> None:
         """Undo some steps. Each fault and each request is a step too. No hook is called."""
@@ -144,8 +236,18 @@ class TinyCluster:
             )
         self._perform(Command("partition", groups=tuple(sides)))
 
-    def heal(self) -> None:
-        """End the partition."""
+    def isolate(self, member: TinyMember | str) -> None:
+        """Cut a member off from the others, in addition to an earlier partition."""
+        name = self[member].name
+        sides = sorted({self._run.moment.side_of(other) for other in NAMES})
+        self.partition(name, *([other for other in side if other != name] for side in sides))
+
+    def heal(self, *members: TinyMember | str) -> None:
+        """End the partition. A member, if given, must be the only one that is cut off."""
+        for member in members:
+            name = self[member].name
+            if any(name not in link for link in self._run.moment.cut_links):
+                raise UserError("A TinyCluster heals all links at once. Use heal() or partition().")
         self._perform(Command("heal"))
 
     def _request(self, key: str, value: str | None, *, wait: bool) -> Response:
@@ -154,37 +256,71 @@ class TinyCluster:
         if self.leader is None:  # let the election finish, so that its steps come first
             self._run_until(self._is_settled, "No leader was elected")
         verb: Verb = "get" if value is None else "put"
+        number = len(self._run.moment.responses)
         self._perform(Command(verb, str(self.leader), key=key, value=value))
+
+        def response() -> Response:
+            return self._run.moment.responses[number]
+
         if wait:
-            self._run_until(lambda: self._response.state != "waiting", "No response arrived")
-        if self._response.state == "unknown":
-            raise OutcomeUnknownError(f"{verb} {key}: {self._response.text}.")
-        if self._response.state == "failed":
-            raise RequestRejectedError(f"{verb} {key}: {self._response.text}.")
-        return self._response
+            self._run_until(lambda: response().state != "waiting", "No response arrived")
+        if response().state == "unknown":
+            raise OutcomeUnknownError(f"{verb} {key}: {response().text}.{self._failure_note()}")
+        if response().state == "failed":
+            raise RequestRejectedError(f"{verb} {key}: {response().text}.")
+        return response()
 
     def _is_settled(self) -> bool:
         return self.leader is not None and self._run.moment.is_quiet
 
-    @property
-    def _response(self) -> Response:
-        return self._run.moment.responses[-1]
+    def _run_until(
+        self, condition: Callable[[], Value | None], problem: str, limit_ms: int = LIMIT_MS
+    ) -> Value:
+        limit_ms = arguments.whole_number("limit_ms", limit_ms)
 
-    def _run_until(self, condition: Callable[[], bool], problem: str) -> None:
-        deadline_ms = self._run.moment.beat.after.now_ms + LIMIT_MS
-        for _ in range(MAX_STEPS):
-            if condition():
-                return
-            if all(member.role == "down" for member in self.members):
-                raise TimeLimitError(f"{problem}, because no member is running.")
-            if self._run.moment.beat.after.now_ms >= deadline_ms:
-                raise TimeLimitError(f"{problem} within {LIMIT_MS // 1000} s.")
-            self.step()
-        raise TimeLimitError(f"{problem} within {MAX_STEPS} steps.")
+        def check() -> Value | None:
+            value = condition()
+            if not value and all(member.role == "down" for member in self):
+                note = self._failure_note()
+                raise TimeLimitError(f"{problem}, because no member is running.{note}")
+            return value
+
+        if value := self._run_to(self.now_ms + limit_ms, check):
+            return value
+        raise TimeLimitError(f"{problem} within {limit_ms / 1000:g} s.{self._failure_note()}")
+
+    def _run_to(self, deadline_ms: int, condition: Callable[[], Value | None]) -> Value | None:
+        steps = 0
+        while not (value := condition()):
+            started_ms = self.now_ms
+            if started_ms >= deadline_ms and self._run.moment.is_quiet:
+                break
+            # Return now and then, because the condition may be about the time.
+            self._perform(Command("next", until_ms=min(deadline_ms, started_ms + POLL_MS)))
+            steps = steps + 1 if self.now_ms == started_ms else 0
+            if steps == MAX_STEPS:
+                raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
+        return value
+
+    def _events(self, first: int) -> list[Event]:
+        """The events from a step up to the current one."""
+        moments = self._run.moments[first : self._run.number + 1]
+        return [
+            record.build(moment.beat.after.now_ms, number, self.__getitem__)
+            for number, moment in enumerate(moments, start=first)
+            for record in moment.events
+        ]
 
     def _perform(self, command: Command) -> None:
+        if command.verb == "next" and self._hooks.is_calling:
+            raise UserError("A hook cannot run the cluster. Send a request with wait=False.")
         self._run.perform(command)
         self._report_failures()
+
+    def _failure_note(self) -> str:
+        for name, failure in self._run.moment.failures.items():
+            return f" {name} has stopped: {failure}"
+        return ""
 
     def _report_failures(self) -> None:
         """A member's error is not raised, because the others keep running."""
@@ -198,7 +334,7 @@ class TinyCluster:
         for state in moment.states.values():
             entries = state.log.entries[-MAX_PRINTED_ENTRIES:]
             log = ", ".join(command_text(entry.command) for entry in entries)
-            if len(entries) < state.log.snapshot.index + len(state.log.entries):
+            if len(entries) < state.log.last_index:
                 log = f"…, {log}".removesuffix(", ")
             lines.append(f"{state.name}  {state.role:9}  term {state.term}  [{log}]")
         lines += [f"{name} has stopped: {failure}" for name, failure in moment.failures.items()]
@@ -211,3 +347,21 @@ class TinyCluster:
         from learnetcd.widgets.display import display_run  # lazy: only notebooks need it
 
         display_run(self._run, self.__repr__)
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise missing_attribute_error(self, Cluster, name)
+
+
+def _takes_only_an_event(function: object) -> bool:
+    if not isfunction(function):
+        return False
+    parameters = signature(function).parameters.values()
+    return len(parameters) == 1 and all(one.kind != one.VAR_POSITIONAL for one in parameters)
+
+
+def _event_filter(given: Iterable[object], where: Filter | None) -> Filter:
+    types = parse_types(given)
+    check_filter(where)
+    return lambda event: type(event) in types and (where is None or where(event))

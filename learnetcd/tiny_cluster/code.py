@@ -45,7 +45,7 @@ def _choose_call(step: Step, machine: Machine) -> CodeView:
     for candidates, text in _landmarks(step, machine):
         if found := [call for call in candidates if call.has_run(text)]:
             return view_of(found[-1], name, text)
-    if step.cause in ("crash", "drop", "idle"):
+    if step.cause in ("crash", "drop", "idle", "wait"):
         return NO_CODE
     calls = [call for call in machine.calls if _is_in_raft(call)]
     # A subclass's own methods matter most to its author.

@@ -12,7 +12,7 @@ from learnetcd.stage.frames.members import with_outdated_leaders
 from learnetcd.tiny_cluster.client import Request
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.state import State
-from learnetcd.tiny_cluster.world import TICK_MS, Packet, World
+from learnetcd.tiny_cluster.world import Packet, World
 
 MAX_CLIENTS = 3
 QUORUM = len(NAMES) // 2 + 1
@@ -23,7 +23,7 @@ def draw(animation: Animation, world: World) -> stage.Frame:
     """The cluster as it is now, without its routine messages."""
     states = world.states.values()
     frame = animation.frame(
-        members=[_member(animation, state) for state in states],
+        members=[_member(animation, state, world.tick_ms) for state in states],
         messages=[drawn(animation, packet) for packet in world.packets if not packet.is_routine],
         meters=[_meter(state) for state in states if state.supporters is not None],
         now_ms=world.now_ms,
@@ -107,7 +107,7 @@ def with_timers_run_down(beat: stage.Beat) -> stage.Beat:
     return replace(beat, ready=replace(beat.before, members=tuple(members)))
 
 
-def _member(animation: Animation, state: State) -> stage.Member:
+def _member(animation: Animation, state: State, tick_ms: int) -> stage.Member:
     member = animation.member(
         state.name,
         state.role,
@@ -120,7 +120,7 @@ def _member(animation: Animation, state: State) -> stage.Member:
     if state.timer is None:
         return member
     ticks_left, ticks = state.timer
-    return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * TICK_MS)
+    return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * tick_ms)
 
 
 def _meter(state: State) -> stage.Meter:
@@ -134,7 +134,7 @@ def _meter(state: State) -> stage.Meter:
     if state.role == "candidate":
         text = f"{len(yes)} of {size} votes: needs {QUORUM - len(yes)} more"
         return stage.Meter("votes", owner, size, QUORUM, yes, no=(), reached=False, text=text)
-    index = state.log.snapshot.index + len(state.log.entries)
+    index = state.log.last_index
     is_committed = state.commit_index >= index
     outcome = "committed" if is_committed else "not committed"
     text = f"{len(yes)} of {size} confirm entry {index}: {outcome}"

@@ -5,7 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd import stage
+from learnetcd.cluster.entry import Entry
+from learnetcd.cluster.member import Member
+from learnetcd.cluster.message import Message
 from learnetcd.errors import UserError
+from learnetcd.tiny_cluster.alternatives import missing_attribute_error
+from learnetcd.tiny_cluster.events import decode_entry
 from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.state import State
 
@@ -34,6 +39,16 @@ class TinyMember:
     def term(self) -> int:
         """The latest term that it has seen."""
         return self._state.term
+
+    @property
+    def log(self) -> list[Entry]:
+        """Its entries after the snapshot. While it is down, those that it would recover."""
+        return [decode_entry(entry) for entry in self._state.log.entries]
+
+    @property
+    def commit_index(self) -> int:
+        """The last index that it knows to be committed."""
+        return self._state.commit_index
 
     @property
     def store(self) -> dict[str, str]:
@@ -73,6 +88,11 @@ class TinyMember:
     def __repr__(self) -> str:
         return self.name
 
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise missing_attribute_error(self, Member, name)
+
 
 class TinyMessage:
     """A message between two members of a `TinyCluster`."""
@@ -104,3 +124,8 @@ class TinyMessage:
 
     def __repr__(self) -> str:
         return f"{self.sender} → {self.receiver}: {self._message.detail}"
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise missing_attribute_error(self, Message, name)

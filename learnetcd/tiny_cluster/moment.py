@@ -9,6 +9,7 @@ from typing import Literal
 from learnetcd import stage
 from learnetcd.stage.run import Topic, Verb
 from learnetcd.tiny_cluster.client import Response
+from learnetcd.tiny_cluster.events import EventRecord
 from learnetcd.tiny_cluster.guard import Failure
 from learnetcd.tiny_cluster.state import State
 
@@ -25,6 +26,8 @@ class Command:
     value: str | None = None
     is_local: bool = False
     groups: tuple[tuple[str, ...], ...] = ()
+    until_ms: int | None = None
+    """The time beyond which "next" must not run."""
 
 
 @dataclass(frozen=True)
@@ -42,9 +45,30 @@ class Moment:
     """One for each request so far."""
     is_quiet: bool
     """Nothing but heartbeats is under way."""
+    events: tuple[EventRecord, ...]
+    cut_links: frozenset[frozenset[str]]
 
     @property
     def leader(self) -> str:
         """The running leader with the highest term, or ""."""
         leaders = [state for state in self.states.values() if state.role == "leader"]
         return max(leaders, key=lambda state: state.term).name if leaders else ""
+
+    @property
+    def lasting_leader(self) -> str:
+        """The leader, unless a peer is in a later term, or a majority can elect another."""
+        if not self.leader:
+            return ""
+        side = self.side_of(self.leader)
+        running = [name for name, state in self.states.items() if state.is_up]
+        for name in running:
+            if name in side:
+                if self.states[name].term > self.states[self.leader].term:
+                    return ""
+            elif 2 * len(set(self.side_of(name)).intersection(running)) > len(self.states):
+                return ""
+        return self.leader
+
+    def side_of(self, name: str) -> tuple[str, ...]:
+        """A member, and those from which no partition separates it."""
+        return tuple(other for other in self.states if {name, other} not in self.cut_links)

@@ -15,10 +15,11 @@ from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.captions import describe
 from learnetcd.tiny_cluster.code import code_of
 from learnetcd.tiny_cluster.details import details_of
+from learnetcd.tiny_cluster.events import events_of
 from learnetcd.tiny_cluster.machine import NAMES, Gate
 from learnetcd.tiny_cluster.moment import Command, Moment
 from learnetcd.tiny_cluster.step import Step
-from learnetcd.tiny_cluster.world import Packet, World
+from learnetcd.tiny_cluster.world import TICK_MS, Packet, World, time_to_wakeup_ms
 
 HEALTHY_TICKS = 5
 """How long Next waits for something to happen while all running members follow one leader."""
@@ -49,6 +50,8 @@ class Recorder:
             failures={name: one.failure for name, one in machines.items() if one.failure},
             responses=tuple(request.response for request in world.requests),
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
+            events=tuple(events_of(step)),
+            cut_links=frozenset(world.cut_links),
         )
 
     async def _dispatch(self, command: Command) -> Step:
@@ -58,7 +61,7 @@ class Recorder:
             case "start":
                 return await self._take(Step("start", NAMES[0]), self._start_all)
             case "next":
-                return await self._next(skips_routine=True)
+                return await self._next(skips_routine=True, until_ms=command.until_ms)
             case "step":
                 return await self._next(skips_routine=False)
             case "deliver":
@@ -87,6 +90,7 @@ class Recorder:
         await self.world.load()
         for name in NAMES:
             await self.world.start(name)
+        self.world.tick_ms = time_to_wakeup_ms(MAX_TICKS * TICK_MS)
 
     def _packet(self, message_id: str) -> Packet:
         for packet in self.world.packets:
@@ -94,16 +98,16 @@ class Recorder:
                 return packet
         raise UserError("That message is no longer in flight.")
 
-    async def _next(self, *, skips_routine: bool) -> Step:
+    async def _next(self, *, skips_routine: bool, until_ms: int | None = None) -> Step:
         """Take steps until one is worth a beat."""
         world = self.world
-        ticks_left = HEALTHY_TICKS if _is_healthy(world) else MAX_TICKS
+        deadline_ms = world.now_ms + _patience_ms(world) if until_ms is None else until_ms
         for _ in range(MAX_QUIET_STEPS):
             if world.pending:
                 step = await self._advance(world.pending[0])
-            elif ticks_left:
-                ticks_left -= 1
-                step = await self._take(Step("tick"), world.tick)
+            elif world.now_ms < deadline_ms:
+                tick = partial(world.tick, deadline_ms - world.now_ms)
+                step = await self._take(Step("tick"), tick)
             else:
                 break
             if not skips_routine:
@@ -111,10 +115,10 @@ class Recorder:
                     packet.is_routine = False
             if self._is_notable(step) or (step.packet and not skips_routine):
                 return step
-        return await self._take(Step("idle"))
+        return await self._take(Step("idle" if until_ms is None else "wait"))
 
     async def _time_out(self, name: str) -> Step:
-        for _ in range(MAX_TICKS):
+        for _ in range(_timeout_ticks(self.world)):
             step = await self._take(Step("tick", name), partial(self.world.hurry, name))
             if self._is_notable(step) or step.sent:
                 return step
@@ -137,8 +141,10 @@ class Recorder:
             machine.calls = []
         step.was_busy = bool(world.gates(step.name, "proposal", "fsync"))
         step.was_unsynced = self._is_unsynced(step.name)
+        earlier_violations = len(world.safety.violations)
         if cause:
             await cause()
+        step.violations = world.safety.violations[earlier_violations:]
         step.after = world.states
         for name, machine in world.machines.items():
             if machine.failure and machine.failure is not earlier_failures[name]:
@@ -160,7 +166,7 @@ class Recorder:
 
     def _is_notable(self, step: Step) -> bool:
         """What a leader sends again on every tick, only for it to be lost, is not notable."""
-        if step.gate or step.failures or step.before != step.after:
+        if step.gate or step.failures or step.violations or step.before != step.after:
             return True
         if step.packet and not step.packet.is_routine:
             return True
@@ -199,6 +205,19 @@ class Recorder:
         code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
         beat = replace(animation.beats[-1], code=code)
         return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
+
+
+def _patience_ms(world: World) -> int:
+    """How long Next waits for something to happen."""
+    if _is_healthy(world):
+        return HEALTHY_TICKS * world.tick_ms
+    return _timeout_ticks(world) * max(world.tick_ms, TICK_MS)
+
+
+def _timeout_ticks(world: World) -> int:
+    """Enough ticks for an election timeout, also for one that a copy has made longer."""
+    timers = [state.timer for state in world.states.values() if state.timer]
+    return min(MAX_QUIET_STEPS, max([MAX_TICKS, *(ticks for _, ticks in timers)]))
 
 
 def _is_healthy(world: World) -> bool:

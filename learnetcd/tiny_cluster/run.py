@@ -7,7 +7,7 @@ back needs a new world, in which the earlier commands are replayed.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -55,6 +55,7 @@ class TinyRun:
     def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
         self.title = title
         self.hooks: list[Hook] = []
+        self.after_step: Callable[[], None] = lambda: None
         self.moments: list[Moment] = []
         self.number = -1
         self._sources = sources
@@ -82,7 +83,8 @@ class TinyRun:
                     raise UserError(f"The code near {where} never returns.") from None
                 self._blocking[error.place] = error.total_lines
             else:
-                return
+                break
+        self.after_step()
 
     def _perform(self, command: Command) -> None:
         if self._engine is None or self.number < len(self.moments) - 1:

@@ -1,59 +1,120 @@
-"""Raft's two visible guarantees: one leader in a term, and no committed entry is ever lost."""
+"""Raft's visible guarantees: one leader in a term, no lost entry, equal stores, no stale read."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from learnetcd.stage.drawing import command_text
 from learnetcd.tiny.raft import Entry
-from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.client import Request
+from learnetcd.tiny_cluster.state import Log, State
+
+
+class Violation(NamedTuple):
+    """The fields of `events.InvariantViolated`."""
+
+    member: str
+    invariant: str
+    reason: str
 
 
 class Safety:
-    """Remembers the leaders and the committed entries of a run."""
+    """Remembers the leaders, the committed entries and the stores of a run."""
 
     def __init__(self) -> None:
+        self.violations: list[Violation] = []
+        """The first violation of each invariant."""
         self._leaders: dict[int, str] = {}
+        self._logs: dict[str, Log] = {}
         self._committed: dict[int, tuple[Entry, int]] = {}
         """By index: the entry, and the term in which it was first seen to be committed."""
+        self._applied: dict[int, State] = {}
+        """By index: the first member that had applied exactly the entries up to it."""
         self._two_leaders = ""
         self._lost_write = ""
         self._lost_no_op = ""
 
     @property
     def violation(self) -> str:
-        """What has gone wrong so far, or ""."""
-        return f"{self._lost_write or self._lost_no_op} {self._two_leaders}".strip()
+        """The worst that has gone wrong so far, or ""."""
+        worst = f"{self._lost_write or self._lost_no_op} {self._two_leaders}".strip()
+        return worst or " ".join(violation.reason for violation in self.violations[:1])
 
     def check(self, states: Sequence[State]) -> None:
         """Check the cluster after a step."""
+        losses = []
         for state in states:
-            if state.role == "leader":
-                first = self._leaders.setdefault(state.term, state.name)
-                if first != state.name and not self._two_leaders:
-                    both = f"{first} and {state.name}"
-                    self._two_leaders = f"Two leaders were elected in term {state.term}: {both}."
-            for entry in state.log.entries:
+            self._check_leader(state)
+            for entry in state.log.with_compacted(self._logs.get(state.name, state.log)):
                 if entry.index <= state.commit_index:
                     committed, _ = self._committed.setdefault(entry.index, (entry, state.term))
                     if committed != entry:
-                        self._lose(committed, f"{state.name} committed another in its place")
+                        reason = f"{state.name} committed another in its place"
+                        losses.append((committed, state.name, "state machine safety", reason))
         compacted = min(state.log.snapshot.index for state in states)
         for index in range(compacted + 1, max(self._committed, default=0) + 1):
-            if index in self._committed:
-                self._check_survival(*self._committed[index], states)
+            if index in self._committed and (loss := self._find_loss(index, states)):
+                losses.append(loss)
+        for loss in sorted(losses, key=lambda loss: not _is_write(loss[0])):
+            self._lose(*loss)
+        for state in states:
+            self._check_store(state)
+            self._logs[state.name] = state.log
 
-    def _check_survival(self, entry: Entry, term: int, states: Sequence[State]) -> None:
+    def check_read(self, read: Request, acknowledged: Sequence[Request]) -> None:
+        """A quorum read must reflect the writes that were acknowledged before it began."""
+        seen = read.response
+        for write in reversed(acknowledged):
+            is_older = seen.value is None or seen.index < write.response.index
+            if write.key == read.key and is_older and seen.value != write.response.value:
+                reason = f"A quorum read missed the acknowledged write {write.key}={write.value}."
+                self._report(read.name, "linearizability", reason)
+
+    def _check_leader(self, state: State) -> None:
+        if state.role != "leader":
+            return
+        first = self._leaders.setdefault(state.term, state.name)
+        if first != state.name and not self._two_leaders:
+            both = f"{first} and {state.name}"
+            self._two_leaders = f"Two leaders were elected in term {state.term}: {both}."
+            self._report(state.name, "election safety", self._two_leaders)
+
+    def _check_store(self, state: State) -> None:
+        if not state.is_up or state.applied_index != state.commit_index:
+            return
+        first = self._applied.setdefault(state.applied_index, state)
+        if first.store != state.store:
+            reason = (
+                f"After entry {state.applied_index}, {state.name}'s store differs from "
+                f"the one that {first.name} had."
+            )
+            self._report(state.name, "state machine safety", reason)
+
+    def _find_loss(self, index: int, states: Sequence[State]) -> tuple[Entry, str, str, str] | None:
+        entry, term = self._committed[index]
         lacking = [state for state in states if not state.log.holds(entry)]
         if len(lacking) == len(states):
-            self._lose(entry, "no member has it any more")
+            last = max(self._logs, key=lambda name: self._logs[name].holds(entry))
+            return entry, last, "leader completeness", "no member has it any more"
         for state in lacking:
-            if state.role == "leader" and state.term >= term:  # Raft §5.4: leader completeness
-                self._lose(entry, f"{state.name} leads without it")
+            if state.role == "leader" and state.term >= term:  # Raft §5.4
+                return entry, state.name, "leader completeness", f"{state.name} leads without it"
+        return None
 
-    def _lose(self, entry: Entry, reason: str) -> None:
-        text = command_text(entry.command)
-        if entry.command and not text.startswith("get "):
-            self._lost_write = self._lost_write or f"The committed write {text} is lost: {reason}."
-        elif not self._lost_no_op:
-            self._lost_no_op = f"Committed entry {entry.index} is lost: {reason}."
+    def _lose(self, entry: Entry, member: str, invariant: str, reason: str) -> None:
+        if _is_write(entry):
+            text = f"The committed write {command_text(entry.command)} is lost: {reason}."
+            self._lost_write = self._lost_write or text
+        else:
+            text = f"Committed entry {entry.index} is lost: {reason}."
+            self._lost_no_op = self._lost_no_op or text
+        self._report(member, invariant, text)
+
+    def _report(self, member: str, invariant: str, reason: str) -> None:
+        if all(violation.invariant != invariant for violation in self.violations):
+            self.violations.append(Violation(member, invariant, reason))
+
+
+def _is_write(entry: Entry) -> bool:
+    return bool(entry.command) and not command_text(entry.command).startswith("get ")

@@ -27,6 +27,20 @@ class Log:
     snapshot: Snapshot
     entries: tuple[Entry, ...]
 
+    @property
+    def last_index(self) -> int:
+        """The index of its last entry, which may be in the snapshot."""
+        return self.snapshot.index + len(self.entries)
+
+    def with_compacted(self, earlier: Log) -> tuple[Entry, ...]:
+        """Its entries, after those that its snapshot has taken from an earlier log."""
+        count = self.snapshot.index - earlier.snapshot.index
+        if 0 < count <= len(earlier.entries):
+            compacted = earlier.entries[:count]
+            if compacted[-1].term == self.snapshot.term:
+                return compacted + self.entries
+        return self.entries
+
     def holds(self, entry: Entry) -> bool:
         """Whether an entry is in the log, or covered by the snapshot."""
         position = entry.index - self.snapshot.index - 1

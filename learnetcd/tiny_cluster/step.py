@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_cluster.client import Request
 from learnetcd.tiny_cluster.guard import Failure
 from learnetcd.tiny_cluster.machine import Gate
+from learnetcd.tiny_cluster.safety import Violation
 from learnetcd.tiny_cluster.state import State
 from learnetcd.tiny_cluster.world import Packet
 
@@ -16,6 +17,7 @@ Cause = Literal[
     "start",
     "tick",
     "idle",
+    "wait",
     "message",
     "request",
     "proposal",
@@ -47,6 +49,7 @@ class Step:
     sent: list[Packet] = field(default_factory=list)
     failures: dict[str, Failure] = field(default_factory=dict)
     """The members that have stopped in this step."""
+    violations: list[Violation] = field(default_factory=list)
     was_busy: bool = False
     """The member's loop was waiting at a gate, so it could take no input."""
     is_syncing: bool = False
@@ -54,6 +57,15 @@ class Step:
     was_unsynced: bool = False
     is_unsynced: bool = False
     """Whether its files hold bytes that a power failure would lose, before and after the step."""
+
+    def by_member(self) -> list[Step]:
+        """The same step, once about each member. A tick can change all of them."""
+        return [replace(self, name=name) for name in self.after]
+
+    @property
+    def received(self) -> list[Packet]:
+        """The messages that the member's loop has taken."""
+        return [self.packet] if self.packet else []
 
     @property
     def old(self) -> State:
@@ -88,9 +100,16 @@ class Step:
     @property
     def committed(self) -> list[Entry]:
         """The entries that the member has learned to be committed."""
-        indexes = range(self.old.commit_index + 1, self.new.commit_index + 1)
-        entries = self.new.log.entries or self.old.log.entries  # a snapshot may have taken them
-        return [entry for entry in entries if entry.index in indexes]
+        return self._entries_between(self.old.commit_index, self.new.commit_index)
+
+    @property
+    def applied(self) -> list[Entry]:
+        """The entries that the member has applied to its store."""
+        return self._entries_between(self.old.applied_index, self.new.applied_index)
+
+    def _entries_between(self, after: int, last: int) -> list[Entry]:
+        entries = self.new.log.with_compacted(self.old.log)
+        return [entry for entry in entries if after < entry.index <= last]
 
     @property
     def effect(self) -> Effect:

@@ -23,6 +23,8 @@ from learnetcd.tiny_cluster.sources import Modules, Sources
 from learnetcd.tiny_cluster.state import State
 
 TICK_MS = round(1000 * TICK_SECONDS)
+ROUNDING_S = 1e-9
+"""Keeps a sum of floats from falling just short of a deadline."""
 
 Hook = Callable[[Any, str, Any], object]
 
@@ -38,6 +40,12 @@ class Packet:
     is_heartbeat: bool = False
     is_routine: bool = False
     """It is an idle heartbeat or the reply to a heartbeat, and has not been shown."""
+
+
+def time_to_wakeup_ms(limit_ms: int) -> int:
+    """How long all tasks will sleep, up to a limit."""
+    seconds = trio.lowlevel.current_statistics().seconds_to_next_deadline
+    return max(1, round(min(limit_ms, 1000 * seconds)))
 
 
 class World:
@@ -60,6 +68,8 @@ class World:
         self.requests: list[Request] = []
         self.safety = Safety()
         self.now_ms = 0
+        self.tick_ms = TICK_MS
+        """The interval of the members' timers."""
         self.hooks: Sequence[Hook] = ()
         self.hook_error: BaseException | None = None
         self._clock = clock
@@ -101,10 +111,11 @@ class World:
         self.machines[name].disk.lose_power()
         await self._settle()
 
-    async def tick(self) -> None:
-        """Let one heartbeat interval pass."""
-        self.now_ms += TICK_MS
-        self._clock.jump(TICK_SECONDS)
+    async def tick(self, limit_ms: int = TICK_MS) -> None:
+        """Let time pass until a task wakes up, but no longer than a limit."""
+        passed_ms = time_to_wakeup_ms(limit_ms)
+        self.now_ms += passed_ms
+        self._clock.jump(passed_ms / 1000 + ROUNDING_S)
         await self._settle()
 
     async def hurry(self, name: str) -> None:
