@@ -126,7 +126,6 @@ LAZY_IMPORTS = {
     ("learnetcd/__init__.py", "tiny_cluster"),  # and for `TinyCluster`
     ("learnetcd/tiny_cluster/cluster.py", "widgets"),  # which displays itself in a notebook
     ("learnetcd/cluster/base.py", "widgets"),  # a cluster displays itself in a notebook
-    ("learnetcd/cluster/notebook.py", "widgets"),  # also when one of its requests fails
 }
 """Imports of a higher layer that happen only on first use."""
 

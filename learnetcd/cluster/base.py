@@ -18,6 +18,7 @@ from learnetcd.cluster.programs import links as client_links
 from learnetcd.cluster.programs.links import NamedClient, client_name
 from learnetcd.cluster.request import LIMIT_MS, Request
 from learnetcd.cluster.results import WhyResult
+from learnetcd.cluster.runner import Runner
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.simulator import decisions, world_queries
@@ -483,6 +484,14 @@ class BaseCluster(ClientMethods):
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__} of {len(self)} at {self.now_ms:,} ms, leader {self.leader}>"
+
+    def _attach(self, runner: Runner) -> None:
+        """Take a runner. In a notebook, a failed request then shows the cluster's picture."""
+        self._runner = runner
+        if hasattr(notebook.running_shell(), "kernel"):
+            from learnetcd.widgets import cell_errors  # lazy: only notebooks need it
+
+            cell_errors.install()
 
     def _ipython_display_(self) -> None:
         self.show()

@@ -91,7 +91,7 @@ class Cluster(BaseCluster):
             rules_off=rules_off,
             **config,
         )
-        self._runner = Runner(Session(new_cluster(setup)))
+        self._attach(Runner(Session(new_cluster(setup))))
 
     @classmethod
     def load(cls, path: str | Path) -> Self:
@@ -137,7 +137,7 @@ class Cluster(BaseCluster):
     def _of(cls, session: Session) -> Self:
         """Wrap an existing session, bypassing `__init__`, which would start a new one."""
         cluster = cls.__new__(cls)
-        cluster._runner = Runner(session)
+        cluster._attach(Runner(session))
         if session.history.has_dormant_jobs:
             from learnetcd.prompt.follower import Follower  # lazy: few runs use the prompt
 

@@ -79,7 +79,7 @@ class LiveCluster(BaseCluster):
         except BaseException:
             session.close()
             raise
-        self._runner = LiveRunner(session, autorun)
+        self._attach(LiveRunner(session, autorun))
         self._cell = notebook.running_cell()
         OPEN_CLUSTERS.add(self)
         if self._cell is not None:

@@ -20,14 +20,6 @@ def running_shell() -> Any:  # noqa: ANN401  # IPython is optional
     return ipython.get_ipython() if ipython else None
 
 
-def show_failures_briefly() -> None:
-    """In a notebook, replace the traceback of a failed request by the cluster's picture."""
-    if hasattr(running_shell(), "kernel"):
-        from learnetcd.widgets import cell_errors  # lazy: only notebooks need it
-
-        cell_errors.install()
-
-
 def running_cell() -> Cell | None:
     """Return the cell that is running, or None outside IPython."""
     shell = running_shell()

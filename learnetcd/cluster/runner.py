@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
-from learnetcd.cluster import arguments, leaders, notebook
+from learnetcd.cluster import arguments, leaders
 from learnetcd.cluster.event_table import events_of
 from learnetcd.cluster.hooks import EventTypes, Hook, Hooks
 from learnetcd.cluster.member import Member
@@ -52,7 +52,6 @@ class Runner:
         self.cursor = self.stepper.cursor
         if calls_hooks:
             self.cursor.listener = self
-            notebook.show_failures_briefly()
         self.urls: tuple[str, ...] = ()
         """The client URLs, if the members are real."""
         self.http_requests: dict[int, tuple[str, str]] = {}
