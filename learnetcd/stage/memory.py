@@ -6,13 +6,19 @@ their state alone would suggest that a commit was undone, and could not explain 
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.core.member.member import Member as RunningMember
+from learnetcd.core.raft.roles import Candidate
 from learnetcd.core.tracing import member_name
-from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted
+from learnetcd.core.tracing.elections import (
+    BecameLeader,
+    ElectionLost,
+    ElectionStarted,
+    VoteCounted,
+)
 from learnetcd.core.tracing.membership import ReadIndexGiven
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
@@ -51,6 +57,8 @@ class Memory:
 
     victories: tuple[ElectionWin, ...] = ()
     """The latest one of each member."""
+    defeats: tuple[Meter, ...] = ()
+    """The votes of the candidates that have just given up."""
     committed: frozenset[_EntryCopy] = frozenset()
     """The entries that a member knew to be committed before it crashed."""
     lost: tuple[Message, ...] = ()
@@ -67,6 +75,7 @@ class Memory:
         """The memory at the end of a span."""
         return Memory(
             victories=self._victories_after(span),
+            defeats=tuple(_defeats(span)),
             committed=self.committed | _forgotten_commits(span),
             lost=self._lost_after(span),
             read=_confirmed_read(span),
@@ -93,7 +102,7 @@ class Memory:
                 return is_new or has_rival or victory.leader not in counting
             return is_new and all(other.term <= victory.term for other in self.victories)
 
-        meters: list[Meter] = []
+        meters = list(self.defeats)
         if self.read and self.read.owner in leaders:
             meters.append(self.read)
         for victory in filter(is_visible, self.victories):
@@ -150,6 +159,20 @@ class BeatPart:
         self.last = span.after.step
         self.memory = memory
         self.memory_after = memory.after(span)
+
+
+def _defeats(span: Span) -> Iterator[Meter]:
+    """The final count of each candidate that loses its election in a span."""
+    events = [pair for step in span.steps for pair in step.events]
+    for loser in (member for member, event in events if isinstance(event, ElectionLost)):
+        role = span.before.member(loser).raft.role
+        votes = dict(role.votes) if isinstance(role, Candidate) else {}
+        for member, event in events:
+            if member == loser and isinstance(event, VoteCounted):
+                votes.setdefault(event.voter, event.granted)
+        yes = [voter for voter, granted in votes.items() if granted]
+        voters = voters_in(span.after, loser)
+        yield from vote_meters(loser, member_name(loser), voters, yes, votes.keys() - yes)
 
 
 def _confirmed_read(span: Span) -> Meter | None:

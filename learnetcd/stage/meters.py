@@ -66,6 +66,8 @@ def vote_meters(
             result = "elected"
         elif len(granted) >= needed:
             result = "a majority"
+        elif slots - len(denied) < needed:
+            result = "lost"
         else:
             result = shortfall(len(granted), needed)
         count = f"{len(granted)} of {slots} {group}".rstrip()
@@ -172,6 +174,8 @@ def _with_words(meter: Meter, owner: str, counted: str, *wordings: str) -> Meter
     count = f"{len(meter.yes)} of {meter.slots}"
     if meter.reached:
         wordings += (f"{count}: {OUTCOMES[meter.kind]}",)
+    elif meter.slots - len(meter.no) < meter.needed:
+        wordings += (f"{count}: lost",)
     elif len(meter.yes) < meter.needed:
         missing = shortfall(len(meter.yes), meter.needed)
         wordings += (f"{count}: {missing}", missing)

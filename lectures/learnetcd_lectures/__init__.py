@@ -16,7 +16,7 @@ watches the projector page or the TUI's screen, and students answer on their pho
 |---|---|
 | a lecture | `parts` `lecture_lines` `lecture` |
 | its rehearsal | `spoilers` `giveaways` `storyboards` `rehearsal` |
-| the room | `room` `cluster_feed` `room_picture` `room_files` |
+| the room | `room` `cluster_feed` `room_files` |
 | its server | `addresses` `room_server` `qr_code` `measure` |
 | the pages' input | `page_commands` |
 | a class | `class_record` `class_recordings` `presentation` `comparison` |

@@ -11,12 +11,9 @@ from typing import Any
 
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, Narration
+from learnetcd.session.views import ClusterView
 from learnetcd.widgets.stage_script import build_script_since
 from learnetcd_lectures.spoilers import LectureStage, Spoilers
-
-MAX_NARRATED_STEPS = 20
-"""The most steps that are narrated at once when the lecturer skips ahead."""
 
 MAX_BEATS = 5
 """How many earlier beats a page gets with the current one, to play them in order."""
@@ -27,7 +24,6 @@ class ClusterUpdate:
     """A state of the cluster that is waiting to be drawn."""
 
     view: ClusterView
-    narrations: tuple[Narration, ...]
     script: dict[str, Any]
     spoilers: Spoilers
     picture: str
@@ -60,15 +56,10 @@ class ClusterFeed:
         self._stage.spoilers = spoilers
         self._stage.chosen_picture = picture
         self._view = view
-        first = min(shown_step + 1, view.step)  # after a step back: what led to this step
-        first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
-        narrations = run.narration(first, view.step)
         since = shown_step if run.history is self._history else view.step
         self._history = run.history
         script = build_script_since(self._stage, since, MAX_BEATS)
-        self._pending = ClusterUpdate(
-            view, narrations, script, spoilers, self._stage.chosen_picture
-        )
+        self._pending = ClusterUpdate(view, script, spoilers, self._stage.chosen_picture)
         return True
 
     def take(self) -> ClusterUpdate | None:

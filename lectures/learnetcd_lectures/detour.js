@@ -84,18 +84,19 @@ members.onchange = () => {
   partition.disabled = sides().includes("");
 };
 
-/** @type {(label: string, action: string) => HTMLElement} */
-const choice = (label, action) =>
+/** @type {(label: string, action: string, target?: string) => HTMLElement} */
+const choice = (label, action, target) =>
   button(label, () => {
     whatIf.close();
-    send({ do: action });
+    send({ do: action, target });
   });
 
+const crashes = element("div", "");
 const preVote = element("button", "");
 
 const whatIf = dialog(
   "What if…?",
-  element("p", "", "To crash a member, write to it or read from it, close this and click it."),
+  crashes,
   form(() => ({ do: "cut", words: sides().join("|") }), members, partition, choice("Heal", "heal")),
   form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote),
   element(
@@ -111,8 +112,19 @@ const whatIf = dialog(
     element("button", "", "Start from these logs"),
   ),
 );
+whatIf.className = "what-if";
+
+/** @type {(member: Member) => HTMLElement} */
+const crashOrRestart = ({ id, name, up }) =>
+  up
+    ? choice(`Crash ${name}`, "crash", `member ${id}`)
+    : choice(`Restart ${name}`, "restart", `member ${id}`);
 
 export function askWhatIf() {
+  const current = shownStage?.script?.beats.at(-1)?.after.members ?? [];
+  crashes.replaceChildren(
+    ...current.filter(({ membership }) => membership !== "not started").map(crashOrRestart),
+  );
   const boxes = (screen.members ?? []).map((id) => {
     const box = Object.assign(document.createElement("input"), { type: "checkbox", value: String(id) });
     return element("label", "", box, ` S${id}`);

@@ -21,7 +21,7 @@ const { stage, show } = clickableStage(find("stage"), () => {
   isPlaying = false;
   draw();
 });
-stage.element.classList.add("fills");
+stage.element.classList.add("fills", "steady");
 
 /** @param {{shown?: {stage?: Script}, question?: Question, result?: Result}} news */
 function learn(news) {
@@ -36,6 +36,7 @@ function learn(news) {
 function draw() {
   document.body.className = screen.kind;
   document.body.classList.toggle("asks", isOpen);
+  document.body.classList.toggle("answers", screen.kind === "question");
   const isInvitation = screen.kind === "address";
   find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
   const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);

@@ -1,7 +1,6 @@
 // A student's page. It follows the room's events, and keeps the state after each one
 // so that the student can step back. It shows the same stage as the projector.
 
-import widget from "./cluster.js";
 import { drawCard } from "./card.js";
 import { Stage } from "../../learnetcd/widgets/stage/stage.js";
 import { AGAIN_MS, follow, SILENCE_MS } from "./news.js";
@@ -44,13 +43,12 @@ function learn(news) {
     return;
   }
   if (news.shown) {
-    const { scene, step, panes: before } = last.shown ?? {};
-    const panes = { ...before, ...news.shown.panes };
+    const { scene, step } = last.shown ?? {};
     // Only time has passed, so this does not count as a step.
     const isSameStep = news.shown.scene === scene && news.shown.step === step;
     if (last.hasMoved && isSameStep && !news.shown.is_voting) states.pop();
     const question = last.result ? undefined : last.question; // the lecture has moved on from its answer
-    states.push({ question, shown: { ...news.shown, panes }, hasMoved: true });
+    states.push({ question, shown: news.shown, hasMoved: true });
   } else if (news.question) {
     if (last.hasMoved && last.shown.is_voting) states.pop(); // the question's own picture
     states.push({ shown: last.shown, question: news.question });
@@ -116,6 +114,7 @@ function draw() {
   const behind = states.length - 1 - at;
   const isOpen = !behind && Boolean(state.question) && !state.result && !state.hasMoved;
   document.body.classList.toggle("asks", isOpen);
+  document.body.classList.toggle("answers", Boolean(state.question));
   drawCard(find("card"), state, votes[state.question?.number], isOpen, vote);
   const isQuiz = state.question?.is_quiz && !state.hasMoved;
   const [title, ...points] = state.card ?? [];
@@ -128,8 +127,9 @@ function draw() {
     find("stage").style.setProperty("--members", state.shown.stage.beats.at(-1).after.members.length);
     stage.show(state.shown.stage);
   }
-  if (state.shown) drawCluster(state.shown);
-  find("inspect").hidden = !state.shown || isOpen || Boolean(title); // its story could give away the answer
+  const why = state.shown?.stage?.beats.at(-1).why;
+  find("reason").hidden = !why || find("stage").hidden;
+  find("reason").lastElementChild.textContent = why;
   find("place").textContent = behind ? `${behind} back` : "latest";
   find("back").disabled = at === 0;
   find("on").disabled = behind === 0;
@@ -140,26 +140,6 @@ const stage = new Stage();
 stage.element.classList.add("bare");
 stage.element.tabIndex = -1;
 find("stage").append(stage.element);
-
-// The widget's model, as in a notebook: the displayed picture and its listeners.
-const TITLES = { story: "What happened", ring: "Members and messages", logs: "Logs" };
-const cluster = { shown: null, drawAgain: null };
-function drawCluster(shown) {
-  if (cluster.shown === shown) return;
-  cluster.shown = shown;
-  if (cluster.drawAgain) cluster.drawAgain();
-  else widget.render({ model, el: find("cluster") });
-}
-const model = {
-  get() {
-    const { panes, ...rest } = cluster.shown;
-    const parts = Object.entries(TITLES).map(([name, title]) => ({ name, title, body: panes[name] }));
-    return { ...rest, panes: parts, greyed: "button", keys: [] };
-  },
-  on: (_, draw) => (cluster.drawAgain = draw),
-  off() {},
-  send() {},
-};
 
 function trouble(words) {
   find("trouble").hidden = !words;

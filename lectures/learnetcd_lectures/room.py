@@ -10,7 +10,7 @@ network, the lecturer counts hands and types in the counts.
 
 The room keeps a log of *facts*, one JSON line each, from which all of its state is derived:
 
-    {"shown": {"step": 4, "stage": {...}, "panes": {...}}}        only the panes that changed
+    {"shown": {"step": 4, "stage": {...}}}
     {"question": {"number": 1, "text": ..., "options": [...]}}
     {"card": ["Summary", "A point", ...]}                         empty when the card is removed
     {"vote": {"number": 1, "browser": "Yt3...", "option": 1}}
@@ -28,7 +28,7 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from secrets import token_urlsafe
 from time import monotonic
@@ -39,7 +39,6 @@ from learnetcd.input_limits import parse_nested
 from learnetcd.session.lock import RLock, locked
 from learnetcd.session.session import Session
 from learnetcd.text import read_text
-from learnetcd_lectures import room_picture
 from learnetcd_lectures.cluster_feed import ClusterFeed
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers
@@ -127,7 +126,10 @@ class Room:
         """The last question's line in the lecture."""
         self._card: list[str] = []
         self._manual_counts: tuple[int, ...] = ()
-        self._panes: dict[str, str] = {}
+        self._earlier_counts: dict[tuple[Question, int], tuple[int, ...]] = {}
+        """The counts of the lecture's earlier questions, by question and line."""
+        self._frame: object = None
+        """The state of the cluster that the pages show."""
         self._step = 0
         """The step that the pages show."""
 
@@ -198,11 +200,17 @@ class Room:
 
     @locked
     def counts(self) -> tuple[int, ...]:
-        """How many students chose each option of the last question."""
+        """How many students chose each option of the last question.
+
+        If the lecture returns to a question, its earlier counts hold until the first new vote.
+        """
         if self._manual_counts or self.question is None:
             return self._manual_counts
         tally = Counter(choices.get(self.number) for choices in self.votes.values())
-        return tuple(tally[option] for option in range(len(self.question.options)))
+        counts = tuple(tally[option] for option in range(len(self.question.options)))
+        if any(counts):
+            return counts
+        return self._earlier_counts.get((self.question, self._line), counts)
 
     @locked
     def phone_votes(self) -> int:
@@ -253,21 +261,19 @@ class Room:
         if latest is None:
             return
         spoilers = latest.spoilers
-        view = replace(latest.view, scene=spoilers.title or latest.view.scene)
-        update = room_picture.picture(view, latest.narrations)
-        panes = {
-            name: html for name, html in update["panes"].items() if self._panes.get(name) != html
-        }
         appearance = (spoilers, latest.picture)
-        if panes or view.step != self._step or appearance != self._drawn_appearance:
+        has_moved = latest.view.step != self._step or _last_frame(latest.script) != self._frame
+        if has_moved or appearance != self._drawn_appearance:
             self._drawn_appearance = appearance
-            update |= {
-                "panes": panes,
-                "stage": latest.script,
-                "is_voting": spoilers.is_voting,
-                "is_detour": spoilers.is_detour,
-            }
-            self._append(shown=update)
+            self._append(
+                shown={
+                    "scene": spoilers.title or latest.view.scene,
+                    "step": latest.view.step,
+                    "stage": latest.script,
+                    "is_voting": spoilers.is_voting,
+                    "is_detour": spoilers.is_detour,
+                }
+            )
 
     # -- the log -----------------------------------------------------------------------------------
 
@@ -301,14 +307,16 @@ class Room:
                 return
             case {"begin": str(name)}:
                 self.name = name
-            case {"shown": {"step": step, "panes": panes}}:
+            case {"shown": {"step": step} as shown}:
                 self._step = step
                 self.is_open = False
                 self._card = []
-                self._panes |= panes
+                self._frame = _last_frame(shown.get("stage"))
             case {"card": lines}:
                 self._card = lines
             case {"question": {"number": number, "text": text, "options": options}}:
+                if self.question and self._line:
+                    self._earlier_counts[self.question, self._line] = self.counts()
                 if number != self.number:
                     self._manual_counts = ()
                 self.question = Question(text, tuple(options))
@@ -320,6 +328,11 @@ class Room:
                 self.is_open = False
                 self.answer = RevealedAnswer(right, explanation)
         self.public_events.append(json.dumps(event, ensure_ascii=False))
+
+
+def _last_frame(script: dict[str, Any] | None) -> object:
+    """The state in which a script ends. The oldest room files have no scripts."""
+    return script["beats"][-1]["after"] if script else None
 
 
 def read_events(file: Path) -> list[RoomEvent]:

@@ -46,8 +46,7 @@ SCRIPTS_AND_STYLES = (
     "presenter.js",
     "lecturer.js",
     "stage.js",
-    "cluster.js",
-    "cluster.css",
+    "stage.css",
     "detour.js",
     "detour.css",
 )
@@ -72,10 +71,10 @@ def file_text(name: str) -> str:
     """Return the contents of one of this package's files or one of the widget's."""
     if name == "stage.js":
         return f"export const {{ Stage }} = {script('stage/stage.js')};"
-    if name == "cluster.css":
+    if name == "stage.css":
         return page_style_sheet(COLORS)
-    package = "learnetcd.widgets" if name == "cluster.js" else "learnetcd_lectures"
-    return files(package).joinpath(name).read_text("utf-8").replace(STAGE, "./stage.js")
+    text = files("learnetcd_lectures").joinpath(name).read_text("utf-8")
+    return text.replace(STAGE, "./stage.js")
 
 
 def browser_id(request: HttpRequest) -> str:

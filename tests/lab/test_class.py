@@ -11,7 +11,7 @@ from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.room import Question, Room
-from learnetcd_lectures.room_server import lecturers_address, serve_room
+from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
 from learnetcd_lectures.terminal.app import LectureApp
 from tests.lab.conftest import (
     PAGE_ERRORS,
@@ -104,9 +104,10 @@ def test_three_phones_follow_a_lecture_through_a_restart(phones: list[Page], tmp
         typed.keyboard.press("ArrowLeft")
         expect(typed.locator("#place")).to_have_text("1 back")
         expect(typed.locator("#stage .candidate .name")).to_have_text("S2")
+        typed.locator("#reason summary").click()
+        expect(typed.locator("#reason p")).to_contain_text("term")
         typed.get_by_role("button", name="Latest").click()
-        typed.get_by_text("Details").click()
-        expect(typed.locator(".pane-ring svg")).to_contain_text("heartbeat fires")
+        expect(typed.locator("#stage .leader .name")).to_have_text("S2")
     assert REQUESTED_URLS
     assert external_requests() == []
     assert PAGE_ERRORS == []
@@ -254,6 +255,12 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     save_screenshot(page, "detour why")
 
     click("What if")
+    save_screenshot(page, "detour what if")
+    dialog, picture = (page.locator(part).bounding_box() for part in (".what-if", "#now"))
+    assert picture["x"] + picture["width"] <= dialog["x"]
+    click("Restart S2")
+    expect(projector.locator(".member.crashed")).to_have_count(0)
+    click("What if")
     click("Turn PreVote on")
     expect(projector.locator("#stage .marks")).to_have_text("PreVote on")
     page.locator(".clickable .member.leader").click()
@@ -303,7 +310,34 @@ CUT_OFF = """selector => [...document.querySelectorAll(selector)].filter(element
 LAID_OUT = "async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame) }"
 """A stage adapts to a new size in the following frames."""
 
+PLACES = """() => JSON.stringify([...document.querySelectorAll(".member .halo")].map(halo => {
+  const { x, y, width } = halo.getBoundingClientRect();
+  return [x, y, width].map(pixels => Math.round(pixels / 4));
+}))"""
+
 PRESENTER_PARTS = "#now, #preview, .disc, .tile, .sentence, .slide, #notes, #votes, footer button"
+
+
+@pytest.mark.parametrize("name", ["election", "majority"])
+def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    presentation = start_presentation(name)
+    presenter = Presenter(presentation)
+    page.emulate_media(reduced_motion="reduce")
+    page.set_viewport_size({"width": 1280, "height": 720})
+    places = set()
+    with serve_room(presentation.room, port=0) as address:
+        page.goto(projector_address(presentation.room, address))
+        for _ in presentation.parts[2:]:
+            presenter.act("next")
+            beat = presentation.spoilers.remove_from_beat(presenter.controller.stage.view().beat)
+            expect(page.locator(".sentence > p").first).to_have_text(beat.caption)
+            page.evaluate(LAID_OUT)
+            places.add(page.evaluate(PLACES))
+            if beat.caption.startswith("Both reject S2"):
+                expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
+    assert len(places) == 1
+    assert places != {"[]"}
 
 
 @pytest.mark.parametrize("name", [*lecture_names(), "9"])  # chapter 9 has the longest options
@@ -334,7 +368,7 @@ def test_every_question_fits_a_phone_and_a_laptop(
                 assert phone.evaluate(CUT_OFF, "#question, #card button") == []
                 for button in phone.locator("#card button").all():
                     button.click(trial=True)  # nothing covers it
-                expect(phone.locator("#inspect")).to_be_hidden()
+                expect(phone.locator("#reason")).to_be_hidden()
                 expect(phone.locator("#stage")).to_be_visible(visible=not name.isdigit())
                 expect(phone.locator("#stage :is(.meter, .conflicts, .violation)")).to_have_count(0)
                 save_screenshot(phone, f"phone {name} {index}")

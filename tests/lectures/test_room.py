@@ -83,7 +83,7 @@ def test_an_invalid_room_file_is_rejected(tmp_path: Path):
         Room(tmp_path / "notes.txt")
 
 
-def test_only_changed_panes_of_the_latest_step_are_published():
+def test_only_the_latest_step_is_published():
     room, run = Room(), Session.open(seed=7)
     before = len(room.public_events)
     for _ in range(5):
@@ -96,8 +96,20 @@ def test_only_changed_panes_of_the_latest_step_are_published():
         run.forward(size)
         room.show(run)
         room.draw()
-    assert '"ring"' in room.public_events[-1]
-    assert '"logs"' not in room.public_events[-1]
+    assert len(room.public_events) == before + 3
+
+
+def test_a_repeated_question_keeps_its_counts_until_the_first_new_vote(tmp_path: Path):
+    room = Room(tmp_path / "class.room")
+    room.ask(QUESTION, line=4)
+    room.enter_counts([4, 19, 2])
+    room.reveal(1, "")
+    room.ask(QUESTION, line=9)
+    assert room.counts() == (0, 0, 0)
+    room.ask(QUESTION, line=4)
+    assert room.counts() == Room(tmp_path / "class.room").counts() == (4, 19, 2)
+    room.vote(ANN, room.number, 2)
+    assert room.counts() == (0, 0, 1)
 
 
 def test_a_lecture_continues_when_its_file_cannot_be_written(tmp_path: Path):

@@ -74,7 +74,7 @@ def test_a_page_receives_missed_updates_and_then_new_ones(served: tuple[Room, in
             assert next(old) == ("own", {})
             room.show(Session.open(seed=7))
             for page in (new, old):
-                assert next_update(page, "shown")["panes"]["ring"].startswith("<svg")
+                assert next_update(page, "shown")["stage"]["beats"][-1]["after"]["members"]
 
 
 def test_only_the_lecturer_sees_notes_and_counts_before_the_answer(served: tuple[Room, int]):

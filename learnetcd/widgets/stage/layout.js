@@ -26,16 +26,17 @@ const VALUE = 40;
  * @param {number[]} ids The members.
  * @param {string[]} layers
  * @param {number} longestEntry The length of the longest text on a tile.
+ * @param {number} [steadyWidth] The cluster keeps this width, whatever appears beside it.
  */
-export function layOut(width, height, ids, layers, longestEntry) {
+export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
   const hasLogs = layers.includes("logs");
-  const hasPanel = hasLogs || layers.includes("votes");
-  const isNarrow = isStacked(width, height);
+  const hasPanel = hasLogs || layers.includes("votes") || Boolean(steadyWidth);
+  const isNarrow = !steadyWidth && isStacked(width, height);
   const tallest = isNarrow ? 32 : 56;
   const row = isNarrow ? tallest : Math.min(tallest, (height - HEADER - METER - MARGIN - 8) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + 6 : 0;
 
-  const side = Math.min(hasLogs ? 420 : 340, Math.max(width * 0.38, 220));
+  const side = steadyWidth ? width - steadyWidth : Math.min(hasLogs ? 420 : 340, Math.max(width * 0.38, 220));
   const below = logsHeight + (layers.includes("votes") ? METER : 0) + (hasLogs ? 0 : 20);
   const cluster = {
     width: hasPanel && !isNarrow ? width - side : width,

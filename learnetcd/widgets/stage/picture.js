@@ -29,9 +29,12 @@ const WIDE_HEIGHT = 230;
 const WIDE_HEIGHT_PER_MEMBER = 15;
 /** What the cluster needs with the logs or the meters beside it. */
 const WIDTH_WITH_PANEL = 460;
+/** On a projector, the cluster's share of the window. It leaves room for the logs and for a question. */
+const STEADY_SHARE = 0.42;
 
-/** These never recede. A member's color shows its role and its health, whatever the caption is about. */
-const STEADY = ".member, .owner, .flying, .lost, .log-grid *";
+/** These never recede. A member's color shows its role and its health, whatever the caption is about.
+ * On a projector, a pale meter or entry cannot be read from the back row. */
+const STEADY = ".member, .owner, .flying, .lost, .log-grid *, .steady :is(.meter, .tile)";
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -70,6 +73,8 @@ export class Picture {
   /** @type {{key: string, layout: Layout} | undefined} */
   #laidOut;
   #size = { width: 0, height: 0 };
+  /** @type {number | undefined} */
+  #steadyWidth;
   #request = 0;
   /** @type {string[]} */
   #pointed = [];
@@ -78,6 +83,7 @@ export class Picture {
     const zoom = Number.parseFloat(style.fontSize) / BASE_FONT;
     useFonts(style);
     this.#size = { width: this.element.clientWidth / zoom, height: this.element.clientHeight / zoom };
+    if (this.element.closest(".steady")) this.#steadyWidth = (STEADY_SHARE * innerWidth) / zoom;
     this.draw();
   });
 
@@ -146,7 +152,10 @@ export class Picture {
     this.longestEntry = Math.max(this.longestEntry, ...lengths);
     const key = JSON.stringify([width, height, ids, this.layers, this.longestEntry]);
     if (this.#laidOut?.key !== key) {
-      this.#laidOut = { key, layout: layOut(width, height, ids, this.layers, this.longestEntry) };
+      this.#laidOut = {
+        key,
+        layout: layOut(width, height, ids, this.layers, this.longestEntry, this.#steadyWidth),
+      };
     }
     const { layout } = this.#laidOut;
     this.element.style.setProperty("--cluster-width", `${(100 * layout.cluster.width) / width}%`);

@@ -165,6 +165,7 @@ export class Stage {
     if (script.prompt?.is_open) this.#prompt.element.hidden = false;
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
+    this.element.classList.toggle("answers", Boolean(script.question));
     if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
     this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
