@@ -52,6 +52,7 @@ KEYS = (
 )
 
 TOPICS = (
+    "uses of etcd",
     "elections",
     "pre-vote",
     "replication",

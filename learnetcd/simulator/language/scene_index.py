@@ -1,5 +1,16 @@
 """The library's search index, which maps technical terms to scenes."""
 
+USES = (
+    "service-discovery",
+    "publish-subscribe",
+    "load-balancing",
+    "notification",
+    "v3-lock-lost",
+    "work-queue",
+    "client-election",
+)
+"""What etcd is used for. Each has a recipe in `learnetcd.recipes`."""
+
 TERMS = {
     "AppendEntries": ("one-write", "previous-entry", "log-backtracking", "late-append"),
     "asymmetric partition": ("one-way-cut", "one-way-cut-pre-vote"),
@@ -9,6 +20,7 @@ TERMS = {
     "CAS": ("v3-counter", "v3-lock"),
     "clock drift": ("fast-clock", "slow-leader-clock", "ttl-fast-clock", "lease-pause"),
     "clock skew": ("fast-clock", "slow-leader-clock", "ttl-fast-clock", "lease-pause"),
+    "cluster monitoring": ("client-election", "service-discovery"),
     "commitIndex": ("commit-known-late", "persistent-commit-index", "heartbeat-commit"),
     "compare-and-swap": ("v3-counter", "v3-lock"),
     "configuration change": (
@@ -21,6 +33,7 @@ TERMS = {
     "crash recovery": ("all-crash", "restart-replays", "restart-from-snapshot"),
     "disruptive server": ("disruptive-member", "removed-member-disrupts", "pre-vote"),
     "distributed lock": ("v3-lock", "v3-lock-lost"),
+    "distributed notification": ("notification",),
     "durability": ("crash-durability", "ack-after-sync", "all-crash"),
     "election restriction": ("empty-log-refused", "newer-beats-longer", "equal-log-wins"),
     "election safety": ("vote-once", "lost-vote"),
@@ -43,12 +56,14 @@ TERMS = {
     "joint consensus": ("joint-commit", "joint-elect"),
     "keep-alive": ("v3-lease",),
     "leader completeness": ("empty-log-refused", "fig8"),
-    "leader election": ("first-leader", "split", "vote-once"),
+    "leader election": ("first-leader", "split", "vote-once", "client-election"),
     "leader lease": ("lease-read", "lease-pause", "stickiness"),
     "leadership transfer": ("transfer", "transfer-behind", "transfer-failed"),
     "linearizability": ("read-index", "quorum-read", "stale-read", "non-monotonic-reads"),
     "linearizable read": ("read-index", "quorum-read", "read-at-follower", "read-index-deposed"),
     "livelock": ("partial", "one-way-cut"),
+    "load balancer": ("load-balancing",),
+    "lock": ("v3-lock-lost",),
     "log compaction": ("snapshot", "slow-follower", "catch-up-from-log"),
     "log matching": ("previous-entry", "conflict-removed"),
     "log replication": ("one-write", "previous-entry", "log-backtracking"),
@@ -61,6 +76,7 @@ TERMS = {
         "joint-commit",
         "two-membership-changes",
     ),
+    "message broker": ("publish-subscribe", "work-queue"),
     "MVCC": ("v3-history", "v3-generations", "v3-one-revision"),
     "network partition": (
         "cut-leader",
@@ -74,10 +90,14 @@ TERMS = {
     "non-voting member": ("learner", "promote-learner"),
     "packet loss": ("unreliable-network", "lost-probe"),
     "pipelining": ("inflight-window",),
+    "pub/sub": ("publish-subscribe",),
+    "queue": ("work-queue",),
     "quorum": ("no-majority", "four-members", "one-write"),
     "randomized timeout": ("split", "first-leader"),
     "RBAC": ("v3-auth-revision",),
     "RequestVote": ("first-leader", "vote-once", "empty-log-refused"),
+    "service registration": ("service-discovery",),
+    "service registry": ("service-discovery",),
     "split brain": (
         "cut-leader",
         "no-check-quorum",
@@ -96,6 +116,8 @@ TERMS = {
     "two leaders": ("lost-vote", "two-membership-changes", "cut-leader"),
     "txn": ("v3-counter", "v3-lock", "v3-one-revision"),
     "up-to-date": ("newer-beats-longer", "equal-log-wins", "empty-log-refused"),
+    "use cases": USES,
+    "uses": USES,
     "votedFor": ("vote-memory", "lost-vote"),
     "WAL": ("crash-durability", "torn-record", "torn-tail", "restart-replays"),
     "write-ahead log": ("crash-durability", "torn-record", "torn-tail", "restart-replays"),
