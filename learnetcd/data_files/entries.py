@@ -19,7 +19,7 @@ from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.data_files.membership import is_forced, parse_member
 from learnetcd.data_files.redaction import Redaction, without_credentials
 from learnetcd.etcd.disk.mapping import from_entry
-from learnetcd.stage.labels import abbreviate
+from learnetcd.labels.requests import message_label, v3_label
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import text_to_bytes
 
@@ -117,18 +117,23 @@ def describe_entry(
     # `request` has lost its envelope, which tells whether it is from the v3 API.
     command = decode_uncached(entry.data) if request is not None else None
     if isinstance(command, V3Command):
-        text = describe_request(redaction.request(command.request.message))
-        return Description(_label(request, text, redaction), text)
+        message = redaction.request(command.request.message)
+        label = message_label(v3_label(message))
+        if isinstance(message, TxnRequest):
+            return Description(label.abbreviated, describe_request(message))
+        verb = label.verb or label.split()[0]
+        return Description(_label(request, verb, redaction), describe_request(message))
     return _describe_raw_fields(entry.data)
 
 
 def _describe_key_request(request: KeyRequest, redaction: Redaction) -> Description:
     path = redaction.key(text_to_bytes(request.path))
-    text = f"{request.method.value.lower()} {format_bytes(path)}"
+    verb = request.method.value.lower()
+    text = f"{verb} {format_bytes(path)}"
     for key, value in requested_writes(request):
         if value:
             text += f"={format_bytes(redaction.value(key, value))}"
-    return Description(_label(request, text, redaction), f"{text} (v2)")
+    return Description(_label(request, verb, redaction), f"{text} (v2)")
 
 
 def _describe_raw_fields(data: bytes) -> Description:
@@ -175,14 +180,11 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
     return Description(f"{symbol}{name}", text)
 
 
-def _label(request: object, text: str, redaction: Redaction) -> str:
-    """Shorten a description to a label: `+Pod web`, `counter=4`, or else the request's verb."""
-    if (short := abbreviate(text)) != text:
-        return short
-    verb = text.split(maxsplit=1)[0]
+def _label(request: object, verb: str, redaction: Redaction) -> str:
+    """`counter=4` for a put, and otherwise the verb."""
     if verb == "put":
         for key, value in requested_writes(request):
             _, _, name = redaction.key(key).rstrip(b"/").rpartition(b"/")
             shown_value = redaction.value(key, value or b"")
             return f"{format_bytes(name)}={value_text(shown_value)}"
-    return "txn" if verb in ("if", "atomically") else verb
+    return verb

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
 from learnetcd.core.member.api_v3.v3_descriptions import describe_response, describe_response_body
 from learnetcd.core.wire.rpcpb.errors import RpcError
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.simulator.formatting import request_text
+from learnetcd.labels import Label, lease_label, option
+from learnetcd.labels.requests import request_label
 from learnetcd.simulator.histories.v3_linearizability import StoreModel, contents_of
-from learnetcd.simulator.histories.v3_operation import V3Operation, leased_puts
-from learnetcd.stage.labels import lease_label, with_lease_labels
+from learnetcd.simulator.histories.v3_operation import V3Operation
 
 
 def describe_v3_operation(operation: V3Operation) -> str:
@@ -27,10 +27,9 @@ def describe_v3_operation(operation: V3Operation) -> str:
 
 def _describe_request(operation: V3Operation) -> str:
     """The request, with its leases spelled as on the stage."""
-    text = with_lease_labels(request_text(operation.asked))
-    for put in leased_puts(operation.asked.message):
-        text = re.sub(rf"\blease {put.lease}\b", f"lease {lease_label(put.lease)}", text)
-    return text
+    message = operation.asked.message
+    is_serializable = isinstance(message, RangeRequest) and message.serializable
+    return Label(request_label(operation.asked), option("serializable" if is_serializable else ""))
 
 
 def explain_v3_misfit(order: Sequence[V3Operation], misfit: V3Operation) -> str:

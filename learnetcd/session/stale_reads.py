@@ -18,14 +18,14 @@ from typing import NamedTuple
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, V3MemberResponse
 from learnetcd.core.mvcc.key_range import key_range
-from learnetcd.core.mvcc.rules import format_bytes
 from learnetcd.core.store.errors import KEY_NOT_FOUND
 from learnetcd.core.store.path import is_below
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import kv
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.labels import Label, key_label, pair_label
+from learnetcd.labels.requests import request_label
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.world import World
 
 SEARCH_LIMIT = 200
@@ -36,7 +36,7 @@ class Change(NamedTuple):
     """A change to the keys of a read, which another response has revealed."""
 
     revision: int
-    text: str
+    text: Label
     """The change in words: `put x=2`."""
     source: str
     """With its origin: `put x=2 at revision 3`, `c2's put x=2`."""
@@ -144,10 +144,10 @@ def _v2_changes(other: ClientRecord, key: str) -> Iterator[Change]:
     if not (node.key == key or is_below(node.key, key) or is_below(key, node.key)):
         return
     if event.action != "get":
-        text = request_text(other.request)
+        text = request_label(other.request)
         yield Change(node.modified_index, text, f"c{other.request_id}'s {text}")
     elif not node.is_dir:
-        text = f"put {node.key.removeprefix('/')}={node.value}"
+        text = _put_label(node.key.removeprefix("/"), node.value or "")
         yield Change(node.modified_index, text, f"the value that c{other.request_id} read")
 
 
@@ -157,13 +157,13 @@ def _v3_changes(
     revision: int,
     get: kv.RangeRequest,
     get_response: kv.RangeResponse,
-) -> Iterator[tuple[int, str]]:
+) -> Iterator[tuple[int, Label]]:
     """What a response at `revision` says about the keys of `get`, as (revision, change)."""
     keys = key_range(get.key, get.range_end)
     gone = []  # the pairs that `get` returned, but that do not exist at `revision`
     match request, response:
         case kv.PutRequest() as put, kv.PutResponse() if put.key in keys:
-            yield revision, _put_text(put.key, put.value)
+            yield revision, _put_label(put.key, put.value)
         case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse():
             deleted = key_range(delete.key, delete.range_end)
             gone = [pair for pair in get_response.kvs if pair.key in deleted]
@@ -175,7 +175,7 @@ def _v3_changes(
         case kv.RangeRequest(keys_only=False), kv.RangeResponse() as result:
             for pair in result.kvs:
                 if pair.key in keys:
-                    yield pair.mod_revision, _put_text(pair.key, pair.value)
+                    yield pair.mod_revision, _put_label(pair.key, pair.value)
         case kv.TxnRequest() as txn, kv.TxnResponse() as outcome:
             branch = txn.success if outcome.succeeded else txn.failure
             for operation, part in zip(branch, outcome.responses, strict=False):
@@ -187,8 +187,8 @@ def _v3_changes(
                 )
                 yield from _v3_changes(operation.request, inner, revision, get, get_response)
     for pair in gone:
-        yield revision, f"delete {format_bytes(pair.key)}"
+        yield revision, Label("delete ", key_label(pair.key))
 
 
-def _put_text(key: bytes, value: bytes) -> str:
-    return f"put {format_bytes(key)}={format_bytes(value)}"
+def _put_label(key: str | bytes, value: str | bytes) -> Label:
+    return Label("put ", pair_label(key, value))

@@ -19,7 +19,6 @@ from learnetcd.stage.frames import (
     latest_clients,
     message_id,
 )
-from learnetcd.stage.frames.promotions import as_promotion
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Frame, map_frames
 from learnetcd.stage.spans import Span
@@ -37,7 +36,6 @@ def build_beat(parts: Sequence[BeatPart], text: BeatText, *, has_board: bool) ->
     if has_board:
         return beat
     hops, flights = plan_hops(span, journeys_in(span, before, after))
-    flights = tuple(replace(one, message=as_promotion(one.message, after)) for one in flights)
     return with_waypoints(replace(beat, flights=flights), parts, hops)
 
 

@@ -128,7 +128,7 @@ class Memory:
                 by_link[frozenset(link)] = message
         for step in span.steps:
             if step.packet and isinstance(step.decision, Drop):
-                message = message_from_packet(step.packet, now=0)
+                message = message_from_packet(step.packet, now=0, world=span.after)
                 if message.label and span.after.alive(message.receiver):
                     by_link[frozenset(step.packet.link)] = replace(message, position=LOST_POSITION)
         return tuple(by_link.values())

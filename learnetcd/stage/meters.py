@@ -11,9 +11,9 @@ from dataclasses import replace
 
 from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
+from learnetcd.labels import Label
 from learnetcd.session.views import EntryView, MemberView
 from learnetcd.simulator.world import World
-from learnetcd.stage.labels import CHANGE, clip, short_text
 from learnetcd.stage.model import Meter
 
 Voters = Mapping[str, Collection[int]]
@@ -114,7 +114,7 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
     has_majorities = _has_majorities(voters, yes)
     if reached and not has_majorities:
         return  # an earlier leader or an earlier configuration committed it
-    name = "the change" if CHANGE.fullmatch(entry.text) else clip(short_text(entry.text))
+    name = "the change" if Label(entry.label).verb in ("change", "joint change") else entry.label
     for group, members in voters.items():
         counted = _voters_among(members, yes, leader.id)
         slots = len(members)
@@ -125,12 +125,12 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
         if reached or (has_majorities and entry.term < leader.term):
             outcome = "committed" if reached else "earlier term"
             result = f"{count}: {outcome}"
-            text = f"{count} confirm {name}: {outcome}"
+            text = Label(f"{count} confirm ", name, f": {outcome}")
         else:
             result = f"{count} confirmed"
             if len(counted) < needed:
                 result += f", {shortfall(len(counted), needed)}"
-            text = f"{name}: {result}"
+            text = Label(name, f": {result}")
         meter = Meter(
             "commit",
             leader.id,
@@ -145,7 +145,7 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
         )
         wordings = [text, result]
         if len(counted) < needed:  # with two leaders, the entry is what tells their meters apart
-            wordings = [text, f"{name}: {shortfall(len(counted), needed)}"]
+            wordings = [text, Label(name, f": {shortfall(len(counted), needed)}")]
         yield _with_words(meter, leader.name, "copies", *wordings)
 
 

@@ -7,7 +7,8 @@ ends with a state that the run really had (see `animation`).
     before --(timers drain, flights travel)--> waypoint --> ... --> after
 
 Everything here is immutable and contains only numbers, strings and tuples, so `to_json` can send it
-to a browser. The words in a picture are here too, so that all views say the same.
+to a browser. The words in a picture are here too, so that all views say the same. Text with
+a user's key or value is a whole `Label`, which each view fits to its own width.
 Members are identified by their ids; `CLIENT` is the id of the client.
 """
 
@@ -20,6 +21,7 @@ from math import sqrt
 from typing import Any, Literal, NamedTuple
 
 from learnetcd.code_view import CodeView
+from learnetcd.labels import Label, join_labels, width_in_cells
 from learnetcd.stage.board import Board
 from learnetcd.stage.log_grid import LogGrid
 from learnetcd.stage.occurrences import Occurrence
@@ -109,7 +111,7 @@ class Meter:
     def wording(self, length: float) -> str:
         """The longest form of the result that has at most `length` characters, or the shortest."""
         wordings = self.wordings or (self.text,)
-        return next((text for text in wordings if len(text) <= length), wordings[-1])
+        return next((text for text in wordings if width_in_cells(text) <= length), wordings[-1])
 
 
 @dataclass(frozen=True, slots=True)
@@ -227,9 +229,9 @@ class Client:
     def status(self) -> str:
         """The line below its request: `waiting…`, `✓ OK`."""
         if self.state == "stale":
-            return f"stale: {self.response}"
+            return Label("stale: ", self.response)
         symbol = {"ok": "✓", "failed": "✕", "unknown": "?"}.get(self.state, "")
-        return f"{symbol} {self.response}".strip() or f"{self.state}…"
+        return join_labels(filter(None, (symbol, self.response)), " ") or f"{self.state}…"
 
 
 @dataclass(frozen=True, slots=True)
@@ -271,6 +273,14 @@ class Frame:
     def drawn_messages(self) -> tuple[Message, ...]:
         """The messages in flight, after the lost and delivered ones that the caption is about."""
         return *self.lost, *self.arrived, *self.messages
+
+    @property
+    def labels(self) -> set[str]:
+        """The texts of its entries, messages and clients, which must not look alike when cut."""
+        tiles = [tile for member in self.members for tile in member.log]
+        texts = {tile.text for tile in tiles} | {tile.was for tile in tiles}
+        texts |= {message.label for message in self.drawn_messages}
+        return texts.union(*((client.request, client.response) for client in self.clients))
 
     def columns(self, count: int) -> list[int]:
         """The log indexes to draw: the last ones, after those where the logs diverge."""
@@ -460,7 +470,7 @@ def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
         return {name: to_json(getattr(value, name)) for name in _json_names(value)}
     if isinstance(value, tuple | list):
         return [to_json(item) for item in value]
-    return str(value) if isinstance(value, Sentence) else value
+    return str(value) if isinstance(value, Sentence | Label) else value
 
 
 def _json_names(value: object) -> list[str]:

@@ -21,12 +21,16 @@ from string import Formatter
 from typing import Literal, Self
 
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.labels import Label, fit_label, value_label, width_in_cells
 
 Look = Literal["plain", "member", "leader", "vote", "entry", "committed", "fault"]
 """The color of a noun, which is that of its object. `plain` is a client or a card."""
 
 READER = "You"
 """The name of the reader's own client."""
+
+MAX_LABEL_WIDTH = 56
+"""A caption wraps, so only a label that would take most of a line is shortened."""
 
 IRREGULAR_VERBS = {"are": "is", "have": "has", "do": "does", "try": "tries", "retry": "retries"}
 
@@ -73,6 +77,13 @@ class Sentence(str):
                     position = self.index(character, position + 1)
                 nouns.append(noun_at[position])
             yield _split_row(row, nouns)
+
+    @property
+    def word_count(self) -> int:
+        """The number of its words. A user's key or value is one word, whatever it contains."""
+        parts = Label(*map(_text_of, self.parts)).parts
+        masked = (part.text if part.role in ("words", "option") else "x" for part in parts)
+        return len("".join(masked).split())
 
     @property
     def elements(self) -> tuple[str, ...]:
@@ -127,13 +138,25 @@ def compose(template: str, /, *numbered: Value, **named: Value) -> Sentence:
     'You send x=1, and your request waits.'
     """
     values = {str(number): value for number, value in enumerate(numbered)} | named
+    texts = [_text_of(value) for value in values.values() if isinstance(value, str | Noun)]
     sentence = Sentence()
     for literal, field, form, _ in Formatter().parse(template):
-        sentence = Sentence(sentence, literal)
+        ends_in_ellipsis = literal == "." and sentence.endswith("…")
+        if not ends_in_ellipsis:
+            sentence = Sentence(sentence, literal)
         if field:
             is_first = not sentence or sentence.endswith(". ")
-            sentence = Sentence(sentence, _inflect(values[field], form, is_first=is_first))
+            words = _inflect(values[field], form, is_first=is_first)
+            sentence = Sentence(sentence, _fit_into_sentence(words, texts))
     return sentence
+
+
+def _fit_into_sentence(part: str | Noun, neighbors: list[str]) -> str | Noun:
+    text = _text_of(part)
+    if not isinstance(text, Label) or width_in_cells(text) <= MAX_LABEL_WIDTH:
+        return part
+    fitted = value_label(fit_label(text, MAX_LABEL_WIDTH, neighbors))
+    return replace(part, text=fitted) if isinstance(part, Noun) else fitted
 
 
 def _inflect(value: Value, form: str | None, *, is_first: bool) -> str | Noun:

@@ -23,7 +23,7 @@ from typing import TypeVar
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
-from learnetcd.stage.labels import Label
+from learnetcd.stage.labels import AuthorNote
 from learnetcd.stage.model import map_frames
 from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.pictures.picture import describe_rows
@@ -133,7 +133,7 @@ def _row_without_warnings(row: Row, is_voting: bool) -> Row:
     # is hidden only during a vote. The row's other notes are then hidden too, because a
     # transaction's branches reveal that its comparison failed.
     is_spoiler = any(
-        note.tone == "bad" or "✕" in note.text or isinstance(note, Label) for note in row.notes
+        note.tone == "bad" or "✕" in note.text or isinstance(note, AuthorNote) for note in row.notes
     )
     return replace(row, notes=()) if is_spoiler and is_voting else row
 

@@ -5,11 +5,13 @@ import json
 import pytest
 
 from learnetcd.controller.controller import Controller
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest
+from learnetcd.labels.entries import entry_label
+from learnetcd.labels.requests import brief_label, v3_label
 from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.stage import Stage
-from learnetcd.stage.labels import entry_text, short_text
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 
@@ -35,7 +37,7 @@ def after_failover(api):
 def last_entry(session):
     world = session.history.timeline.world
     log = world.member(world_queries.leader_of_latest_term(world)).raft.log
-    return entry_text(log.entry(log.last_index))
+    return entry_label(log.entry(log.last_index))
 
 
 def test_the_status_has_the_sizes_and_the_quota_of_the_picture():
@@ -110,7 +112,7 @@ def test_a_lease_has_the_same_id_in_the_output_and_in_the_picture():
     prompt.run("for n in $(seq 9); do put x $n; done")
     assert printed(prompt, "lease grant 10").startswith("lease 000000000000000a granted")
     assert cards(session)["You"][0] == "has lease …000a"
-    assert short_text("v3 grant lease 10 for 10 s") == "grant lease …000a"
+    assert brief_label(v3_label(LeaseGrantRequest(TTL=10, ID=10))) == "grant lease …000a"
 
 
 def test_kubectl_names_containers_and_counts_what_it_lists():

@@ -1,10 +1,10 @@
 """The stage shows what explains a beat, and nothing that contradicts it."""
 
+from learnetcd.labels.requests import OBJECT_SYMBOLS, object_label
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.stage import Beat, Frame, Stage
-from learnetcd.stage.labels import OBJECT_VERBS, abbreviate
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 
@@ -120,5 +120,5 @@ def test_a_historical_read_shows_its_revision():
 
 
 def test_every_request_for_a_kubernetes_object_has_a_short_form():
-    short = [abbreviate(f"{verb} Pod default/web") for verb in OBJECT_VERBS]
+    short = [object_label(verb, "Pod default/web").abbreviated for verb in OBJECT_SYMBOLS]
     assert short == ["?Pod web", "+Pod web", "~Pod web", "-Pod web"]

@@ -19,6 +19,7 @@ from functools import partial
 from learnetcd.core.raft.entry import Entry, Snapshot, StoredState
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.etcd.disk.directory import SegmentName, SnapshotName
+from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views import dissector
 from learnetcd.session.views import EntryView, FileView, Mark, RecordView
 from learnetcd.simulator.disks.disk import CorruptDiskError, Disk
@@ -61,7 +62,9 @@ def lazy_entry_views(
         is_new = shows_changes and (before is None or entry_differs(before, entry, mark))
         conflicts = is_ruled_out(entry)
         text = payload_text(entry.payload, api)
-        return EntryView(entry.index, entry.term, text, mark, conflicts, is_new)
+        return EntryView(
+            entry.index, entry.term, text, mark, conflicts, is_new, entry_label(entry, log)
+        )
 
     return build_entry_views
 
@@ -83,7 +86,10 @@ def stored_entry_views(
     def build_entry_view(entry: Entry) -> EntryView:
         text = payload_text(entry.payload, api)
         conflicts = is_ruled_out(entry)
-        return EntryView(entry.index, entry.term, text, Mark.DURABLE, conflicts, changed=False)
+        label = entry_label(entry, stored)
+        return EntryView(
+            entry.index, entry.term, text, Mark.DURABLE, conflicts, changed=False, label=label
+        )
 
     return build_entry_views
 

@@ -23,11 +23,15 @@ from learnetcd.core.member import namespace
 from learnetcd.core.member.command import Command, decode_command
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import Entry
+from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.store.node import Node
 from learnetcd.core.store.tree import Directory, Item, find, node_of
 from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api.trace_json import REDACTED, is_safe_to_show, truncate
+from learnetcd.labels import Label
+from learnetcd.labels.entries import entry_label
+from learnetcd.labels.reported import label_from_json, label_to_json, parse_entry
 from learnetcd.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
 from learnetcd.session.build_views.keyspace import key_view, last_events, watcher_text
 from learnetcd.session.build_views.v3_keyspace import store_view
@@ -128,6 +132,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
         "learner": raft.configuration.is_learner(member.id),
         "unsynced_records": len(member.unsaved),
         "entries": [[entry.index, entry.term, entry_text(entry)] for entry in entries],
+        "labels": [label_to_json(_reported_label(entry, log)) for entry in entries],
         "keyspace": keyspace_status(member),
         "v3_store": asdict(store_view(member, MAX_V3_KEYS)),
     }
@@ -149,6 +154,15 @@ def next_timer_status(member: Member, at: int) -> dict[str, Any] | None:
 
 def entry_text(entry: Entry) -> str:
     """Describe an entry's contents, unless it is large or contains a secret."""
+    return _placeholder(entry) or truncate(payload_text(entry.payload))
+
+
+def _reported_label(entry: Entry, log: RaftLog) -> Label:
+    return Label(_placeholder(entry)) or entry_label(entry, log)
+
+
+def _placeholder(entry: Entry) -> str:
+    """What is reported instead of a large entry or a secret; empty for any other entry."""
     payload = entry.payload
     if isinstance(payload, bytes) and payload:
         if len(payload) > MAX_PAYLOAD_BYTES:
@@ -156,7 +170,7 @@ def entry_text(entry: Entry) -> str:
         command = decode_command(payload)
         if isinstance(command, Command) and not is_safe_to_show(command.request):
             return REDACTED
-    return truncate(payload_text(payload))
+    return ""
 
 
 def keyspace_status(member: Member) -> dict[str, Any]:
@@ -226,9 +240,21 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
     plain_fields = {name: status[name] for name in PLAIN_FIELDS}
     timer = TimerView(**status["timer"]) if status["timer"] else None
     conflicting = _conflicting_indexes(status, committed_terms)
+    if "labels" in status:
+        labels = [label_from_json(label) for label in status["labels"]]
+    else:
+        labels = [parse_entry(text) for _, _, text in status["entries"]]
     entries = tuple(
-        EntryView(index, term, text, entry_mark(status, index), index in conflicting, changed=False)
-        for index, term, text in status["entries"]
+        EntryView(
+            index,
+            term,
+            text,
+            entry_mark(status, index),
+            index in conflicting,
+            changed=False,
+            label=label,
+        )
+        for (index, term, text), label in zip(status["entries"], labels, strict=True)
     )
     return MemberView(
         **plain_fields,

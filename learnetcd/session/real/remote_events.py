@@ -16,6 +16,7 @@ from dataclasses import replace
 from typing import Any
 
 from learnetcd.errors import UserError
+from learnetcd.labels.reported import parse_request
 from learnetcd.session.views import ClientView, LandmarkView, Narration
 from learnetcd.source_lookup import source_of
 from learnetcd.text import printable
@@ -124,7 +125,10 @@ class RemoteEvents:
         match line["kind"]:
             case "RequestReceived":
                 text = f"{fields['request']} → {name}"
-                self._clients[number] = ClientView(number, text, "pending", result="", truth="")
+                label = parse_request(str(fields["request"]))
+                self._clients[number] = ClientView(
+                    number, text, "pending", result="", truth="", label=label, receiver=name
+                )
                 self._clients.pop(number - MAX_CLIENTS, None)
             case "RequestAnswered" | "LocalReadAnswered":
                 self._set_outcome(number, "done", str(fields["answer"]))

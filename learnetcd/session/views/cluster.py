@@ -52,6 +52,10 @@ class ClientView:
     """The real outcome, which the client can't see: "committed at 4", "overwritten"."""
     exchange: Callable[[], ExchangeView] = field(default=lambda: NO_EXCHANGE, compare=False)
     """Its request and response over HTTP."""
+    label: str = ""
+    """The request alone, as a `Label`."""
+    receiver: str = ""
+    """The name of the member that it was sent to."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,6 +41,8 @@ class EntryView:
     """A different entry is committed there, or before it: this one will be removed."""
     changed: bool
     """It is new, or its mark moved, in the last step."""
+    label: str = ""
+    """The `Label` on its tile: `x=1`, `add S4`."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,9 +10,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.labels.requests import brief_label, message_label
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Drop, Submit
 from learnetcd.simulator.network import Packet
+from learnetcd.simulator.world import World
 from learnetcd.stage.frames import (
     client_from_record,
     client_records,
@@ -21,7 +23,6 @@ from learnetcd.stage.frames import (
 )
 from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.frames.messages import message_kind
-from learnetcd.stage.labels import clip, short_text
 from learnetcd.stage.model import CLIENT, Client, Fate, Frame, Message
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
@@ -63,7 +64,7 @@ def _member_journeys(span: Span, before: Frame, after: Frame) -> Iterator[Journe
     for step in span.steps:
         for packet in step.sent:
             start = LOST_AT if packet.copy else 0.0  # the network made the copy, not the sender
-            journey = Journey(_sent_message(packet, step), step.number, start=start)
+            journey = Journey(_sent_message(packet, step, span.after), step.number, start=start)
             ending = endings.get(journey.message.id)
             if ending and not journey.message.label:
                 journey.is_routine = not (ending.cause or ending.changes_member)
@@ -99,9 +100,9 @@ def _is_heartbeat(packet: Packet) -> bool:
     return message_kind(packet.message) == "heartbeat"
 
 
-def _sent_message(packet: Packet, step: Step) -> Message:
+def _sent_message(packet: Packet, step: Step, world: World) -> Message:
     """An empty AppendEntries is drawn as a heartbeat, and so is its acknowledgment."""
-    message = message_from_packet(packet, step.at_ms)
+    message = message_from_packet(packet, step.at_ms, world)
     if message.kind == "ack" and step.packet and _is_heartbeat(step.packet):
         return as_heartbeat_reply(message)
     return message
@@ -144,6 +145,8 @@ def client_message(client: Client, kind: str) -> Message:
     """A client's "request", or the "response" to it."""
     name = f"{kind}-{client.id}"
     if kind == "request":
-        label = clip(short_text(client.request))
+        label = message_label(client.request)
         return Message(name, "request", CLIENT, client.member, label, client.request)
-    return Message(name, "response", client.member, CLIENT, clip(client.response), client.response)
+    return Message(
+        name, "response", client.member, CLIENT, brief_label(client.response), client.response
+    )

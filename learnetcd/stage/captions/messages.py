@@ -8,6 +8,7 @@ from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
 from learnetcd.core.tracing import member_name, replication, storage
 from learnetcd.core.tracing.elections import ElectionNotStarted
+from learnetcd.labels import Label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
@@ -177,16 +178,16 @@ def _has_election_timer(world: World, member: int) -> bool:
 
 
 def _describe_message(packet: Packet, world: World) -> str:
-    message = message_from_packet(packet, world.now)
+    message = message_from_packet(packet, world.now, world)
     if message.kind == "request":
-        return f"copy of {message.label}"
+        return Label("copy of ", message.label)
     if message.kind != "entry":
         return MESSAGE_NOUNS.get(message.kind, "message")
     match _new_entries(packet, world):
         case []:
             return "AppendEntries"
         case [entry]:
-            return f"copy of {describe_entry(entry, world)}"
+            return Label("copy of ", describe_entry(entry, world))
         case entries:
             return f"copy of {len(entries)} entries"
 

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.labels import Label, width_in_cells
+from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views.request_outcomes import entry_request_id
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames import message_id
-from learnetcd.stage.labels import OBJECT_VERBS, OBJECT_WRITE, clip, entry_text
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.reasons import Reason
-from learnetcd.stage.sentence import Actor, Noun, compose
+from learnetcd.stage.sentence import Actor, Noun, Sentence, compose
 from learnetcd.stage.subjects import entry_ids
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
@@ -24,16 +24,27 @@ BOTH_MAJORITIES = "it needs both the old and the new majority."
 MAX_NUMBERED_REQUESTS = 100
 
 OPERATION_NOUNS = {
-    r"txn": "the transaction",
-    r"-[^=]+": "the deletion",
-    r"grant (a lease|lease \S+)": "the lease grant",
-    r"revoke lease \S+": "the revocation",
-    r"keep lease \S+ alive": "the renewal",
-    r"get the TTL of lease \S+": "the TTL query",
-    r"compact revision \d+": "the compaction",
-    r"(add|remove) S\d[,;] .*": "the membership change",
+    "txn": "the transaction",
+    "grant": "the lease grant",
+    "revoke": "the revocation",
+    "keep alive": "the renewal",
+    "get TTL": "the TTL query",
+    "compact": "the compaction",
+    "joint change": "the membership change",
 }
-"""Nouns for the requests and entries whose own text does not fit into a sentence."""
+"""Nouns for the requests and entries whose own label does not fit into a sentence, by verb."""
+
+DELETION = "the deletion"
+
+OBJECT_NOUNS = {
+    "create object": "the new ",
+    "update object": "the update of ",
+    "delete object": "the deletion of ",
+}
+"""What replaces the verb in the write of a Kubernetes object: `the new Pod web`."""
+
+MAX_PAIR_WIDTH = 44
+"""Two entries that are wider together are only counted."""
 
 
 class Caption(NamedTuple):
@@ -75,8 +86,9 @@ def entries_noun(world: World, members: Sequence[int], first: int, last: int) ->
     if first == last:
         return Noun(oldest, "entry", tiles)
     newest = _describe_index(world, members[0], last)
-    both = f"{oldest} and {newest}"
-    if last == first + 1 and oldest != newest and len(both.split()) <= 4:
+    both = Label(oldest, " and ", newest)
+    is_short = Sentence(both).word_count <= 4 and width_in_cells(both) <= MAX_PAIR_WIDTH
+    if last == first + 1 and oldest != newest and is_short:
         return Noun(both, "entry", tiles)
     return Noun(f"{last - first + 1} entries", "entry", tiles)
 
@@ -94,7 +106,7 @@ def _describe_index(world: World, member: int, index: int) -> str:
     if not log.first_index <= index <= log.last_index:
         return f"entry {index}"
     noun = describe_entry(log.entry(index), world)
-    is_generic = noun in OPERATION_NOUNS.values()
+    is_generic = noun in (DELETION, *OPERATION_NOUNS.values())
     if (
         is_generic
         and index > log.first_index
@@ -110,21 +122,19 @@ def describe_entry(entry: Entry, world: World) -> str:
         return "the membership change"
     if not entry.payload:
         return "the no-op"
-    text = entry_text(entry)
-    if match := OBJECT_WRITE.fullmatch(text):
-        verb = match[1]
-        return text.replace(verb, OBJECT_VERBS[verb].noun, 1)
-    return describe_operation(text, entry_request_id(entry), world)
+    label = entry_label(entry)
+    if label.verb == "delete":
+        return DELETION
+    if label.verb in OBJECT_NOUNS:
+        return Label(OBJECT_NOUNS[label.verb], *label.parts[1:])
+    return describe_operation(label, entry_request_id(entry), world)
 
 
-def describe_operation(text: str, request_id: int, world: World) -> str:
-    """Fit the short text of a request or an entry into a sentence."""
-    if text == "txn":
+def describe_operation(label: Label, request_id: int, world: World) -> str:
+    """Fit the label of a request or an entry into a sentence."""
+    if label.verb == "txn":
         return name_transaction(request_id, world)
-    for pattern, noun in OPERATION_NOUNS.items():
-        if re.fullmatch(pattern, text):
-            return noun
-    return clip(text)
+    return OPERATION_NOUNS.get(label.verb, label.without_options)
 
 
 def name_transaction(request_id: int, world: World) -> str:

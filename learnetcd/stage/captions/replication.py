@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage, v3
 from learnetcd.core.tracing.membership import ChangeRefused
+from learnetcd.labels import lease_label
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
@@ -17,7 +18,6 @@ from learnetcd.stage.captions.phrases import (
     pronoun,
     say,
 )
-from learnetcd.stage.labels import lease_label
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import disks, leases, membership, safety
 from learnetcd.stage.reasons import replication as reasons

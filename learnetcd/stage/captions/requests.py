@@ -16,6 +16,9 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeResponse,
     LeaseTimeToLiveResponse,
 )
+from learnetcd.labels import fit_label
+from learnetcd.labels.requests import brief_label, request_label
+from learnetcd.labels.responses import event_labels
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.session.explain.v3_causes import is_missing_lease
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
@@ -26,8 +29,7 @@ from learnetcd.simulator.server import removals, routing
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import OPERATION_NOUNS, Caption, describe_operation, say
 from learnetcd.stage.frames import client_from_record
-from learnetcd.stage.frames.clients import request_summary
-from learnetcd.stage.labels import clip, short_request
+from learnetcd.stage.frames.clients import NOT_FOUND, request_summary
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import Reason, disks, requests
 from learnetcd.stage.reasons.membership import change_refused
@@ -37,6 +39,8 @@ from learnetcd.stage.steps import Step
 from learnetcd.text import count
 
 SENDS = "{client} {client:send} {request} to {member}"
+
+STOP_LABEL_WIDTH = 28
 
 
 def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
@@ -65,8 +69,8 @@ def request_caption(record: ClientRecord, client: Actor, span: Span) -> Caption:
         request=request,
         member=CaptionSubject(record.member),
         leader=CaptionSubject(_forwarded_to(step)),
-        response=clip(describe_response(record), max_words=7, length=50),
-        label=clip(short_request(request_summary(record, span.after))),
+        response=describe_response(record),
+        label=fit_label(brief_label(request_summary(record, span.after)), STOP_LABEL_WIDTH),
     )
 
 
@@ -86,8 +90,8 @@ def response_caption(
             template = _response_template(record, response)
         case _ if response:
             watcher = Actor("the watcher", client.elements)
-            latest_event = response.split(", ")[-1]
-            news = clip(latest_event, max_words=6, length=40)
+            events = event_labels(record.notices[-1:])
+            news = events[-1] if events and record.outcome != "ended" else response
             template = "{member} notifies {watcher}: {news}."
             return say(template, reason, member=member, watcher=watcher, news=news)
         case _:
@@ -98,7 +102,7 @@ def response_caption(
         member=member,
         client=client,
         request=_request_noun(record, client, span.after),
-        response=clip(response, max_words=8, length=50),
+        response=response,
     )
 
 
@@ -109,7 +113,7 @@ def _response_template(record: ClientRecord, response: str) -> str:
             return "{member} rejects {request}: {response}."
         if isinstance(answer.response, TxnResponse) and _is_plain_transaction(record):
             return "{member} executes {request} for {client}, and {response}."
-    if response == "OK":
+    if response == "OK" and not is_read(record.request):
         return "{member} applies {request} and responds to {client}: OK."
     return "{member} responds to {request}: {response}."
 
@@ -121,8 +125,7 @@ def describe_absence(world: World, member: int) -> str:
 
 def describe_request(record: ClientRecord, world: World) -> str:
     """A request in words that fit into a sentence: `put x=1`, `the renewal`."""
-    text = short_request(request_summary(record, world))
-    return describe_operation(text, record.request_id, world)
+    return describe_operation(request_summary(record, world), record.request_id, world)
 
 
 def describe_response(record: ClientRecord) -> str:
@@ -150,7 +153,7 @@ def describe_response(record: ClientRecord) -> str:
 
 def _is_plain_transaction(record: ClientRecord) -> bool:
     """Whether a request is a transaction, other than the write of a Kubernetes object."""
-    return short_request(client_from_record(record).request) == "txn"
+    return request_label(record.request).verb == "txn"
 
 
 def _request_template(step: Step, record: ClientRecord, world: World) -> str:
@@ -180,7 +183,7 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
 
 def _timeout_template(record: ClientRecord, world: World) -> str:
     subject = "The request {request}"
-    if describe_request(record, world) in OPERATION_NOUNS.values() or _is_plain_transaction(record):
+    if request_label(record.request).verb in OPERATION_NOUNS:
         subject = "The request for {request}"
     if is_read(record.request):
         return subject + " times out without a result."
@@ -197,15 +200,15 @@ def _stale_read(
     if change is None:
         return None
     response = client_from_record(record).response
-    if response.endswith("not found"):
+    if response is NOT_FOUND or record.outcome == "refused":
         response = "no value"
-    result = Noun(clip(response, max_words=4), "fault", client.elements)
+    result = Noun(brief_label(response), "fault", client.elements)
     return say(
         "{member} returns {result}, which is stale: it misses {change}.",
         reason,
         member=CaptionSubject(record.member),
         result=result,
-        change=clip(short_request(change.text)),
+        change=change.text.without_options,
         label="stale read",
     )
 

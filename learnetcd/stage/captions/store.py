@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from learnetcd.core.tracing import TraceEvent, membership, storage, v3
+from learnetcd.labels import join_labels, key_label, lease_label
 from learnetcd.stage.captions.phrases import Caption, say
-from learnetcd.stage.labels import clip, lease_label
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import leases, requests, store
 from learnetcd.stage.reasons.membership import CHANGE, changed
@@ -12,6 +14,8 @@ from learnetcd.stage.reasons.replication import REPLAY
 from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.spans import Span
 from learnetcd.text import count
+
+MAX_NAMED_KEYS = 3
 
 MIN_REPLAYED_ENTRIES = 3
 """A new cluster may apply its no-op and its first request in one step."""
@@ -23,7 +27,7 @@ def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption
         return replay
     match event:
         case storage.KeysExpired(keys=keys):
-            names = clip(", ".join(key.lstrip("/") for key in keys))
+            names = _name_keys([key.lstrip("/") for key in keys])
             template = "{who} {who:delete} {keys}, because the TTL has expired."
             return say(template, leases.KEY_EXPIRED, who=who, keys=names)
         case v3.LeaseEnded(lease=lease, keys=attached):
@@ -31,7 +35,7 @@ def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption
             if attached:
                 template = "{who} {who:revoke} lease {lease} and {who:delete} {keys}."
             reason = leases.ended(lease, span.causes[0], span.after)
-            names = clip(v3.describe_keys(attached))
+            names = _name_keys(attached)
             return say(template, reason, who=who, lease=lease_label(lease), keys=names)
         case membership.ConfigurationChanged():
             return _membership_changed(who, span)
@@ -42,6 +46,12 @@ def store_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption
             return _read_confirmed(event, who, span)
         case _:
             return None
+
+
+def _name_keys(keys: Sequence[str | bytes]) -> str:
+    if len(keys) > MAX_NAMED_KEYS:
+        return count(len(keys), "key")
+    return join_labels(map(key_label, keys))
 
 
 def _replay(who: CaptionSubject, span: Span) -> Caption | None:

@@ -100,6 +100,8 @@ def build_text(kind: str, caption: Caption, world: World, focus: tuple[int, ...]
 
 def shorten(sentence: str) -> str:
     """Fit any text into a caption, preferably by dropping what follows a colon or a period."""
+    if isinstance(sentence, Sentence) and sentence.word_count <= MAX_CAPTION_WORDS:
+        return sentence
     text = str(sentence)
     for separator in (": ", ". "):
         if len(text.split()) > MAX_CAPTION_WORDS and separator in text:

@@ -1,7 +1,6 @@
 """Frames: the cluster at one step, reduced to what the stage draws.
 
-Modules, in reading order: `cluster`, `members`, `messages`, `clients`, `promotions`,
-`violations`, `marks`.
+Modules, in reading order: `cluster`, `members`, `messages`, `clients`, `violations`, `marks`.
 """
 
 from learnetcd.stage.frames.clients import (

@@ -2,39 +2,41 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.core.kubernetes.keys import RESOURCES, parse_key
-from learnetcd.core.kubernetes.writes import object_name_from_key, parse_write
+from learnetcd.core.kubernetes.writes import parse_write
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import (
     ClusterRequest,
-    KeyRequest,
     MembershipRequest,
-    Method,
+    Outcome,
     V3MemberResponse,
 )
-from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import (
-    CompactionResponse,
-    RangeRequest,
     RangeResponse,
     TxnRequest,
     TxnResponse,
 )
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.session.build_views.cluster_view import requested_revision, result_text
+from learnetcd.labels import Label, join_labels, option, value_label
+from learnetcd.labels.entries import learners_after
+from learnetcd.labels.requests import request_label
+from learnetcd.labels.responses import event_labels, range_response_label
+from learnetcd.session.build_views.cluster_view import (
+    MAX_VISIBLE_EVENTS,
+    requested_revision,
+    result_text,
+)
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.session.views import ClientView
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import is_single_key_read, request_text
+from learnetcd.simulator.formatting import is_single_key_read
 from learnetcd.simulator.log_tables import history
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import running_members
-from learnetcd.stage.labels import short_text
 from learnetcd.stage.model import Client, ClientState
+
+NOT_FOUND = Label("not found")
 
 MAX_CLIENTS = 3
 _RECENT_REQUESTS = 20
@@ -72,64 +74,64 @@ def client_records(world: World) -> list[ClientRecord]:
 
 def client_from_record(record: ClientRecord) -> Client:
     """A client's request, and a short form of the response."""
-    object_read = _describe_object_read(record)
-    text = object_read or request_text(record.request)
-    text = text.removesuffix(" (serializable)")  # it would not fit
-    if text.startswith("change "):
-        text = short_text(text.removeprefix("change "))
+    request = request_label(record.request)
     if outcome := _outcome_of_object_write(record):
         state, response = outcome
     else:
         state = CLIENT_STATES[record.outcome]
-        response = _short_response(record, object_read)
-    return Client(record.request_id, record.member, text, state, response)
+        response = _short_response(record, request.verb)
+    return Client(record.request_id, record.member, request, state, response)
 
 
-def _short_response(record: ClientRecord, object_read: str) -> str:
-    """The response in a few words. `object_read` is the result of `_describe_object_read`."""
-    body = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
-    match body:
-        case CompactionResponse():
-            return "OK"  # its revision is not the one that was compacted
-        case RangeResponse() if object_read.startswith("get"):
-            return f"resourceVersion {body.kvs[0].mod_revision}" if body.kvs else "not found"
-        case RangeResponse() if object_read and body.header is not None:
-            revision = requested_revision(record) or body.header.revision
-            return f"{len(body.kvs)} found, resourceVersion {revision}"
+def _short_response(record: ClientRecord, verb: str) -> str:
+    """The response in a few words, given the verb of the request's label."""
     state = CLIENT_STATES[record.outcome]
+    answer = record.answer
     if state == "unknown":
         return "no response"
-    request = record.request
-    is_read = isinstance(request, KeyRequest) and request.method is Method.GET
-    has_content = is_read or record.notices or isinstance(record.answer, V3MemberResponse)
-    if state == "ok" and (not has_content or request_text(request).startswith("put")):
+    if answer is None or answer.outcome is Outcome.WAITING:
+        return join_labels(event_labels(record.notices[-MAX_VISIBLE_EVENTS:]))
+    if isinstance(answer, V3MemberResponse) and isinstance(answer.response, RangeResponse):
+        return _read_result(record, answer.response, verb)
+    if state != "ok":
+        return result_text(record)
+    has_content = verb == "get" or record.notices or isinstance(answer, V3MemberResponse)
+    # The revision in the response to a compaction is not the one that was compacted.
+    if not has_content or verb in ("put", "compact"):
         return "OK"
-    if is_single_key_read(request):
-        return re.sub(r" at revision \d+$", "", result_text(record))
-    return result_text(record)
+    return value_label(result_text(record))
 
 
-def request_summary(record: ClientRecord, world: World) -> str:
-    """The text of a request. Raft promotes a learner by adding it again, but users say promote."""
-    text = client_from_record(record).request
-    if not re.fullmatch(r"add S\d", text):
-        return text
-    name = text.removeprefix("add ")
-    if _was_learner(name, record, world):
-        return f"promote {name}"
-    return text
+def _read_result(record: ClientRecord, response: RangeResponse, verb: str) -> str:
+    revision = requested_revision(record) or (response.header.revision if response.header else 0)
+    if verb == "get object":
+        return f"resourceVersion {response.kvs[0].mod_revision}" if response.kvs else NOT_FOUND
+    if verb == "list":
+        return f"{len(response.kvs)} found, resourceVersion {revision}"
+    pairs = range_response_label(response)
+    if is_single_key_read(record.request):
+        return pairs or NOT_FOUND
+    return Label(pairs or f"{response.count} keys", option(str(revision), " at revision {}"))
 
 
-def _was_learner(name: str, record: ClientRecord, world: World) -> bool:
-    """Whether a member was a learner when a request was sent."""
-    for earlier in reversed(world.clients.latest(_RECENT_REQUESTS)):
-        is_change = isinstance(earlier.request, MembershipRequest) and earlier.outcome == "done"
-        if is_change and earlier.request_id < record.request_id:
-            text = request_text(earlier.request)
-            if name in text:
-                return text.endswith(" learner")
-    configurations = [member.raft.configuration for member in running_members(world)]
-    return any(name in map(member_name, one.learners) for one in configurations)
+def request_summary(record: ClientRecord, world: World) -> Label:
+    """The label of a request. Only the world can tell a promotion from an addition."""
+    if not isinstance(record.request, MembershipRequest):
+        return request_label(record.request)
+    changes = [
+        earlier.request.change
+        for earlier in world.clients.latest(_RECENT_REQUESTS)
+        if isinstance(earlier.request, MembershipRequest)
+        and earlier.outcome == "done"
+        and earlier.request_id < record.request_id
+    ]
+    return request_label(record.request, learners_after(learners_in(world), changes))
+
+
+def learners_in(world: World) -> set[int]:
+    """The members that some running member regards as learners."""
+    configurations = (member.raft.configuration for member in running_members(world))
+    return {learner for configuration in configurations for learner in configuration.learners}
 
 
 def annotate_client(client: Client, world: World) -> Client:
@@ -140,24 +142,6 @@ def annotate_client(client: Client, world: World) -> Client:
     if missed_change(world, record):
         return replace(client, state="stale")
     return client
-
-
-def _describe_object_read(record: ClientRecord) -> str:
-    """A read of Kubernetes objects: `get Pod default/web`, `list Pods`, `watch Pods`."""
-    request = record.request.message if isinstance(record.request, V3Request) else None
-    if not isinstance(request, RangeRequest | WatchCreateRequest):
-        return ""
-    is_watch = isinstance(request, WatchCreateRequest)
-    if not request.range_end:
-        name = object_name_from_key(request.key)
-        if is_watch or not name:
-            return ""
-        return f"get {name}"
-    key = parse_key(request.key + b"any")  # a made-up name turns the prefix into an object's key
-    if key is None or key.kind not in RESOURCES:
-        return ""
-    verb = "watch" if is_watch else "list"
-    return f"{verb} {key.kind}s"
 
 
 def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | None:
@@ -177,15 +161,14 @@ def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | 
 
 
 def client_from_view(view: ClientView, member: int = 0) -> Client:
-    """A request that is known only as text."""
+    """A request that has no record in a world."""
     state = CLIENT_STATES.get(view.outcome, "waiting")
-    text = view.text.partition(" → ")[0].removeprefix("v3 ")
     response = view.result
     if state == "waiting":
         response = ""
-    elif state == "ok" and text.startswith("put "):
+    elif state == "ok" and Label(view.label).verb == "put":
         response = "OK"
-    return Client(view.id, member, text, state, response)
+    return Client(view.id, member, view.label, state, response)
 
 
 def latest_clients(clients: Sequence[Client]) -> tuple[Client, ...]:

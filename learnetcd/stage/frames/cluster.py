@@ -26,7 +26,6 @@ from learnetcd.stage.frames.members import (
     with_outdated_leaders,
 )
 from learnetcd.stage.frames.messages import message_from_packet
-from learnetcd.stage.frames.promotions import as_promotion, with_promotions
 from learnetcd.stage.frames.violations import violation_text
 from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
 from learnetcd.stage.model import Frame, Link, Meter
@@ -51,17 +50,15 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     if violations := world_queries.violations(world):
         frame = replace(frame, violation=violation_text(violations[-1], frame))
     drawn = [with_lost_entries(member, builder.truth) for member in frame.members]
-    drawn = [with_promotions(member, builder.truth) for member in drawn]
-    frame = replace(
+    return replace(
         frame,
         members=with_membership(drawn, members, world),
         marks=marks_of(world),
         step=world.step,
         now_ms=builder.now,
         clients=clients_from_world(world),
+        messages=tuple(message_from_packet(one, builder.now, world) for one in world.packets()),
     )
-    messages = (message_from_packet(packet, builder.now) for packet in world.packets())
-    return replace(frame, messages=tuple(as_promotion(message, frame) for message in messages))
 
 
 def frame_from_view(view: ClusterView) -> Frame:

@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
+from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.tracing import member_name
+from learnetcd.labels.entries import entry_label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.views import EntryView, Mark, MemberView
 from learnetcd.simulator.world import World
-from learnetcd.stage.labels import entry_text, short_text
 from learnetcd.stage.model import NOT_STARTED, EntryState, Member, Progress, Tile
 
 LOOKBACK = 100
@@ -77,7 +79,7 @@ def _build_tile(entry: EntryView, commit_index: int) -> Tile:
     return Tile(
         index=entry.index,
         term=entry.term,
-        text=short_text(entry.text),
+        text=entry.label,
         state=state,
         applied=entry.mark is Mark.APPLIED,
         conflicts=entry.conflicts,
@@ -91,7 +93,7 @@ def with_lost_entries(member: Member, truth: GroundTruth) -> Member:
     tiles = []
     for tile in member.log:
         if lost := truth.lost_entry(tile.index, tile.term):
-            tiles.append(replace(tile, was=entry_text(lost)))
+            tiles.append(replace(tile, was=entry_label(lost)))
         else:
             tiles.append(tile)
     return replace(member, log=tuple(tiles))
@@ -121,7 +123,8 @@ def with_membership(
         elif member.paused or member.id in configured[newest.id]:
             started.append(member)
         else:
-            started.append(replace(member, membership=_non_member_label(member, newest)))
+            log = world.member(newest.id).raft.log
+            started.append(replace(member, membership=_non_member_label(member, log)))
     missing = set(configured[newest.id]) - set(world.member_ids)
     unstarted = (Member(id_, member_name(id_), membership=NOT_STARTED) for id_ in missing)
     return tuple(sorted([*started, *unstarted], key=lambda member: member.id))
@@ -132,9 +135,11 @@ def _has_exited(member: Member, world: World) -> bool:
     return not member.up and member.id in world.machine(member.id).removed_ids
 
 
-def _non_member_label(member: Member, newest: MemberView) -> str:
-    """Say why a member is not in the configuration. A removal appears in the log as `-S2`."""
-    applied = newest.entries(max(1, newest.applied_index - LOOKBACK), newest.applied_index)
-    if any(f"-{member_name(member.id)}" in entry.text.split() for entry in applied):
-        return "removed"
+def _non_member_label(member: Member, log: RaftLog) -> str:
+    """Say why a member is not in the configuration that a log has led to."""
+    removal = Change(ChangeKind.REMOVE, member.id)
+    for index in range(max(log.first_index, log.applied_index - LOOKBACK), log.applied_index + 1):
+        payload = log.entry(index).payload
+        if isinstance(payload, ConfigChange) and removal in payload.changes:
+            return "removed"
     return "outside" if member.last_index else "not added"

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from learnetcd.core.raft import messages as raft
+from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator.formatting import message_name, message_text, payload_text
+from learnetcd.labels.entries import entry_label, payload_label
+from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.simulator.formatting import message_name, message_text
 from learnetcd.simulator.network import Packet
-from learnetcd.stage.labels import clip, entry_text, short_text
+from learnetcd.simulator.world import World
+from learnetcd.stage.frames.clients import learners_in
 from learnetcd.stage.model import Message, MessageKind
 
 MESSAGE_KINDS: dict[type[raft.Message], MessageKind] = {
@@ -43,8 +47,8 @@ def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
     return f"{sender}-{receiver}-{number}-{copy}"
 
 
-def message_from_packet(packet: Packet, now: int) -> Message:
-    """A message in flight, at the position that it has reached by now."""
+def message_from_packet(packet: Packet, now: int, world: World | None = None) -> Message:
+    """A message in flight, at its position by now. With a world, a promotion is called one."""
     term = packet.message.term
     if isinstance(packet.message, raft.AppendEntries) and packet.message.entries:
         term = packet.message.entries[-1].term
@@ -53,7 +57,7 @@ def message_from_packet(packet: Packet, now: int) -> Message:
         kind=message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
-        label=_message_label(packet.message),
+        label=_label(packet.message, world),
         detail=message_text(packet.message),
         term=term,
         position=_position(packet, now),
@@ -83,12 +87,14 @@ def message_kind(message: raft.Message) -> MessageKind:
             return MESSAGE_KINDS.get(type(message), "other")
 
 
-def _message_label(message: raft.Message) -> str:
+def _label(message: raft.Message, world: World | None) -> str:
     match message:
         case raft.RequestVoteReply() | raft.RequestPreVoteReply():
             return member_name(message.sender)
         case raft.AppendEntries(entries=[entry]):
-            return clip(entry_text(entry))
+            if world and isinstance(entry.payload, ConfigChange):
+                return entry_label(entry, GroundTruth(world).logs.get(message.sender))
+            return entry_label(entry)
         case raft.AppendEntries() if message.entries:
             return f"{len(message.entries)} entries"
         case raft.AppendEntriesReply(rejected=True):
@@ -96,6 +102,6 @@ def _message_label(message: raft.Message) -> str:
         case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
             return f"term {message.term}"
         case raft.ForwardProposal() if message.payloads:
-            return clip(short_text(payload_text(message.payloads[0])))
+            return payload_label(message.payloads[0], learners_in(world) if world else ())
         case _:
             return MESSAGE_LABELS.get(type(message), message_name(message))

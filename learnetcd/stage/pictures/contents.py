@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from learnetcd.core.member import namespace
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.request import KeyRequest, MembershipRequest, WatchRequest
+from learnetcd.core.member.request import KeyRequest, WatchRequest
 from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry
@@ -16,12 +16,13 @@ from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import find, walk_nodes
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.labels.entries import payload_label
+from learnetcd.labels.requests import brief_label
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import client_line, request_text
+from learnetcd.simulator.formatting import client_line
 from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.world import World
-from learnetcd.stage import labels
 from learnetcd.stage.board import Card, CountdownRing, Row, Text
 from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.pictures.picture import BeatContext
@@ -67,7 +68,7 @@ def as_notes(note: Text | None) -> tuple[Text, ...]:
 
 def entry_label(entry: Entry) -> str:
     """The text on an entry's tile."""
-    return fit(labels.abbreviate(labels.entry_text(entry)))
+    return fit(payload_label(entry.payload).abbreviated)
 
 
 def v2_contents(store: object) -> list[str]:
@@ -172,9 +173,7 @@ def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> Ro
 
 def request_label(record: ClientRecord, world: World) -> str:
     """A request without its options: `put x=1`."""
-    if isinstance(record.request, MembershipRequest):
-        return fit(request_summary(record, world), LINE_LENGTH)
-    return fit(labels.short_request(request_text(record.request)), LINE_LENGTH)
+    return fit(brief_label(request_summary(record, world)), LINE_LENGTH)
 
 
 def response_label(record: ClientRecord) -> Text:

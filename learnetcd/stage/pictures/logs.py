@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.stage.labels import abbreviate, clip
+from learnetcd.labels import Label, join_labels
+from learnetcd.labels.requests import brief_label
 from learnetcd.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow, legend_for, rank_indexes
 from learnetcd.stage.model import Frame, Member, Message, Progress
 
@@ -75,7 +76,7 @@ def _build_cell(member: Member, index: int, progress: Progress | None) -> LogCel
     return LogCell(
         index,
         tile.term,
-        text="" if only_repeats_term else abbreviate(tile.text),
+        text="" if only_repeats_term else Label(tile.text).abbreviated,
         state="memory" if tile.state == "memory" else "disk",
         is_underlined=tile.state == "committed",
         marks=marks,
@@ -128,9 +129,11 @@ def _summary(frame: Frame) -> str:
         owner = max((meter.owner for meter in frame.meters), key=lambda owner: terms[owner])
         meters = [meter for meter in frame.meters if meter.owner == owner]
         parts += [
-            f"{meter.heading} ({meter.text})" for meter in meters if meter.kind == meters[0].kind
+            Label(f"{meter.heading} (", meter.text, ")")
+            for meter in meters
+            if meter.kind == meters[0].kind
         ]
     if frame.clients:
         client = frame.clients[-1]
-        parts.append(f"{client.name}: {clip(client.request)}, {client.status}")
-    return "  |  ".join(parts)
+        parts.append(Label(f"{client.name}: ", brief_label(client.request), ", ", client.status))
+    return join_labels(parts, "  |  ")

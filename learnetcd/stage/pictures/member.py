@@ -31,7 +31,6 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle, Tone
 from learnetcd.stage.captions.phrases import Caption, describe_entry
 from learnetcd.stage.captions.requests import describe_absence, describe_request, describe_response
-from learnetcd.stage.labels import clip
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
@@ -153,7 +152,7 @@ class RequestPath:
             template = "{member} rejects {client:'s} request: {response}."
         result = response.text
         if isinstance(record.request, V3Request) or response.style == "refusal":
-            result = clip(describe_response(record), max_words=8, length=50)
+            result = describe_response(record)
         return compose(template, member=self.name, client=client, response=result)
 
     def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:

@@ -6,12 +6,12 @@ from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.labels import lease_label
 from learnetcd.session.build_views.request_outcomes import entry_request_id
 from learnetcd.session.build_views.v3_keyspace import lease_view
 from learnetcd.session.explain.v3_causes import LESSOR
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
-from learnetcd.stage.labels import lease_label
 from learnetcd.stage.reasons.reason import NO_REASON, V3_SERVER, Reason
 from learnetcd.stage.steps import Step
 

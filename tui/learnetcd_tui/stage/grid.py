@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from copy import copy
 from functools import lru_cache
 from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
+from learnetcd.labels import fit_label
 from learnetcd.text import printable
-from learnetcd_tui.canvas import Line, Target, fit, width_of
+from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.theme import emphasis
 
 Point = tuple[float, float]
@@ -126,9 +127,9 @@ class Grid:
         return lines
 
 
-def clip_text(text: str, width: int) -> str:
-    """The text in at most this many columns."""
-    return fit(text, min(width, width_of(text)))
+def clip_text(text: str, width: int, neighbors: Iterable[str] = ()) -> str:
+    """`fit_label`, measured in the terminal's columns."""
+    return fit_label(text, width, neighbors, width_of)
 
 
 def center_text(text: str, width: int, fill: str = " ") -> str:

@@ -11,13 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
-from learnetcd.stage.labels import abbreviate
 from learnetcd.stage.palette import term_color
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
-MAX_CELL_WIDTH = 20
+MIN_CELLS = 3
+READABLE_WIDTH = 20
 MIN_COMMAND_WIDTH = 3
 
 STYLES = {"memory": "entry", "disk": "on-disk", "committed": "is-committed", "doomed": "conflict"}
@@ -39,14 +40,15 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
         for index in indexes:
             if tile := tiles.get(index):
                 is_subject = f"entry-{member.id}-{index}" in subjects
-                line.append(_draw_cell(tile, member, cell_width, frame.shows_terms, is_subject))
+                line.append(_draw_cell(tile, member, cell_width, frame, is_subject))
             elif index <= member.snapshot_index:
                 line.add(center_text("snap" if cell_width > 3 else "", cell_width, "▒"), "dim")
             else:
                 line.add(" " * cell_width)
             line.add("╎" if _is_before_gap(index, indexes) else " ", "dim")
         if replaced := [tile for tile in member.log if tile.was]:
-            line.add(f" entry {replaced[0].index} was {replaced[0].was}", "cut")
+            loss = Label(f" entry {replaced[0].index} was ", replaced[0].was)
+            line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)
     return lines
 
@@ -57,9 +59,10 @@ def _lay_out(frame: Frame, room: int) -> tuple[list[int], int]:
     if not tiles:
         return [], 0
     digits = len(str(max(tile.term for tile in tiles)))
-    longest = max(width_of(abbreviate(tile.text)) for tile in tiles)
-    full_width = min(MAX_CELL_WIDTH, len("t ") + digits + longest + len("  ✓ "))
-    count = max(1, room // (full_width + 1))
+    longest = max(width_of(Label(tile.text).abbreviated) for tile in tiles)
+    full_width = len("t ") + digits + longest + len("  ✓ ")
+    # Long commands get fewer and wider cells.
+    count = max(1, room // (full_width + 1), min(MIN_CELLS, room // (READABLE_WIDTH + 1)))
     if frame.diverges_at:
         count = max(count, frame.last_index - frame.diverges_at + 2)
     narrowest = max(digits + 1, len(str(frame.last_index)))
@@ -106,28 +109,28 @@ def _state(tile: Tile) -> str:
     return "doomed" if tile.conflicts else tile.state
 
 
-def _draw_cell(tile: Tile, member: Member, width: int, shows_term: bool, is_subject: bool) -> Line:
+def _draw_cell(tile: Tile, member: Member, width: int, frame: Frame, is_subject: bool) -> Line:
     """A tag for the term, and then as much of the command and its mark as fits."""
     target = Target("entry", member=member.id, index=tile.index)
     state = _state(tile)
     mark = MARKS.get(state, "")
-    tag = f"t{tile.term}" if shows_term else ""
+    tag = f"t{tile.term}" if frame.shows_terms else ""
     if len(tag) >= width:
         tag = str(tile.term)
     line = Line(tag, term_color(tile.term), target)
     room = width - line.width
     text = mark or ("?" if state == "memory" else "")
     if room >= MIN_COMMAND_WIDTH + 2:
-        text = _command_text(tile, mark, room)
+        text = _command_text(tile, mark, room, frame.labels)
     style = FILLS[state] if is_subject else STYLES[state]
     return line.add(fit(text, room), style, target)
 
 
-def _command_text(tile: Tile, mark: str, room: int) -> str:
+def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) -> str:
     """`(x=1)` in memory, and otherwise `x=1` with its mark."""
-    command = abbreviate(tile.text)
+    command = Label(tile.text).abbreviated
     if tile.state == "memory" and not mark:
-        return f"({clip_text(command, room - 2)})"
+        return f"({clip_text(command, room - 2, neighbors)})"
     if width_of(command) + len("  ✓") > room:
-        return fit(command, room - len(mark)) + mark
+        return fit(clip_text(command, room - len(mark), neighbors), room - len(mark)) + mark
     return f" {command} {mark}"

@@ -12,13 +12,13 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseTimeToLiveResponse,
 )
+from learnetcd.labels import lease_label
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.captions.requests import describe_absence
-from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text

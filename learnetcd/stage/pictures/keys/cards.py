@@ -13,9 +13,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
+from learnetcd.labels import lease_label
 from learnetcd.simulator.histories.v3_operation import leased_puts
 from learnetcd.stage.board import Card, Text
-from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.contents import build_card
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run

@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Literal
 
-from learnetcd.core.member.api_v3.v3_descriptions import describe_request
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, V3MemberResponse, WatchRequest
 from learnetcd.core.mvcc.key_range import KeyRange, end_of_prefix, key_range
@@ -16,8 +15,8 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import kv
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.labels.requests import v3_label
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.stage.labels import with_lease_labels
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
     Version,
@@ -214,7 +213,7 @@ def request_text(message: Message | None) -> str:
         case kv.TxnRequest():
             return "transaction"
         case _:
-            return shorten(with_lease_labels(describe_request(message)), REQUEST_WIDTH)
+            return shorten(v3_label(message), REQUEST_WIDTH)
 
 
 def _read_and_written_versions(

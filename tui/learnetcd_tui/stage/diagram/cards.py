@@ -14,7 +14,6 @@ from collections.abc import Collection, Sequence
 from math import ceil
 
 from learnetcd.stage import Client, Frame, Member
-from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls, tint_cut_off_members
 from learnetcd_tui.stage.diagram.model import Backdrop
@@ -57,7 +56,7 @@ def draw_cards(
     requests = {client.name: client for client in clients}
     for name in lanes.clients:
         box = Box(lanes.left(name), 0, lanes.client_width, CARD_ROWS)
-        _draw_client(grid, box, name, requests.get(name))
+        _draw_client(grid, box, name, requests.get(name), frame.labels)
     for member in frame.members:
         box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
         _draw_member(grid, box, member, frame, member.id in subjects, member.id == selected)
@@ -68,7 +67,9 @@ def draw_cards(
     return grid.lines()
 
 
-def _draw_client(grid: Grid, box: Box, name: str, client: Client | None) -> None:
+def _draw_client(
+    grid: Grid, box: Box, name: str, client: Client | None, neighbors: Collection[str]
+) -> None:
     """The client's name, its latest request and the response."""
     if client is None:
         grid.put(box.x, 1, center_text(name, box.width), "dim")
@@ -76,8 +77,8 @@ def _draw_client(grid: Grid, box: Box, name: str, client: Client | None) -> None
         return
     target = Target("client", index=client.id)
     grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
-    rows = [(name, "strong"), (abbreviate(client.request), "")]
-    first, *others = wrap(client.status, box.width)
+    rows = [(name, "strong"), (clip_text(client.request, box.width, neighbors), "")]
+    first, *others = wrap(clip_text(client.status, 2 * box.width, neighbors), box.width)
     for text in filter(None, (first, " ".join(others))):
         rows.append((text, CLIENT_STYLES.get(client.state, "dim")))
     for y, (text, style) in enumerate(rows):
