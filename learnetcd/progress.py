@@ -4,6 +4,9 @@
     with show_elapsed("Building the pages"): ...            Building the pages: 12 s
 
 It is omitted when output goes to a file or a pipe.
+
+A long loop that an interactive view may run calls `checkpoint` instead, which lets that view show
+its progress and cancel it.
 """
 
 from __future__ import annotations
@@ -12,6 +15,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sized
 from contextlib import contextmanager
+from contextvars import ContextVar
 from itertools import count
 from typing import TypeVar
 
@@ -19,6 +23,15 @@ Item = TypeVar("Item")
 
 ERASE = "\x1b[K"
 """Clears the rest of the line."""
+
+
+listener: ContextVar[Callable[[str, int, int], None] | None] = ContextVar("listener", default=None)
+
+
+def checkpoint(label: str, done: int = 0, total: int = 0) -> None:
+    """Report progress where the work can safely stop. Cancelling raises `UserError`."""
+    if report := listener.get():
+        report(label, done, total)
 
 
 class ProgressLine:

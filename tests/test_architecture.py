@@ -67,7 +67,7 @@ PURE = {
     "code_view",
     "cluster",
     "figures",
-    *("stage", "prompt", "controller", "playground", "data_files"),
+    *("stage", "prompt", "controller", "pages", "playground", "data_files"),
 }
 IMPURE_LIBRARIES = {
     # clocks and chance

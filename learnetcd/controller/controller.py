@@ -89,9 +89,12 @@ class Controller:
         # Selections. Here and below, an attribute without a value gets one in `set_session`.
         self.member: int
         """The selected member, which is the target of all member actions."""
-        self.follows_leader: bool
-        """Whether the stage's keys act on the leader, as they do until a member is selected."""
         self.selected: Target | None
+        """The one selection, which every page shows."""
+        self.selected_at = 0
+        """The step at which it was made."""
+        self.new_request: Target | None
+        """The latest request that the user has sent since."""
         self.cursor: int
         """The cursor's position in the list of possible next steps."""
         self.explanation: Explanation | None
@@ -182,11 +185,8 @@ class Controller:
             self.was_warned = False
         self.session = session
         self.member = session.view().members[0].id
-        self.selected = None
+        self.deselect()
         self.cursor = 0
-        self.follows_leader = True
-        self.explanation = None
-        self.explained_target = None
         self.running = False
         self.goal = ""
         self.since = session.view().step
@@ -345,10 +345,40 @@ class Controller:
     # -- selections --------------------------------------------------------------------------------
 
     def select(self, target: Target) -> None:
-        """Select the target that `?` explains."""
+        """Select a part of the run, or move the cursor to one of the possible next steps."""
+        if target.kind == "choice":
+            self.cursor = target.index
+            return
         self.selected = target
+        self.new_request = None
+        self.selected_at = self.session.view().step
         if target.member:
             self.member = target.member
+
+    def deselect(self) -> None:
+        """Let the pages follow the caption again, and the keys the leader."""
+        self.selected = None
+        self.new_request = None
+        self.explanation = None
+        self.explained_target = None
+
+    @property
+    def follows_leader(self) -> bool:
+        """Whether the stage's keys act on the leader, because the selection is of no member."""
+        return self.selected is None or not self.selected.member
+
+    def activate(self, target: Target) -> bool:
+        """Select a target and act on it. Return False if it has no action."""
+        self.select(target)
+        if target.kind == "choice":
+            self.do("take")
+        elif target.kind == "step":
+            self.do("seek", str(target.index))
+        elif target.kind == "message":
+            self.do("deliver")
+        else:
+            return False
+        return True
 
     def explain(self, target: Target) -> None:
         """Explain why `target` is in its current state."""

@@ -5,7 +5,9 @@ Target("member", member=1)      Target("entry", member=2, index=3)      Target("
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Any
 
 from learnetcd.session.views import PacketView
 
@@ -27,6 +29,12 @@ class Target:
     """The `event_id` of a sentence in the narration."""
     copy: int = 0
     """Which duplicate of a message it is; 0 for the original."""
+
+    @staticmethod
+    def from_json(fields: Mapping[str, Any]) -> Target:
+        """Read back a target that `to_json` has converted."""
+        tuples = {name: tuple(fields[name]) for name in ("link", "event") if name in fields}
+        return Target(**{**fields, **tuples})
 
     @staticmethod
     def of_packet(packet: PacketView) -> Target:

@@ -1,21 +1,24 @@
 """The pane of tabs by itself, wired to a controller as the application does it."""
 
+from dataclasses import replace
+
 from textual.binding import Binding
 
-from learnetcd_tui.tabs import Subject, catalog
+from learnetcd.pages import Subject, catalog
+from learnetcd_tui.tabs.layout import lay_out
 from learnetcd_tui.tabs.pane import DetailsPane
 from learnetcd_tui.terminal_app import TerminalApp
 
 
 def subject_of(controller):
-    stage = controller.stage
-    return Subject(stage, stage.view(), controller.member, controller, controller.explanation)
+    return replace(Subject.of(controller), has_keys=True)
 
 
 def page_text(name, subject, width=100):
     """The words of a page, in one line."""
-    page = catalog.draw(name, subject, width)
-    return " ".join(" ".join([page.heading, *(line.text for line in page.lines)]).split())
+    page = catalog.build(name, subject)
+    lines = lay_out(page, width).lines
+    return " ".join(" ".join([page.heading, *(line.text for line in lines)]).split())
 
 
 class Host(TerminalApp):
@@ -43,10 +46,7 @@ class Host(TerminalApp):
 
     def on_details_pane_selected(self, event):
         controller = self.subject.controller
-        if event.target.kind == "choice":
-            controller.cursor = event.target.index
-        else:
-            controller.select(event.target)
+        controller.select(event.target)
         self.pane.show(subject_of(controller))
 
     def on_details_pane_activated(self, event):

@@ -10,16 +10,16 @@ from learnetcd.controller.lists import Row
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
+from learnetcd.pages.catalog import SECTIONS
+from learnetcd.pages.menu import Menu
+from learnetcd.pages.places import AMBIGUOUS_NAMES, view_places
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_text
 from learnetcd_tui.dialogs import Dialogs, ListDialog, show_help
 from learnetcd_tui.dialogs.help import all_keys
-from learnetcd_tui.dialogs.menu import Menu
-from learnetcd_tui.dialogs.places import AMBIGUOUS_NAMES, view_places
 from learnetcd_tui.guide import Lesson, SearchResult
 from learnetcd_tui.options import resolve_source
-from learnetcd_tui.tabs.catalog import SECTIONS
 from learnetcd_tui.terminal_app import TerminalApp
 
 SMALL = (80, 24)

@@ -124,7 +124,7 @@ def test_the_mouse_acts_on_members_messages_entries_walls_and_the_footer():
         assert "is lost" in user.screen
         await user.type(*ELECTION)
         await user.click("no-op ✓")
-        assert user.app.explanation.title.startswith("no-op is committed on S3")
+        assert "no-op is committed on S3" in user.screen
         await user.type("escape")
         await user.click(" S1 ─")
         await user.click("crash")
@@ -140,12 +140,12 @@ def test_why_explains_the_beat_a_member_a_read_and_a_rejected_command():
     async def scenario(user):
         await user.type("right", "right", "right", "?")
         assert "Raft §5.2" in user.screen
-        await user.type("2", "?")
+        await user.type("2")
         assert "S2 is the leader" in user.screen
         await user.type("right")
         assert "S2 is the leader" not in user.screen
         await user.type("right", "right", "R", "x", "enter")
-        assert user.app.explanation is not None
+        assert user.app.controller.explanation.title[:20] in user.screen
         await user.type("escape", "escape", "/", "restart S1", "enter", "?")
         assert "Nothing happened. S1" in user.screen
         assert not user.app.tab

@@ -39,14 +39,16 @@ def session():
 
 
 def test_the_store_panes_show_the_object_its_changes_and_its_writers(session):
-    subject = subject_of(Controller(session))
+    controller = Controller(session)
+    controller.do("choose_member", "1")
+    subject = subject_of(controller)
     screen = page_text("store", subject)
     page = v3_store(session.view().members[0], None)
     for part in ("Secret default/db", "old → new", "kubectl-edit", "not encrypted"):
         assert part in screen
         assert part in page
     assert "resourceVersion 3" in page
-    assert "update Secret default/db" in page_text("log", subject)
+    assert "update Secret default/db" in page_text("state", subject)
     assert "c1 watches /registry/secrets/" in screen
     assert "notified of 3" in screen
 

@@ -61,7 +61,6 @@ def test_an_external_client_appears_and_gets_its_response_by_stepping(folder):
                     break
             assert curl.outcome() == 201
             await wait_for_text(user, "✓ done")
-            await user.type("h")
             assert "> PUT /v2/keys/msg HTTP/1.1" in user.screen
             await user.type("i")
             assert "HttpServer.run" in user.screen

@@ -1,27 +1,34 @@
 """The pane of tabs: what its pages say, and how a user moves through them."""
 
+import json
 from dataclasses import replace
 
 import pytest
 
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.target import Target
+from learnetcd.pages import Subject, catalog
 from learnetcd.session.session import Session
+from learnetcd.stage.model import to_json
 from learnetcd.stage.run import Film
 from learnetcd_tui.app import Application
-from learnetcd_tui.tabs import Subject, catalog
+from learnetcd_tui.tabs import pane
+from learnetcd_tui.tabs.layout import lay_out
+from tests.tui.screen_helpers import ELECTION, new_app
 from tests.tui.tabs_host import Host, page_text, subject_of
 from tests.tui.terminal_user import screen_after, use
 
 LOW_PANE = (80, 12)
-NARROW_PANE = (catalog.PROSE_WIDTH, 30)
+NARROW_PANE = (pane.PROSE_WIDTH, 30)
 
 
 def controller_after(*commands, scene=None, api="v3"):
     session = Session.open(scene, api=api)
     for command in commands:
         session.act(command)
-    return Controller(session)
+    controller = Controller(session)
+    controller.select(Target("member", 1))
+    return controller
 
 
 def text_of(name, controller):
@@ -38,6 +45,7 @@ def before_a_commit():
     stops = controller.stage.view().stops
     number = max(number for number, stop in enumerate(stops) if stop.kind == "commit")
     controller.stage.seek(number - 1)
+    controller.deselect()
     return controller
 
 
@@ -58,7 +66,8 @@ def test_why_shows_the_reason_the_clauses_and_the_five_parts():
 
 def test_why_explains_the_selection_in_place_of_the_beat():
     controller = controller_after("elect S1", "settle", "cut 1|23", "put S1 x=1", "run 50 ms")
-    controller.explain(Target("entry", 1, 1))
+    controller.select(Target("entry", 1, 1))
+    controller.do("why")
     text = page_text("why", subject_of(controller), width=60)
     assert controller.explanation.title in text
     assert "✗ " in text
@@ -69,7 +78,7 @@ def test_the_disk_shows_an_entry_being_written_and_then_synced():
     controller = controller_after("elect S1", "settle")
     controller.do("put", "x=1")
     assert "✓ entry 1 (term 1): x=1 just written and synced" in text_of("disk", controller)
-    controller.member = 2
+    controller.select(Target("member", 2))
     controller.do("effect")
     _, _, unsynced = text_of("disk", controller).partition("fsync")
     assert "○ entry 1 (term 1): x=1 written, not synced" in unsynced
@@ -91,10 +100,11 @@ def test_the_store_shows_history_leases_watchers_and_the_last_transaction():
     ):
         controller.session.act(f"v3 {line}")
         controller.session.run_until("quiet")
-    controller.member = next(one.id for one in controller.session.view().members if one.peers)
+    leader = next(one.id for one in controller.session.view().members if one.peers)
+    controller.select(Target("member", leader))
     text = text_of("store", controller)
     assert "of 30 s left" in text
-    controller.member = 1
+    controller.select(Target("member", 1))
     text = text_of("store", controller)
     for part in (
         "revision 5, compacted at 4",
@@ -121,9 +131,9 @@ def test_the_v2_store_is_shown_only_if_the_run_uses_it():
 
 
 def test_members_show_votes_and_a_leaders_indexes():
-    assert "S2: match 1, next 2" in text_of("members", after_a_write())
+    assert "S2: match 1, next 2" in text_of("state", after_a_write())
     controller = controller_after("cut 1|23", "time out S1", "run 50 ms")
-    assert "votes 1 of 3: S1 yes, S2 no response" in text_of("members", controller)
+    assert "votes 1 of 3: S1 yes, S2 no response" in text_of("state", controller)
     assert "✕ cut" in text_of("messages", controller_after("time out S1", "run 5 ms", "cut 1|23"))
 
 
@@ -132,23 +142,23 @@ def test_the_other_sections_describe_the_run():
     controller.do("watch", "S1.term")
     controller.do("put", "y=2")
     controller.do("step")
-    expected = {
-        "events": "S1 commits entry 1",
-        "next": "S1 heartbeat timer",
-        "log": "x=1 applied",
-        "messages": "S1→S3 AppendEntries",
-        "wire": "GET /raft/stream/msgapp",
-        "clients": "c1 put x=1 → S1 ✓ done at revision 2 actually: committed at 1",
-        "http": "etcdctl --endpoints http://S1:2379 put y 2",
-        "safety": "have always held ✓ election safety",
-        "tasks": "A simulated member has no tasks",
-        "run": "profile paper seed 1",
-    }
+    expected = [
+        ("events", "S1 commits entry 1"),
+        ("next", "S1 heartbeat timer"),
+        ("state", "x=1 applied"),
+        ("messages", "S1→S3 AppendEntries"),
+        ("messages", "GET /raft/stream/msgapp"),
+        ("clients", "c1 put x=1 → S1 ✓ done at revision 2 actually: committed at 1"),
+        ("clients", "etcdctl --endpoints http://S1:2379 put y 2"),
+        ("safety", "have always held ✓ election safety"),
+        ("tasks", "A simulated member has no tasks"),
+        ("run", "profile paper seed 1"),
+    ]
     assert "watched S1.term = 1" in text_of("run", controller)
-    for name, words in expected.items():
+    for name, words in expected:
         assert words in text_of(name, controller), name
     controller.select(Target("client", index=1))
-    assert "< grpc-status: 0" in text_of("http", controller)
+    assert "< grpc-status: 0" in text_of("clients", controller)
 
 
 def test_a_violation_comes_first_and_is_a_word():
@@ -176,11 +186,38 @@ def test_prose_fits_the_width_that_it_asks_for(scene):
     controller.do("play")
     controller.do("last")
     subject = subject_of(controller)
-    for name, section in catalog.SECTIONS.items():
-        page = catalog.draw(name, subject, section.width - 4)
-        assert page.lines, name
-        if section.width == catalog.PROSE_WIDTH:
-            assert [line.text for line in page.lines if line.width > section.width - 4] == []
+    for name in catalog.SECTIONS:
+        page = catalog.build(name, subject)
+        assert json.loads(json.dumps(to_json(page)))["blocks"], name
+        if name not in pane.WIDTHS:
+            layout = lay_out(page, pane.PROSE_WIDTH - 4)
+            assert [line.text for line in layout.lines if line.width > layout.width] == []
+
+
+@pytest.mark.parametrize(
+    ("target", "name", "function"),
+    [
+        (Target("member", 3), "S3", "ran "),
+        (Target("entry", 1, 1), "S1", "ran put in"),
+        (Target("entry", 2, 1), "S2", "replication.py"),
+        (Target("client", index=1), "S1", "core/member"),
+    ],
+)
+def test_every_tab_shows_the_selection(target, name, function):
+    controller = after_a_write()
+    controller.select(Target.from_json(to_json(target)))
+    assert f"Inside {name}" in text_of("why", controller)
+    for tab in ("code", "store", "disk", "state"):
+        assert text_of(tab, controller).startswith(name), tab
+    assert function in text_of("code", controller)
+
+
+def test_without_a_selection_every_tab_shows_the_member_that_restarted():
+    app = new_app()
+    screen_after(app, *ELECTION, "P", "enter", *["right"] * 5, "KU")
+    assert "entry 2 is committed, but S2 does not know that yet" in text_of("why", app.controller)
+    for tab in ("code", "store", "disk"):
+        assert text_of(tab, app.controller).startswith("S2"), tab
 
 
 # --- the widget -----------------------------------------------------------------------------------
@@ -200,7 +237,7 @@ def test_code_is_colored_and_follows_the_run_to_the_decisive_line():
     use(Host(subject_of(controller), "code"), scenario, LOW_PANE)
     spans = [
         span
-        for line in catalog.draw("code", subject_of(controller), 96).lines
+        for line in lay_out(catalog.build("code", subject_of(controller)), 96).lines
         for span in line.spans
     ]
     styles = {span.text: span.style for span in spans}
@@ -216,7 +253,7 @@ def test_the_keyboard_reaches_a_records_bytes_and_every_section():
         assert controller.selected.kind == "record"
         await user.type("enter")
         assert " crc " in user.screen
-        assert (app.pane.current, app.pane.wanted_width) == ("disk", catalog.TABLE_WIDTH)
+        assert (app.pane.current, app.pane.wanted_width) == ("disk", pane.TABLE_WIDTH)
         await user.type("escape")
         assert "write-ahead log" in user.screen
 
@@ -224,7 +261,7 @@ def test_the_keyboard_reaches_a_records_bytes_and_every_section():
         await user.type("down", "enter", "down", "enter")
         assert app.activated == [Target("choice", index=1)]
         await user.type("escape", "end", "enter")
-        assert "profile    paper" in user.screen
+        assert "profile paper" in user.screen
 
     use(app, scenario, LOW_PANE)
 
@@ -260,7 +297,7 @@ def test_the_mouse_opens_tabs_and_selects_a_row_before_it_activates_it():
         await user.click("x = 1")
         assert app.activated == [controller.selected]
         await user.click("More")
-        await user.click("Members")
+        await user.click("Raft")
         assert "match 1, next 2" in user.screen
         await user.click("More")
         assert "This run" in user.screen
@@ -270,7 +307,7 @@ def test_the_mouse_opens_tabs_and_selects_a_row_before_it_activates_it():
 
 def test_a_run_without_a_session_has_only_the_tabs_that_it_can_fill():
     film = Film("A write", after_a_write().stage.beats())
-    subject = Subject(film, film.seek(99), 1, controller=None, details=film.details)
+    subject = Subject(film, film.seek(99), Target("member", 1), details=film.details)
     lines = {"disk": ["entry 1"], "tasks": ["tick [b]sleeps"]}
     app = Host(subject, "store")
 
@@ -309,9 +346,9 @@ def test_enter_takes_a_step_delivers_a_message_and_explains_an_old_version():
         await user.type("end", "enter")
         assert "candidate" in [member.role for member in session.view().members]
 
-        await user.type("escape", "down", "down", "down", "enter", "down")
+        await user.type("escape", "down", "down", "enter", "down")
         packet = controller.selected_packet
-        assert "term: 2" in user.screen
+        assert "RequestVote" in user.screen
         await user.type("enter")
         assert Target.of_packet(packet) not in map(Target.of_packet, session.view().packets)
 

@@ -16,12 +16,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from string import ascii_uppercase
 
 from learnetcd.controller import display
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label
 from learnetcd.controller.lists import LISTS
+from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
 from learnetcd.figures.symbols import proxy_text, with_citation
@@ -162,12 +164,13 @@ def print_keys(emit: Callable[[str], None]) -> None:
 
 def print_page(controller: Controller, key: Key, emit: Callable[[str], None]) -> None:
     """Print a key's page of the TUI's tabs, without its alignment and rules."""
-    from learnetcd_tui.tabs import Subject, catalog  # a slow import that is rarely needed
+    from learnetcd.pages import Subject, catalog  # a slow import that is rarely needed
+    from learnetcd_tui.tabs.layout import lay_out
 
     name = next(name for name, section in catalog.SECTIONS.items() if section.key == key.label)
-    stage = controller.stage
-    subject = Subject(stage, stage.view(), controller.member, controller)
-    page = catalog.draw(name, subject, PAGE_WIDTH)
-    for text in (printable(page.heading), *(line.text for line in page.lines)):
+    selected = controller.selected or Target("member", controller.member)
+    page = catalog.build(name, replace(Subject.of(controller), selected=selected, has_keys=True))
+    lines = lay_out(page, PAGE_WIDTH).lines
+    for text in (printable(page.heading), *(line.text for line in lines)):
         if words := PADDING.sub("  ", text).strip("─ "):
             emit(words)

@@ -51,7 +51,7 @@ def put(controller: Controller, text: str) -> None:
     member = member_name(controller.member)
     if not options:
         request_id = session.put(controller.member, key, value, api=session.user_api)
-        _select_request(controller, request_id)
+        _remember_request(controller, request_id)
         return
     # The options are v2's. A v3 transaction can express its conditions, but not a TTL, for example.
     is_v3 = session.api_for(key, session.user_api) == V3
@@ -64,7 +64,7 @@ def put(controller: Controller, text: str) -> None:
                 f"{options[0]} is a v2 option, so {key} goes to the v2 store, which etcdctl "
                 "does not read."
             )
-    _select_request(controller, session.view().clients[-1].id)
+    _remember_request(controller, session.view().clients[-1].id)
 
 
 def ask_v3(controller: Controller, text: str) -> None:
@@ -76,7 +76,7 @@ def ask_v3(controller: Controller, text: str) -> None:
     if not re.match(r"[Ss]\d+ ", rest):  # otherwise it is already a scene line
         rest = f"{member_name(controller.member)} {rest}"
     session.act(f"v3 {verb} {rest}")
-    _select_request(controller, session.view().clients[-1].id)
+    _remember_request(controller, session.view().clients[-1].id)
 
 
 def etcdctl(controller: Controller, text: str) -> None:
@@ -100,7 +100,7 @@ def get(controller: Controller, text: str) -> None:
             _prepare_linearizable_read(controller)
         request_id = session.get(controller.member, key, mode, api=api)
     controller.notice = session.other_store_note(request_id) or controller.notice
-    _select_request(controller, request_id)
+    _remember_request(controller, request_id)
 
 
 def _prepare_linearizable_read(controller: Controller) -> None:
@@ -114,9 +114,9 @@ def _prepare_linearizable_read(controller: Controller) -> None:
         controller.notice = FIRST_ENTRY
 
 
-def _select_request(controller: Controller, request_id: int) -> None:
-    """Select a request, so that `?` explains its outcome."""
-    controller.select(Target("client", index=request_id))
+def _remember_request(controller: Controller, request_id: int) -> None:
+    """Let `why` explain a request's outcome. The selection stays, and so do the pages."""
+    controller.new_request = Target("client", index=request_id)
 
 
 def compare_reads(controller: Controller, text: str) -> None:
@@ -130,8 +130,9 @@ def compare_reads(controller: Controller, text: str) -> None:
 
 
 def why(controller: Controller, text: str) -> None:
-    """Explain the selected target."""
-    controller.explain(controller.selected or Target("member", member=controller.member))
+    """Explain the request that was just sent, or else the selection."""
+    target = controller.new_request or controller.selected
+    controller.explain(target or Target("member", member=controller.member))
 
 
 def watch(controller: Controller, text: str) -> None:

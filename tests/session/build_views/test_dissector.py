@@ -9,11 +9,12 @@ from learnetcd.core.wire.rpcpb.auth import AuthUserAddRequest
 from learnetcd.etcd.disk.record import unpack_record, verify_checksum
 from learnetcd.etcd.peer import messages
 from learnetcd.etcd.peer.streams import AppendDecoder, MessageDecoder
+from learnetcd.pages.dump import dump
 from learnetcd.session.build_views.dissector import dissect_record, pack_with_crc
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.disks import file_disk
 from learnetcd.simulator.formatting import message_fields
-from learnetcd_tui.dump import hex_dump
+from learnetcd_tui.tabs.dump import hex_dump
 
 
 def eventful_session() -> Session:
@@ -63,7 +64,7 @@ def test_account_data_is_hidden_in_both_text_and_bytes():
     for path, is_shown in (("/2/users/eva", False), ("/1/users/eva", True)):
         entry = Entry(1, 1, replace(request, path=path).encode())
         data, _ = pack_with_crc(*file_disk.encode_record(entry), 0)
-        text = "\n".join(line.text for line in hex_dump(dissect_record(data), 200))
+        text = "\n".join(line.text for line in hex_dump(dump(dissect_record(data)), 200))
         assert ("$2a$10$hash" in text) == is_shown
         assert (b'{"passw'.hex(" ") in text) == is_shown
         assert ("(not shown)" in text) != is_shown
@@ -72,7 +73,7 @@ def test_account_data_is_hidden_in_both_text_and_bytes():
 def test_the_password_of_a_v3_user_is_not_shown():
     command = V3Command(1, V3Request(AuthUserAddRequest("eva", "swordfish")))
     data, _ = pack_with_crc(*file_disk.encode_record(Entry(1, 1, command.encode())), 0)
-    text = "\n".join(line.text for line in hex_dump(dissect_record(data), 200))
+    text = "\n".join(line.text for line in hex_dump(dump(dissect_record(data)), 200))
     assert "(not shown)" in text
     assert "swordfish" not in text
     assert b"swordfish".hex(" ")[:12] not in text

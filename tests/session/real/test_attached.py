@@ -17,13 +17,13 @@ from learnetcd.cli import main
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.errors import UserError
 from learnetcd.net.credentials import Credentials, credentials_from_environment
+from learnetcd.pages.catalog import SECTIONS
 from learnetcd.server.secure import certificates
 from learnetcd.session.real.attached import AttachedSession
 from learnetcd.session.session import StepSize
 from learnetcd.session.views import Mark
 from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
-from learnetcd_tui.tabs.catalog import SECTIONS
 from tests.certificates import pki
 from tests.ctl.running import run
 from tests.processes import OURS, Process, environment, free_ports, url_of

@@ -14,7 +14,6 @@ from textual.widget import Widget
 
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import SAVE_PROMPT
-from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.session import Session
 from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.footer import footer_keys
@@ -28,10 +27,10 @@ from learnetcd_tui.stage.session_player import SessionPlayer
 from learnetcd_tui.stage.state import StageState
 
 if TYPE_CHECKING:
+    from learnetcd.pages import Subject
     from learnetcd_tui.app.incident import Incident
     from learnetcd_tui.console import Console
     from learnetcd_tui.lesson_page import LessonPage
-    from learnetcd_tui.tabs import Subject
     from learnetcd_tui.tabs.pane import DetailsPane
 
 SCREENCAST_STEPS = 200
@@ -73,8 +72,8 @@ class Application(StageApp[SessionPlayer]):
         self.incident: Incident | None = None
         self.recovery_file: Path | None = None
         """The recovery file for an unsaved run, after a signal or a second Ctrl+C."""
-        self._explained_step: int | None = None
-        """The step at which the user asked about a selection."""
+        self._asked_at: tuple[int, Target | None] | None = None
+        """The step and the selection at the user's last question."""
         self._console: Console | None = None
         self._lesson_page: LessonPage | None = None
         self._event_loop: asyncio.AbstractEventLoop | None = None
@@ -102,12 +101,6 @@ class Application(StageApp[SessionPlayer]):
         """Whether the cluster takes etcdctl commands."""
         session = self.controller.session
         return isinstance(session, Session) and session.has_prompt
-
-    @property
-    def explanation(self) -> Explanation | None:
-        """The answer to a question about the selection, until the run moves on."""
-        is_current = self._explained_step == self.controller.session.view().step
-        return self.controller.explanation if is_current or self.player.selected else None
 
     def screen_state(self) -> StageState:
         """Catch up with the session, and return what to draw."""
@@ -172,15 +165,14 @@ class Application(StageApp[SessionPlayer]):
         return self._lesson_page is not None and self._lesson_page.display
 
     def pane_subject(self, state: StageState) -> Subject:
-        """The current beat, and the selected member or else the beat's subject."""
-        from learnetcd_tui.tabs import Subject  # lazy: the first frame has no pane
+        """The current beat and the selection. An answer stays until either changes."""
+        from learnetcd.pages import Subject  # lazy: the first frame has no pane
 
-        stage = self.player.stage
-        view = stage.view() if self.incident else state.view
-        member = self.controller.member
-        if self.tab == "why" and self.controller.follows_leader and view.beat.focus:
-            member = view.beat.focus[0]
-        return Subject(stage, view, member, self.controller, self.explanation)
+        controller = self.controller
+        subject = Subject.of(controller, None if self.incident else state.view)
+        is_current = self._asked_at == (controller.session.view().step, controller.selected)
+        answer = controller.explanation if is_current else None
+        return replace(subject, answer=answer, has_keys=True)
 
     # --- input ----------------------------------------------------------------------------------
 
@@ -210,7 +202,7 @@ class Application(StageApp[SessionPlayer]):
             self.player.move(lambda: self.player.stage.toggle_link(*target.link))
         else:
             self.controller.select(target)
-            self.explain("why")
+            self.open_tab("why")
 
     def explain(self, action: str, text: str = "") -> None:
         """Perform an action that explains something, and show its answer under Why."""
@@ -220,18 +212,16 @@ class Application(StageApp[SessionPlayer]):
 
     def show_explanation(self) -> None:
         """Open Why at the controller's explanation."""
-        self._explained_step = self.controller.session.view().step
+        self._asked_at = (self.controller.session.view().step, self.controller.selected)
         self.open_tab("why")
 
     def close_pane(self) -> None:
-        """Close the pane, and forget what was explained in it."""
+        """Close the pane, and end a selection that the picture does not mark."""
         super().close_pane()
-        self.forget_explanation()
-
-    def forget_explanation(self) -> None:
-        """Let Why show the beat's reason again."""
-        self.controller.explanation = None
-        self.controller.explained_target = None
+        self._asked_at = None
+        selected = self.controller.selected
+        if selected and selected.kind != "member" and not self.player.selected:
+            self.controller.deselect()
 
     def on_details_pane_selected(self, event: DetailsPane.Selected) -> None:
         """Follow the highlighted row of the pane."""

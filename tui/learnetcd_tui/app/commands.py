@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from learnetcd_tui.app.application import Application
     from learnetcd_tui.dialogs import Dialogs
 
-TABS = {"k": "store", "d": "disk", "b": "wire", "h": "http", "i": "tasks"}
+TABS = {"k": "store", "d": "disk", "b": "messages", "h": "clients", "i": "tasks"}
 TABS |= {"exclamation_mark": "safety"}
 """The tab or section that each key opens."""
 
@@ -144,15 +144,8 @@ class Commands:
     def do_why(self) -> None:
         """Explain a rejected action, the selection, or else the beat and then its code."""
         app = self.app
-        selected = self.controller.selected
-        is_explained = app.tab == "why" and self.controller.explained_target == selected
         if self.controller.is_showing_rejection and not app.tab:
             self.controller.notice = hints.REJECTED.format(self.controller.notice)
-        elif (self.player.selected or (app.has_pane_focus and selected)) and not is_explained:
-            if app.tab == "code":
-                app.close_pane()
-            else:
-                app.explain("why")
         else:
             self.controller.notice = ""
             app.cycle_explanation()
@@ -163,12 +156,10 @@ class Commands:
         controller = self.controller
         has_notice = bool(controller.notice)
         controller.notice = ""
-        had_selection = self.player.selected or not (controller.follows_leader or app.tab)
-        controller.follows_leader = True
-        if had_selection:
-            self.player.selected = None
-            app.forget_explanation()
+        if self.player.selected or not (controller.follows_leader or app.tab):
+            controller.deselect()
         elif app.tab:
+            controller.deselect()
             app.close_pane()
         elif controller.card:
             controller.card = None
@@ -265,29 +256,19 @@ class Commands:
 
     def select(self, target: Target) -> None:
         """Select a part of the run, so that `?` explains it and keys act on it."""
-        if target.kind == "choice":
-            self.controller.cursor = target.index
-        elif target.kind == "member":
+        if target.kind == "member":
             self.player.select(target)
         elif target.kind == "message":
             name = message_id(*target.link, target.index, target.copy)
             self.player.select(Target("flight", name=name))
         else:
-            self.player.selected = None
             self.controller.select(target)
         self.redraw()
 
     def activate(self, target: Target) -> None:
         """Act on a row of the pane: take a step, go to one, deliver a message, or explain it."""
-        self.select(target)
-        if target.kind == "choice":
-            self.controller.do("take")
-        elif target.kind == "step":
-            self.controller.do("seek", str(target.index))
-        elif target.kind == "message":
-            self.controller.do("deliver")
-        else:
-            self.app.explain("why")
+        if not self.controller.activate(target):
+            self.app.open_tab("why")
 
     def press(self, name: str) -> None:
         """Act as if a key was pressed."""

@@ -5,17 +5,17 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from learnetcd.controller.key_defaults import find_action
 from learnetcd.controller.lists import Row
 from learnetcd.stage.run import Action, Run, Verb
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import keys
-from learnetcd_tui.stage.key_defaults import default_member
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import KeyHint, StageState
 
 if TYPE_CHECKING:
-    from learnetcd_tui.tabs import Subject
+    from learnetcd.pages import Subject
 
 VERB_KEYS: dict[Verb, KeyHint] = {
     "deliver": keys.DELIVER,
@@ -95,11 +95,11 @@ class RunApplication(StageApp[Player]):
 
     def pane_subject(self, state: StageState) -> Subject:
         """The current beat, and the member that is selected or else the one that it is about."""
-        from learnetcd_tui.tabs import Subject  # lazy: a film may never open the pane
+        from learnetcd.pages import Subject  # lazy: a film may never open the pane
 
-        beat = state.view.beat
-        member = self._member or next(iter(beat.focus), 0) or default_member(beat.after.members)
-        return Subject(self._run, state.view, member, None, details=self._run.details)
+        member = Target("member", self._member) if self._member else None
+        selected = self.player.selected or member
+        return Subject(self._run, state.view, selected, details=self._run.details, has_keys=True)
 
     def press(self, name: str) -> None:
         """Handle a key."""
@@ -145,18 +145,8 @@ class RunApplication(StageApp[Player]):
             self.close_pane()
 
     def _find_action(self, verb: Verb) -> Action | None:
-        """The action for the selection. Without one, prefer the leader."""
         selected = self.player.selected
-        message = selected.name if selected else ""
-        actions = [
-            action
-            for action in self._run.actions()
-            if action.verb == verb and action.message in ("", message)
-        ]
-        if self._member and verb != "restart":
-            actions = [action for action in actions if action.member in (0, self._member)]
-        member = self._member or default_member(self._run.view().beat.after.members)
-        return min(actions, key=lambda action: action.member != member, default=None)
+        return find_action(self._run, verb, self._member, selected.name if selected else "")
 
     def _perform_verb(self, verb: Verb) -> None:
         if action := self._find_action(verb):

@@ -29,8 +29,8 @@ from learnetcd_tui.terminal import is_output_blocked
 from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
+    from learnetcd.pages import Subject
     from learnetcd_tui.app.question import Question
-    from learnetcd_tui.tabs import Subject
     from learnetcd_tui.tabs.pane import DetailsPane
 
 FRAMES_PER_SECOND = 20

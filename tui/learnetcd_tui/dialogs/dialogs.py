@@ -16,6 +16,8 @@ from learnetcd.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
+from learnetcd.pages.menu import Menu
+from learnetcd.pages.places import Place
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.simulator.log_tables.table import parse_table
@@ -26,8 +28,7 @@ from learnetcd_tui.dialogs.comparison import comparison_text
 from learnetcd_tui.dialogs.dialog import Dialog, Result
 from learnetcd_tui.dialogs.glossary import find_examples, glossary_rows
 from learnetcd_tui.dialogs.list_dialog import ListDialog
-from learnetcd_tui.dialogs.menu import Menu, MenuDialog
-from learnetcd_tui.dialogs.places import Place
+from learnetcd_tui.dialogs.menu import MenuDialog
 from learnetcd_tui.dialogs.table import TableDialog
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 from learnetcd_tui.guide import CourseSearch, Lesson
@@ -193,8 +194,6 @@ class Dialogs:
             if term not in examples:
                 return
             tab, target, _ = examples[term]
-            if target and target.member and target.kind != "member":
-                self.host.select(Target("member", member=target.member))  # the tab follows it
             if target:
                 self.host.select(target)
             self.host.open_tab(tab)

@@ -73,7 +73,7 @@ def _terms(state: ViewState) -> Terms:
     if state.invariants:
         description = f"{len(state.invariants)} are checked after each step"
         yield "invariant", Example("safety", None, description)
-    yield "cluster", Example("members", None, ", ".join(member.name for member in view.members))
+    yield "cluster", Example("state", None, ", ".join(member.name for member in view.members))
 
 
 def _locate(member: MemberView, tab: str, kind: str, description: str, index: int = 0) -> Example:
@@ -81,7 +81,7 @@ def _locate(member: MemberView, tab: str, kind: str, description: str, index: in
 
 
 def _role_terms(state: ViewState, member: MemberView) -> Terms:
-    example = partial(_locate, member, "members")
+    example = partial(_locate, member, "state")
     yield "member", example("member", "with its own log, disk and store")
     yield "term", example("term", f"term {member.term}", member.term)
     yield member.role, example("member", f"{member.role} of term {member.term}")
@@ -99,7 +99,7 @@ def _role_terms(state: ViewState, member: MemberView) -> Terms:
 
 
 def _storage_terms(state: ViewState, member: MemberView) -> Terms:
-    entry = partial(_locate, member, "log", "entry")
+    entry = partial(_locate, member, "state", "entry")
     store = partial(_locate, member, "store", "member")
     if last := member.last_index:
         yield "log", "entry", "index", entry(f"entries {member.first_index} to {last}", last)
@@ -114,7 +114,7 @@ def _storage_terms(state: ViewState, member: MemberView) -> Terms:
         if state.view.api == "v2":
             yield "etcd index", store("the first line of its v2 keys")
     if index := member.snapshot_index:
-        yield "snapshot", _locate(member, "log", "member", f"a snapshot up to entry {index}")
+        yield "snapshot", _locate(member, "state", "member", f"a snapshot up to entry {index}")
     v3 = member.v3_store(1)  # limited to one key, since no term needs the keys
     if v3.revision > 1:
         text = f"revision {v3.revision}"

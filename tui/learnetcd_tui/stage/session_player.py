@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from time import monotonic
 
+from learnetcd.controller import key_defaults
 from learnetcd.controller.acts import prediction
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import Key
@@ -18,7 +19,7 @@ from learnetcd.session.views import ClusterView
 from learnetcd.stage import Beat, Member, Stage, StageView
 from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage import hints, key_defaults
+from learnetcd_tui.stage import hints
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.timing import duration_s
@@ -109,18 +110,18 @@ class SessionPlayer(Player):
         self.hints.begin_beat(view, old)
         if self.controller.running:
             self._is_animating = False
-        members = view.beat.after.members + (old.beat.after.members if old else ())
-        if not any(member.up for member in members if member.id == self.controller.member):
-            self.controller.follows_leader = True  # the selected member is still down after a move
+        if old is None:
+            return
+        key_defaults.follow_move(self.controller, old.beat.after, view.beat.after)
+        if self.hints.is_touring and not self.controller.follows_leader:
+            self.controller.deselect()  # the tour's hints assume that keys act on the leader
 
     def _update_selection(self) -> None:
+        """Keep the mark in the picture only on what the controller has selected."""
         controller = self.controller
-        if controller.follows_leader and controller.selected is None:
-            self.selected = None  # it belonged to another run
-        if self.has_selected_message and not controller.selected_packet:
-            self.selected = None  # the user has asked about something else
-        if self.hints.is_touring and self.selected is None:
-            controller.follows_leader = True  # as the tour's hints assume
+        is_same_message = self.has_selected_message and controller.selected_packet
+        if self.selected != controller.selected and not is_same_message:
+            self.selected = None
         if controller.follows_leader and not self.is_guided:
             controller.member = key_defaults.default_member(self._members())
 
@@ -282,7 +283,6 @@ class SessionPlayer(Player):
             except UserError as error:
                 self.notice = str(error)
                 return
-        self.controller.follows_leader = target.kind != "member"
         super().select(target)
 
     def prepare_key_defaults(self, key: Key) -> Key:

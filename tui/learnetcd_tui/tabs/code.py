@@ -12,9 +12,7 @@ from functools import lru_cache
 from rich.syntax import Syntax
 
 from learnetcd.code_view import CodeLine, CodeView
-from learnetcd_tui.canvas import Line, width_of
-from learnetcd_tui.tabs.page import Page
-from learnetcd_tui.tabs.subject import Subject
+from learnetcd_tui.canvas import Line, item, width_of
 
 TOKEN_STYLES = {
     "Token.Keyword": "vote",
@@ -29,58 +27,39 @@ TOKEN_STYLES = {
 GUTTER = 7
 
 
-def draw(subject: Subject, page: Page) -> None:
-    """The code of the selected event, or else of the beat."""
-    code = _code_of(subject)
-    page.add(code.summary, "comment")
-    if code.lines:
-        page.heading = _heading(code, page.width)
-        page.anchor = 0
+def draw_code(code: CodeView, width: int) -> tuple[list[Line], int]:
+    """Return the lines, and the position of the last one that decided, or else that ran."""
     important = [line for line in code.lines if line.is_decisive]
     important = important or [line for line in code.lines if line.ran]
+    lines = []
+    if code.callers:
+        callers = " › ".join(caller.rpartition(" ")[2] for caller in code.callers)
+        lines += item("Called from ", callers, width, "comment")
+    position = 0
     for line in code.lines:
-        _draw_line(line, page, is_dim=bool(important) and not (line.ran or line.is_decisive))
+        is_dim = bool(important) and not (line.ran or line.is_decisive)
+        lines += _draw_line(line, width, is_dim=is_dim)
         if line in important:
-            page.anchor_here()
+            position = len(lines) - 1
+    return lines, position
 
 
-def _code_of(subject: Subject) -> CodeView:
-    """Attached servers have no beats to replay, but their events name the function."""
-    controller = subject.controller
-    if controller and (subject.selected_index("event") or subject.cluster.is_part):
-        source = controller.view_state().source
-        if source is not None:
-            return source.code()
-    return subject.code
-
-
-def _heading(code: CodeView, width: int) -> str:
-    """The member, the callers if there is room for them, the function and its file."""
-    member = f"{code.member} ran " if code.member else ""
-    callers = "".join(f"{caller.rpartition(' ')[2]} › " for caller in code.callers)
-    place = f"{code.function} in {code.path}"
-    if width_of(member + callers + place) > width:
-        return member + place
-    return member + callers + place
-
-
-def _draw_line(line: CodeLine, page: Page, *, is_dim: bool) -> None:
+def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
     """A line of code with its value, which moves below it if it does not fit."""
     code = line.text.lstrip()
     indent = " " * (GUTTER + len(line.text) - len(code))
     if code.startswith("#"):  # the lines of a comment have been joined
-        page.add(code.removeprefix("#"), "comment", label=f"{indent}# ")
-        return
+        return item(f"{indent}# ", code.removeprefix("#"), width, "comment")
     row = Line("▶", "key") if line.is_decisive else Line("┃" if line.ran else " ", "durable")
     row.add(f"{line.number or '':>4}  ", "dim")
     for text, style in [(line.text, "dim")] if is_dim else _highlight(line.text):
         row.add(text, f"{style} subject" if line.is_decisive else style)
-    page.lines.append(row)
+    if not line.value:
+        return [row]
     style = "key" if line.is_decisive else "warn"
-    if line.value and row.width + width_of(f"  ← {line.value}") <= page.width:
-        row.add(f"  ← {line.value}", style)
-    elif line.value:
-        page.add(line.value, style, label=f"{indent}  ← ")
+    if row.width + width_of(f"  ← {line.value}") <= width:
+        return [row.add(f"  ← {line.value}", style)]
+    return [row, *item(f"{indent}  ← ", line.value, width, style)]
 
 
 @lru_cache(maxsize=1024)

@@ -13,19 +13,29 @@ from textual.message import Message
 from textual.widget import Widget
 from textual.widgets import OptionList, Static, Tab, Tabs
 
+from learnetcd.pages import catalog
+from learnetcd.pages.catalog import SECTIONS, TABS
+from learnetcd.pages.subject import Subject
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import TextView
-from learnetcd_tui.tabs import catalog
-from learnetcd_tui.tabs.catalog import NEWEST_LAST, SECTIONS, TABS
-from learnetcd_tui.tabs.page import Page, target_of
+from learnetcd_tui.tabs.layout import Layout, lay_out, target_of
 from learnetcd_tui.tabs.rows import RowList
-from learnetcd_tui.tabs.subject import Subject
 
 MARGINS = 2
 """The columns to the left of a page, and of its scroll bar."""
 ROOMY_HEIGHT = 20
-ABOUT_A_MEMBER = ("why", "store", "disk", "log", "tasks")
+ABOUT_A_MEMBER = ("why", "code", "store", "disk", "state", "tasks")
+NEWEST_LAST = ("disk", "events", "clients")
+
+PROSE_WIDTH = 46
+TABLE_WIDTH = 72
+CODE_WIDTH = 100
+WIDTHS = {
+    **dict.fromkeys(("record", "messages", "clients"), TABLE_WIDTH),
+    **dict.fromkeys(("code", "tasks"), CODE_WIDTH),
+}
+"""The columns that a page needs, if it is not prose."""
 
 
 class DetailsPane(Widget):
@@ -91,10 +101,10 @@ class DetailsPane(Widget):
         self._text = TextView()
         self._list = RowList()
         self._list.display = False
-        self._shown: tuple[Page, bool] | None = None
+        self._shown: tuple[str, Layout, bool] | None = None
         """The page on the screen, and whether it has the light theme's colors."""
-        self._place: tuple[str, int, int] | None = None
-        """The section, the member and the step that the page was last scrolled for."""
+        self._place: tuple[str, int, int, Target | None] | None = None
+        """The section, member, step and selection that the page was last scrolled for."""
         self._came_from = "events"
         """The row of More to highlight."""
 
@@ -112,7 +122,7 @@ class DetailsPane(Widget):
     @property
     def wanted_width(self) -> int:
         """The columns that the open page needs. It does not change as the run moves."""
-        return SECTIONS[self.section].width
+        return WIDTHS.get(self.section, PROSE_WIDTH)
 
     def show(self, subject: Subject) -> None:
         """Describe this subject from now on."""
@@ -151,38 +161,38 @@ class DetailsPane(Widget):
         with self._tabs.prevent(Tabs.TabActivated):
             self._tabs.active = self.current
         width = (self.size.width or self.wanted_width) - MARGINS
-        page = catalog.draw(self.section, subject, width)
+        page = catalog.build(self.section, subject)
+        layout = lay_out(page, width, is_low=self.size.height < ROOMY_HEIGHT)
         previous_row = self._list.highlighted
         with self._list.prevent(OptionList.OptionHighlighted):
-            self._set_page(page)
-            has_cursor = self._list.display and self._highlight(page, subject, previous_row)
-        place = (self.section, subject.member, subject.view.beat.last)
+            self._set_page(page.heading, layout)
+            has_cursor = self._list.display and self._highlight(page.cursor, previous_row)
+        place = (self.section, subject.member, subject.beat.last, subject.selected)
         is_new_section = self._place is None or self._place[0] != self.section
-        if place != self._place and (is_new_section or page.anchor is not None):
-            self.call_after_refresh(self._reveal, page.anchor or 0, has_cursor)
+        if place != self._place and (is_new_section or layout.anchor is not None):
+            self.call_after_refresh(self._reveal, layout, has_cursor)
         self._place = place
         self._show_keys()
 
-    def _set_page(self, page: Page) -> None:
+    def _set_page(self, heading: str, layout: Layout) -> None:
         light = not self.app.current_theme.dark
-        if (page, light) == self._shown:
+        if (heading, layout, light) == self._shown:
             return
-        self._shown = (page, light)
-        self._heading.display = bool(page.heading)
-        if self._heading.content != (heading := printable(page.heading)):
+        self._shown = (heading, layout, light)
+        self._heading.display = bool(heading)
+        if self._heading.content != (heading := printable(heading)):
             self._heading.update(heading)
         had_focus = self._body.has_focus
-        self._list.display = any(map(target_of, page.lines))
+        self._list.display = any(map(target_of, layout.lines))
         self._text.display = not self._list.display
-        self._body.set_lines(page.lines)
+        self._body.set_lines(layout.lines)
         self._list.starts_at_end = self.section in NEWEST_LAST
         if had_focus:
             self.focus_content()
 
-    def _highlight(self, page: Page, subject: Subject, previous_row: int | None) -> bool:
+    def _highlight(self, cursor: Target | None, previous_row: int | None) -> bool:
         """Highlight the row of the selection, and return whether there is one."""
         targets = self._list.targets
-        cursor = page.cursor or subject.selected
         if self.section == "more":
             cursor = Target("section", name=self._came_from)
         row = None
@@ -193,13 +203,16 @@ class DetailsPane(Widget):
         self._list.highlighted = row
         return row is not None
 
-    def _reveal(self, line: int, has_cursor: bool) -> None:
-        """Show the highlighted row, or else put a line three quarters of the way down."""
-        if has_cursor:
+    def _reveal(self, layout: Layout, has_cursor: bool) -> None:
+        """Show the highlighted row, or else put the anchor at the top or three quarters down."""
+        if has_cursor and not layout.is_anchor_at_top:
             self._list.scroll_to_highlight()
             return
+        line = layout.anchor or 0
         height = self._body.scrollable_content_region.height
         top = 0 if line < height - 1 else line - height * 3 // 4
+        if layout.is_anchor_at_top:
+            top = max(0, line - height // 4)
         self._body.scroll_to(0, top, animate=False, immediate=True)
 
     @on(events.DescendantFocus)

@@ -11,7 +11,7 @@ from textual.widgets.option_list import Option
 
 from learnetcd_tui.canvas import Line, Target
 from learnetcd_tui.drawing import to_text
-from learnetcd_tui.tabs.page import target_of
+from learnetcd_tui.tabs.layout import target_of
 
 
 class RowList(OptionList):

@@ -8,7 +8,7 @@ from typing import Literal
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.lists import Row, export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
-from learnetcd_tui.tabs.catalog import SECTIONS
+from learnetcd.pages.catalog import SECTIONS
 
 Kind = Literal["tab", "picture", "scene", "export", "profile"]
 
@@ -28,19 +28,17 @@ TAB_KEYWORDS = {
     "disk": "wal record fsync sync durable",
     "events": "history story narration trace timeline",
     "next": "choice",
-    "members": "timer clock term role match next index",
-    "messages": "network flight",
-    "clients": "request response",
-    "http": "curl grpc",
-    "wire": "byte protobuf hex",
+    "state": "member timer clock term role match next index",
+    "messages": "network flight wire byte protobuf hex",
+    "clients": "request response http curl grpc",
     "safety": "invariant violation check",
     "tasks": "trio nursery",
     "run": "seed setting watched expression",
 }
 LOG_KEYWORDS = "entry entries matchIndex nextIndex"
 
-AMBIGUOUS_NAMES = ("run", "log")
-"""A user who types one of these more likely wants to play, or to see all logs."""
+AMBIGUOUS_NAMES = ("run",)
+"""A user who types one of these more likely wants to play."""
 
 
 def view_places(controller: Controller) -> list[Place]:

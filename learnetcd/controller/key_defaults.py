@@ -7,7 +7,8 @@ from dataclasses import replace
 
 from learnetcd.controller.controller import CLUSTER_ACTIONS, Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
-from learnetcd.stage import Member
+from learnetcd.stage import Frame, Member
+from learnetcd.stage.run import Action, Run, Verb
 
 
 def default_member(members: tuple[Member, ...]) -> int:
@@ -32,7 +33,30 @@ def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> Non
     may_redirect = controller.follows_leader or action == "restart"  # the footer names whom
     if suitable and controller.member not in suitable and may_redirect:
         controller.member = suitable[0]
-        controller.follows_leader = True
+        controller.deselect()
+
+
+def follow_move(controller: Controller, before: Frame, after: Frame) -> None:
+    """Deselect a member that is still down after a move, and a message that has left its link."""
+    selected = controller.selected
+    running = [member.id for member in (*before.members, *after.members) if member.up]
+    if selected and selected.member and selected.member not in running:
+        controller.deselect()
+    if selected and selected.kind == "message" and not controller.selected_packet:
+        controller.deselect()
+
+
+def find_action(run: Run, verb: Verb, member: int = 0, message: str = "") -> Action | None:
+    """In a run without a session, the action for the selection. Without one, prefer the leader."""
+    actions = [
+        action
+        for action in run.actions()
+        if action.verb == verb and action.message in ("", message)
+    ]
+    if member and verb != "restart":
+        actions = [action for action in actions if action.member in (0, member)]
+    member = member or default_member(run.view().beat.after.members)
+    return min(actions, key=lambda action: action.member != member, default=None)
 
 
 def with_default(key: Key, controller: Controller, members: tuple[Member, ...]) -> Key:

@@ -12,14 +12,14 @@ The v2 store is shown if the run uses it.
 
 from __future__ import annotations
 
+from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import no_keys_text
+from learnetcd.pages.page import Clause, Heading, Page, Row, Style
+from learnetcd.pages.subject import Subject
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V2, V3
-from learnetcd.text import count, format_lease_id
-from learnetcd_tui.canvas import Target, fit
-from learnetcd_tui.tabs.page import Page
-from learnetcd_tui.tabs.subject import Subject
+from learnetcd.text import count, format_lease_id, shorten
 
 MAX_KEYS = 200
 MAX_EVENTS = 10
@@ -29,30 +29,30 @@ MAX_VALUE_LINES = 3
 """A longer value is cut off, unless it is selected."""
 
 
-def draw(subject: Subject, page: Page) -> None:
+def build(subject: Subject, page: Page) -> None:
     """The store of the API in use, followed by the other one if it has any content."""
     member = subject.member_view
     if not member.alive:
-        page.add(f"{member.name} is down, so it serves no reads.", "dim")
+        page.say(f"{member.name} is down, so it serves no reads.", "dim")
         return
     v3 = member.v3_store(MAX_KEYS)
     v2 = member.keyspace(MAX_KEYS)
     v2_title = f"v2 store: etcd index {v2.etcd_index}"
     if subject.cluster.api == V2:
         page.heading = f"{member.name}'s {v2_title}"
-        _draw_v2(subject, v2, page)
+        _add_v2(subject, v2, page)
         if v3.keys or v3.leases or v3.watchers or v3.accounts:
-            page.begin_part(f"v3 store: {v3.title}")
-            _draw_v3(subject, v3, page)
+            page.add(Heading(f"v3 store: {v3.title}"))
+            _add_v3(subject, v3, page)
         return
     if v3.revision:
         page.heading = f"{member.name}'s store: {v3.title}"
-        _draw_v3(subject, v3, page)
+        _add_v3(subject, v3, page)
     else:
-        page.add(f"{member.name}: {v3.title}", "dim")
+        page.say(f"{member.name}: {v3.title}", "dim")
     if v2.keys or v2.watchers:
-        page.begin_part(v2_title)
-        _draw_v2(subject, v2, page)
+        page.add(Heading(v2_title))
+        _add_v2(subject, v2, page)
 
 
 def summary(subject: Subject) -> str:
@@ -65,42 +65,44 @@ def summary(subject: Subject) -> str:
     keys += [f"{key.path.removeprefix('/')}={key.value}" for key in v2_keys if not key.is_dir]
     if not keys:
         return "no keys" if v3.revision else "not visible from here"
-    shown = ", ".join(fit(key, SUMMARY_VALUE_WIDTH).rstrip() for key in keys[:SUMMARY_KEYS])
+    shown = ", ".join(shorten(key, SUMMARY_VALUE_WIDTH) for key in keys[:SUMMARY_KEYS])
     return f"{shown}, …" if len(keys) > SUMMARY_KEYS else shown
 
 
-def _draw_v3(subject: Subject, store: V3StoreView, page: Page) -> None:
+def _no_keys(subject: Subject, api: str) -> str:
+    return no_keys_text(subject.cluster, api) if subject.has_keys else "no keys"
+
+
+def _add_v3(subject: Subject, store: V3StoreView, page: Page) -> None:
     expanded = store.keys_changed_in(subject.selected_index("revision"))
     for key in store.keys:
-        if key in expanded and page.anchor is None:
-            page.anchor = len(page.lines)
-        _draw_v3_key(subject, key, page, is_expanded=key in expanded)
+        _add_v3_key(subject, key, page, is_expanded=key in expanded)
     if not store.keys:
-        page.add(no_keys_text(subject.cluster, V3), "dim")
+        page.say(_no_keys(subject, V3), "dim")
     if len(store.keys) == MAX_KEYS:
-        page.add(f"Only {MAX_KEYS} keys are listed.", "dim")
+        page.say(f"Only {MAX_KEYS} keys are listed.", "dim")
     if store.leases:
-        page.begin_part("Leases")
+        page.add(Heading("Leases"))
     for lease in store.leases:
         text = f"lease {format_lease_id(lease.id)}: {', '.join(lease.keys) or 'no keys'}"
-        page.add(text, "", Target("lease", subject.member_view.id, lease.id))
-        page.note(lease.clock, "timer")
+        target = Target("lease", subject.member_view.id, lease.id)
+        page.add(Row(text, "", target, note=lease.clock, note_style="timer"))
     if store.watchers:
-        page.begin_part("Watchers")
+        page.add(Heading("Watchers"))
     for watcher in store.watchers:
-        style = "changed" if watcher.is_woken else ""
-        page.add(str(watcher), style, Target("client", index=watcher.id))
+        style: Style = "key" if watcher.is_woken else ""
+        page.add(Row(str(watcher), style, Target("client", index=watcher.id)))
     if store.branch:
-        page.begin_part(f"Last transaction: {store.branch} branch")
+        page.add(Heading(f"Last transaction: {store.branch} branch"))
     for holds, comparison in store.comparisons:
-        page.clause(holds, comparison)
+        page.add(Clause(holds, comparison))
     if store.accounts:
-        page.begin_part("Users and roles")
+        page.add(Heading("Users and roles"))
     for account in store.accounts:
-        page.add(account)
+        page.say(account)
 
 
-def _draw_v3_key(subject: Subject, key: V3KeyView, page: Page, *, is_expanded: bool) -> None:
+def _add_v3_key(subject: Subject, key: V3KeyView, page: Page, *, is_expanded: bool) -> None:
     """The key's current version and, if it is expanded, the earlier ones."""
     newest, *older = key.versions
     target = Target("revision", subject.member_view.id, newest.revision)
@@ -110,47 +112,47 @@ def _draw_v3_key(subject: Subject, key: V3KeyView, page: Page, *, is_expanded: b
     if key.lease:
         text += f" (lease {format_lease_id(key.lease)})"
     max_lines = None if target == subject.selected else MAX_VALUE_LINES
-    page.add(text, "" if newest.version else "down", target, max_lines=max_lines)
-    page.note(newest.when)
+    style: Style = "" if newest.version else "down"
+    page.add(Row(text, style, target, note=newest.when, max_lines=max_lines))
     if not is_expanded:
         return
+    page.anchor_last_row()
     if key.object_name:
-        page.add(key.key, "comment", target, label="  ")
-        page.add(newest.value if newest.version else "deleted", "", target, label="  ")
+        page.add(Row(key.key, "comment", target, depth=1))
+        page.add(Row(newest.value if newest.version else "deleted", "", target, depth=1))
     for version in older:
         target = Target("revision", subject.member_view.id, version.revision)
-        page.add(version.value if version.version else "deleted", "dim", target, label="  was ")
-        page.note(version.when)
+        value = version.value if version.version else "deleted"
+        page.add(Row(f"was {value}", "dim", target, note=version.when, depth=1))
     if key.is_cut:
-        page.add("older versions are compacted", "comment", label="  ")
+        page.add(Row("older versions are compacted", "comment", depth=1))
 
 
-def _draw_v2(subject: Subject, keyspace: KeyspaceView, page: Page) -> None:
+def _add_v2(subject: Subject, keyspace: KeyspaceView, page: Page) -> None:
     """The tree of keys, the watchers, and the history from which a watch can start."""
     for key in keyspace.keys:
-        _draw_v2_key(key, page)
+        _add_v2_key(key, page)
     if not keyspace.keys:
-        page.add(no_keys_text(subject.cluster, V2), "dim")
+        page.say(_no_keys(subject, V2), "dim")
     if keyspace.watchers:
-        page.begin_part("Watchers")
+        page.add(Heading("Watchers"))
     for watcher in keyspace.watchers:
-        page.add(watcher)
+        page.say(watcher)
     oldest, length = keyspace.ring
     if length and keyspace.ring_size:
-        page.begin_part("History")
+        page.add(Heading("History"))
         capacity = count(keyspace.ring_size, "event")
-        page.add(f"{length} of at most {capacity}, from index {oldest}", "dim")
+        page.say(f"{length} of at most {capacity}, from index {oldest}", "dim")
         for event in keyspace.events[:MAX_EVENTS]:
-            page.add(event)
+            page.say(event)
 
 
-def _draw_v2_key(key: KeyView, page: Page) -> None:
+def _add_v2_key(key: KeyView, page: Page) -> None:
     _, _, name = key.path.rpartition("/")
-    indent = "  " * (key.path.count("/") - 1)
     note = f"index {key.modified_index}"
     if key.created_index != key.modified_index:
         note = f"created at {key.created_index}, {note}"
     if key.seconds_left is not None:
         note += f", TTL {key.seconds_left} s"
-    page.add(f"{name}/" if key.is_dir else f"{name} = {key.value}", label=indent)
-    page.note(note)
+    text = f"{name}/" if key.is_dir else f"{name} = {key.value}"
+    page.add(Row(text, note=note, depth=key.path.count("/") - 1))

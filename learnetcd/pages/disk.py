@@ -11,15 +11,16 @@ A record's bytes are a page of their own.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
+from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import after_crash_text
+from learnetcd.pages.dump import dump
+from learnetcd.pages.page import Divider, Heading, Page, Row, Style
+from learnetcd.pages.subject import Subject
 from learnetcd.session.views import MemberView, RecordView
 from learnetcd.stage.model import Frame
 from learnetcd.text import count
-from learnetcd_tui.canvas import Line, Target, fit
-from learnetcd_tui.dump import hex_dump
-from learnetcd_tui.tabs.page import Page
-from learnetcd_tui.tabs.subject import Subject
 
 MAX_RECORDS = 100
 MAX_OUTCOME_LINES = 4
@@ -28,7 +29,7 @@ ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
 SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
 
 
-def draw(subject: Subject, page: Page) -> None:
+def build(subject: Subject, page: Page) -> None:
     """The records from oldest to newest, what a crash would leave, and the files."""
     member = subject.member_view
     page.heading = f"{member.name}'s write-ahead log (WAL)"
@@ -37,36 +38,41 @@ def draw(subject: Subject, page: Page) -> None:
     for record in records:
         if record.synced:
             note = news.get(_entry_id(record), "")
-            text = _in_words(record)
-            target = _target(member, record)
-            if target not in (None, subject.selected):  # selecting a long record shows all of it
-                text = fit(text, page.width - len("✓ "))
-            page.add(text, "strong" if note else "", target, label="✓ ", label_style="good")
-            page.note(note, "committed")
-    if not page.lines:
-        page.add("nothing is synced yet", "dim", label="  ")
-    fsync = "── fsync: a crash keeps what is above "
-    page.lines.append(Line(fsync.ljust(page.width, "─"), "durable"))
+            row = _row(subject, record, "strong" if note else "")
+            page.add(replace(row, label="✓", label_style="good", note=note, note_style="good"))
+    if not page.blocks:
+        page.add(Row("nothing is synced yet", "dim", depth=1))
+    page.add(Divider("fsync: a crash keeps what is above"))
     unsynced = [record for record in records if not record.synced] or _buffered_records(member)
     for record in unsynced:
-        page.add(_in_words(record), "warn", _target(member, record), label="○ ")
-        page.note("written, not synced", "warn")
+        row = _row(subject, record, "warn")
+        page.add(replace(row, label="○", note="written, not synced", note_style="warn"))
     if not unsynced:
-        page.add("no record is waiting for an fsync", "dim", label="  ")
-    page.anchor_here()
-    page.begin_part()
+        page.add(Row("no record is waiting for an fsync", "dim", depth=1))
+    page.anchor_last_row()
+    for record in records:
+        index, _ = _entry_id(record)
+        if index and index == subject.selected_index("entry"):
+            page.cursor = _target(member, record)
+    page.add(Heading())
     outcome = after_crash_text(member)
-    page.add(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES)
-    if not subject.cluster.is_part:
-        page.add(SMALL_STEPS, "dim")
+    page.add(Row(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES))
+    if subject.has_keys and not subject.cluster.is_part:
+        page.say(SMALL_STEPS, "dim")
     if files := member.files():
-        page.begin_part("Files")
+        page.add(Heading("Files"))
     for file in files:
-        page.add(file.name)
-        page.note(file.about)
+        page.add(Row(file.name, note=file.about))
 
 
-def draw_record(subject: Subject, page: Page) -> None:
+def _row(subject: Subject, record: RecordView, style: Style) -> Row:
+    """Selecting a long record shows all of it."""
+    target = _target(subject.member_view, record)
+    max_lines = None if target in (None, subject.selected) else 1
+    return Row(_in_words(record), style, target, max_lines=max_lines)
+
+
+def build_record(subject: Subject, page: Page) -> None:
     """The bytes of the selected record, field by field."""
     member = subject.member_view
     for record in member.records(MAX_RECORDS):
@@ -74,10 +80,10 @@ def draw_record(subject: Subject, page: Page) -> None:
             place = "" if record.offset is None else f" at offset {record.offset:#x}"
             size = count(len(record.data), "byte")
             page.heading = f"Record {record.number} of {member.name}'s WAL: {size}{place}"
-            page.add(_in_words(record))
-            page.lines += hex_dump(record.pieces(), page.width)
+            page.say(_in_words(record))
+            page.add(dump(record.pieces()))
             return
-    page.add(f"{member.name}'s WAL does not have the selected record.", "dim")
+    page.say(f"{member.name}'s WAL does not have the selected record.", "dim")
 
 
 def _target(member: MemberView, record: RecordView) -> Target | None:
@@ -106,9 +112,9 @@ def _news(subject: Subject) -> dict[tuple[int, int], str]:
         logs = (member.log for member in frame.members if member.id == subject.member)
         return {(tile.index, tile.term): tile.state for tile in next(logs, ())}
 
-    before = states(subject.view.beat.before)
+    before = states(subject.beat.before)
     notes = {}
-    for entry, state in states(subject.view.beat.after).items():
+    for entry, state in states(subject.beat.after).items():
         if state != "memory" and entry not in before:
             notes[entry] = "just written and synced"
         elif state != "memory" and before[entry] == "memory":

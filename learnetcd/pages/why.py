@@ -14,88 +14,101 @@ from __future__ import annotations
 
 from itertools import zip_longest
 
+from learnetcd.controller.explanations import explain_target
+from learnetcd.errors import UserError
+from learnetcd.pages import store
+from learnetcd.pages.page import Clause, Heading, Page, Row
+from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.stage.model import Member
 from learnetcd.text import count
-from learnetcd_tui.canvas import side_by_side
-from learnetcd_tui.tabs import store
-from learnetcd_tui.tabs.page import Page
-from learnetcd_tui.tabs.subject import Subject
 
-PARTS_WIDTH = 34
-MIN_REASON_WIDTH = 36
-"""A pane that has room for both puts them side by side, because it is then also a low one."""
-GAP = 3
+LASTING_KINDS = ("entry", "client", "message", "lease")
+"""The fate of such a selection unfolds as the run moves, so Why keeps explaining it."""
+UNEXPLAINED_KINDS = ("row", "record", "step")
 
 
-def draw(subject: Subject, page: Page) -> None:
+def build(subject: Subject, page: Page) -> None:
     """The reason, followed by the member's parts."""
-    page.anchor = 0
-    reason = Page(page.width - PARTS_WIDTH - GAP)
-    if reason.width < MIN_REASON_WIDTH:
+    page.starts_over = True
+    if explanation := subject.answer or _explain_selection(subject):
+        _explanation(explanation, page)
+    else:
         _reason(subject, page)
-        _parts(subject, page)
-        return
-    parts = Page(PARTS_WIDTH)
-    _reason(subject, reason)
-    _parts(subject, parts)
-    page.lines = side_by_side(reason.lines, parts.lines, reason.width + GAP)
+    _parts(subject, page)
+
+
+def _explain_selection(subject: Subject) -> Explanation | None:
+    controller = subject.controller
+    selected = subject.selected
+    if controller is None or selected is None or selected.kind in UNEXPLAINED_KINDS:
+        return None
+    if selected.kind not in LASTING_KINDS and controller.selected_at != subject.cluster.step:
+        return None
+    try:
+        return explain_target(subject.session, selected)
+    except UserError:  # it does not exist at this step, or the servers run elsewhere
+        return None
 
 
 def _reason(subject: Subject, page: Page) -> None:
-    if subject.explanation is not None:
-        _explanation(subject.explanation, page)
-        return
-    beat = subject.view.beat
+    beat = subject.beat
     for line in (beat.why or beat.caption).split("\n"):
-        page.add(line)
-    page.add(beat.citation, "comment")
+        page.say(line)
+    page.say(beat.citation, "comment")
     if clauses := [found for line in subject.code.lines for found in line.clauses]:
-        page.begin_part()
+        page.add(Heading())
     for holds, text in clauses:
-        page.clause(holds, text)
+        page.add(Clause(holds, text))
 
 
 def _explanation(explanation: Explanation, page: Page) -> None:
     """The answer and its reasons. The clauses of one rule share a citation, which follows them."""
-    page.add(explanation.title, "strong")
+    page.say(explanation.title, "strong")
     following = [citation for _, _, citation in explanation.lines[1:]]
     for (sign, text, citation), next_citation in zip_longest(explanation.lines, following):
         if sign in ("+", "-"):
-            page.clause(sign == "+", text)
+            page.add(Clause(sign == "+", text))
         elif sign == "~":  # a misconception
-            page.add(text, "down", label="~ ", label_style="dim")
+            page.add(Row(text, "down", label="~"))
         else:
-            page.add(text, label="  ")
+            page.add(Row(text, label=" "))
         if citation and citation != next_citation:
-            page.add(citation, "comment", label="  ")
+            page.add(Row(citation, "comment", label=" "))
 
 
 def _parts(subject: Subject, page: Page) -> None:
     """One line for each part of the member, in the order in which a write passes through them."""
-    members = subject.view.beat.after.members
+    members = subject.beat.after.members
     member = next((other for other in members if other.id == subject.member), None)
     if member is None:
         return
-    committed = f"committed up to entry {member.commit_index}"
-    if not member.commit_index:
-        committed = f"{member.status}, no commits yet"
     parts = {
         "HTTP": _http(subject, member) if member.up else "not listening",
-        "Raft": committed if member.up else member.status,
+        "Raft": _raft(member) if member.up else member.status,
         "WAL": _wal(subject, member),
         "Store": _store(subject, member) if member.up else "serves no reads",
         "Snapshot": f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet",
     }
-    page.begin_part(f"Inside {member.name}")
+    page.add(Heading(f"Inside {member.name}", is_aside=True))
     for name, text in parts.items():
-        page.add(text, label=f"{name:9}", label_style="dim")
+        page.add(Row(text, label=name))
+
+
+def _raft(member: Member) -> str:
+    """A member's commit index is only what it knows, whereas its tiles show the truth."""
+    index = max((tile.index for tile in member.log if tile.state == "committed"), default=0)
+    if index > member.commit_index:
+        return f"entry {index} is committed, but {member.name} does not know that yet"
+    if member.commit_index:
+        return f"committed up to entry {member.commit_index}"
+    return f"{member.status}, no commits yet"
 
 
 def _http(subject: Subject, member: Member) -> str:
     if subject.controller is not None and subject.cluster.is_part:
         return "see Clients, under More"  # the frame does not say which member each one asked
-    clients = [client for client in subject.view.beat.after.clients if client.member == member.id]
+    clients = [client for client in subject.beat.after.clients if client.member == member.id]
     if not clients:
         return "no requests"
     waiting = [client for client in clients if client.state == "waiting"]

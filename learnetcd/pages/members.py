@@ -1,18 +1,18 @@
-"""The sections about members: their Raft state, one member's log and tasks, and the proxy."""
+"""The sections about one process: a member's Raft state and its tasks, and the proxy."""
 
 from __future__ import annotations
 
+from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import after_crash_text, role_label, timer_text, votes_text
+from learnetcd.pages.page import Heading, Page, Row, Style
+from learnetcd.pages.subject import Subject
 from learnetcd.session.views import Mark, MemberView, PeerView
-from learnetcd_tui.canvas import Line, Target
-from learnetcd_tui.tabs.page import Page
-from learnetcd_tui.tabs.subject import Subject
 
 MAX_ENTRIES = 100
 """How many entries are listed before the last one or the selected one, and after the latter."""
 ACCURATE_CLOCK_RATE = 1000
 VOTES = {True: "yes", False: "no", None: "no response"}
-MARKS = {
+MARKS: dict[Mark, tuple[str, Style]] = {
     Mark.STORED: ("in memory", "warn"),
     Mark.DURABLE: ("on disk", "durable"),
     Mark.COMMITTED: ("committed", "good"),
@@ -24,22 +24,20 @@ NO_TASKS = (
 )
 
 
-def draw_members(subject: Subject, page: Page) -> None:
-    """Each member's role, vote, timer and indexes, and what it knows about the others."""
-    page.heading = "Members"
-    for member in subject.cluster.members:
-        target = Target("member", member.id)
-        page.begin_part()
-        page.add(f"{member.name}: {role_label(member)}", "strong", target)
-        for text in _knowledge(subject, member):
-            page.add(text, "", target, label="  ")
-        if member.clock_rate != ACCURATE_CLOCK_RATE:
-            rate = member.clock_rate / ACCURATE_CLOCK_RATE
-            page.add(f"clock ×{rate:g}", "warn", target, label="  ")
-        vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
-        page.add(f"term {member.term}", "", Target("term", member.id, member.term), label="  ")
-        page.add(vote, "", Target("vote", member.id), label="  ")
-        page.add(timer_text(member), "timer", Target("timer", member.id), label="  ")
+def build_state(subject: Subject, page: Page) -> None:
+    """The member's role, vote, timer and indexes, what it knows about the others, and its log."""
+    member = subject.member_view
+    page.heading = f"{member.name}: {role_label(member)}"
+    target = Target("member", member.id)
+    for text in _knowledge(subject, member):
+        page.add(Row(text, "", target))
+    if member.clock_rate != ACCURATE_CLOCK_RATE:
+        page.add(Row(f"clock ×{member.clock_rate / ACCURATE_CLOCK_RATE:g}", "warn", target))
+    vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
+    page.add(Row(f"term {member.term}", "", Target("term", member.id, member.term)))
+    page.add(Row(vote, "", Target("vote", member.id)))
+    page.add(Row(timer_text(member), "timer", Target("timer", member.id)))
+    _add_log(subject, page)
 
 
 def _knowledge(subject: Subject, member: MemberView) -> list[str]:
@@ -68,27 +66,28 @@ def _peer_text(subject: Subject, peer: PeerView) -> str:
     return f"{text}, paused" if peer.paused else text
 
 
-def draw_log(subject: Subject, page: Page) -> None:
+def _add_log(subject: Subject, page: Page) -> None:
     """The member's entries, each with how far it has come."""
     member = subject.member_view
-    page.heading = f"{member.name}'s Raft log"
+    page.add(Heading("Log"))
     if member.first_index > 1:
-        page.add(f"A snapshot replaces entries 1 to {member.first_index - 1}.", "dim")
+        page.say(f"A snapshot replaces entries 1 to {member.first_index - 1}.", "dim")
     middle = min(member.last_index, subject.selected_index("entry") or member.last_index)
     last = min(member.last_index, middle + MAX_ENTRIES)
     for entry in member.entries(max(1, middle - MAX_ENTRIES), last):
         target = Target("entry", member.id, entry.index)
         text = entry.text.removeprefix(f"{subject.cluster.api} ")
-        page.add(text, "", target, label=f"{entry.index:>3} term {entry.term}  ")
+        label = f"{entry.index} term {entry.term}"
+        note, style = MARKS[entry.mark]
         if entry.conflicts:
-            page.note("will be overwritten", "conflict")
-        else:
-            page.note(*MARKS[entry.mark])
-    if not page.lines:
-        page.add("no entries yet", "dim")
+            note = "will be overwritten"
+            style = "warn"
+        page.add(Row(text, "", target, label, note=note, note_style=style))
+    if not member.last_index:
+        page.say("no entries yet", "dim")
 
 
-def draw_tasks(subject: Subject, page: Page) -> None:
+def build_tasks(subject: Subject, page: Page) -> None:
     """A real member's tree of tasks, after the inputs that wait at its gates for the next step."""
     member = subject.member_view
     work = member.work()
@@ -96,28 +95,28 @@ def draw_tasks(subject: Subject, page: Page) -> None:
         text = NO_TASKS if member.alive else f"{member.name} is down, so it has no tasks."
         if subject.cluster.is_part:
             text = f"{member.name} runs in another process, so its tasks are not visible from here."
-        page.add(text, "dim")
+        page.say(text, "dim")
         return
     page.heading = f"{member.name}'s tasks, and what each is waiting for"
     for gate, about in work.gates:
-        page.add(about, label=f"held at {gate}: ", label_style="key")
+        page.say(f"held at {gate}: {about}", "key")
     for task in work.tasks:
-        line = Line().cell("  " * task.depth + task.name, 28).add(" ")
-        line.cell(task.waits_for, 28, "timer").add(" ")
-        page.lines.append(line.add(f"{task.where}  {task.line}", "dim"))
+        name = "  " * task.depth + task.name
+        place = f"{task.where}  {task.line}"
+        page.add(Row(task.waits_for, "timer", label=name, label_style="", note=place))
 
 
-def draw_proxy(subject: Subject, page: Page) -> None:
+def build_proxy(subject: Subject, page: Page) -> None:
     """The proxy's endpoints, those that it skips, and its pending requests."""
     proxy = subject.cluster.proxy
     if proxy is None:
-        page.add("There is no proxy in this run.", "dim")
+        page.say("There is no proxy in this run.", "dim")
         return
     page.heading = f"Proxy at {proxy.url}"
     target = Target("proxy")
-    page.add(f"tries {', '.join(proxy.endpoints) or 'no endpoints'}", "", target)
+    page.add(Row(f"tries {', '.join(proxy.endpoints) or 'no endpoints'}", "", target))
     for name, reason in proxy.avoided:
-        page.add(f"skips {name}: {reason}", "warn", target)
-    page.begin_part("Requests in progress" if proxy.under_way else "No request is in progress")
+        page.add(Row(f"skips {name}: {reason}", "warn", target))
+    page.add(Heading("Requests in progress" if proxy.under_way else "No request is in progress"))
     for request, name in proxy.under_way:
-        page.add(f"{request} → {name}" if name else request)
+        page.say(f"{request} → {name}" if name else request)

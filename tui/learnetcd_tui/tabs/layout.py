@@ -1,0 +1,142 @@
+"""Wraps a page for a width. Consecutive lines with the same target can be selected together."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import assert_never
+
+from learnetcd.pages.page import (
+    Block,
+    Bytes,
+    Clause,
+    Code,
+    Command,
+    Divider,
+    Heading,
+    Listing,
+    Page,
+    Paragraph,
+    Row,
+    Table,
+)
+from learnetcd_tui.canvas import (
+    Line,
+    Target,
+    code_lines,
+    fit,
+    item,
+    prose,
+    side_by_side,
+    split_to_width,
+    width_of,
+)
+from learnetcd_tui.tabs.code import draw_code
+from learnetcd_tui.tabs.dump import hex_dump
+
+ASIDE_WIDTH = 34
+MIN_MAIN_WIDTH = 36
+GAP = 3
+
+
+@dataclass(slots=True)
+class Layout:
+    """The lines of a page."""
+
+    width: int
+    lines: list[Line] = field(default_factory=list)
+    anchor: int | None = None
+    """The line to bring into sight when the run moves. Without one, the page stays where it is."""
+    is_anchor_at_top: bool = False
+
+
+def lay_out(page: Page, width: int, *, is_low: bool = False) -> Layout:
+    """Wrap a page. If the pane `is_low` and wide enough, an aside goes beside the rest."""
+    blocks = page.blocks
+    asides = [block for block in blocks if isinstance(block, Heading) and block.is_aside]
+    main_width = width - ASIDE_WIDTH - GAP
+    if asides and is_low and main_width >= MIN_MAIN_WIDTH:
+        start = blocks.index(asides[0])
+        main = _column(blocks[:start], main_width)
+        aside = _column(blocks[start:], ASIDE_WIDTH)
+        layout = Layout(width, side_by_side(main.lines, aside.lines, main_width + GAP))
+    else:
+        layout = _column(blocks, width)
+    if page.starts_over and layout.anchor is None:
+        layout.anchor = 0
+    return layout
+
+
+def target_of(line: Line) -> Target | None:
+    """The target of the row that a line belongs to."""
+    return line.spans[0].target if line.spans else None
+
+
+def _column(blocks: Sequence[Block], width: int) -> Layout:
+    layout = Layout(width)
+    for block in blocks:
+        _add_block(block, layout)
+    return layout
+
+
+def _add_block(block: Block, layout: Layout) -> None:
+    lines = layout.lines
+    width = layout.width
+    match block:
+        case Heading():
+            if lines:
+                lines.append(Line())
+            lines += prose(block.text, width, "title")
+        case Paragraph():
+            lines += prose(block.text, width, block.style)
+        case Clause():
+            symbol, style = ("✓ ", "good") if block.holds else ("✗ ", "warn")
+            lines += item(symbol, block.text, width, style)
+        case Divider():
+            lines.append(Line(f"── {block.text} ".ljust(width, "─"), "durable"))
+        case Command():  # without its prompt, so that it can be copied whole
+            rows = code_lines(f"$ {block.text}", width)
+            lines += (Line(row.removeprefix("$ "), "good") for row in rows)
+        case Listing():
+            lines += map(Line, block.lines)
+            layout.anchor = len(lines) - 1 if block.shows_end else None
+        case Bytes():
+            lines += hex_dump(block, width)
+        case Code():
+            code, important = draw_code(block.code, width)
+            layout.anchor = len(lines) + important
+            lines += code
+        case Table():
+            _add_table(block, layout)
+        case _:
+            assert_never(block)
+
+
+def _add_table(table: Table, layout: Layout) -> None:
+    widths = [width_of(row.label) + 1 for row in table.rows if row.label]
+    margin = max((width for width in widths if width <= layout.width // 2), default=0)
+    for row in table.rows:
+        start = len(layout.lines)
+        layout.lines += _draw_row(row, margin, layout.width)
+        if row.anchor:
+            layout.is_anchor_at_top = row.anchor == "top"
+            layout.anchor = start if layout.is_anchor_at_top else len(layout.lines) - 1
+
+
+def _draw_row(row: Row, margin: int, width: int) -> list[Line]:
+    """A label that is too long for its column goes above the text, and such a note below it."""
+    lines = []
+    label = row.label
+    if label and width_of(label) >= margin:
+        lines = [Line(part, row.label_style, row.target) for part in split_to_width(label, width)]
+        label = ""
+    label = fit(label, margin) + "  " * row.depth
+    room = width - width_of(label)
+    text = fit(row.text, room * row.max_lines) if row.max_lines else row.text
+    if text or not lines:
+        lines += item(label, text, width, row.style, row.target, label_style=row.label_style)
+    if row.note and lines[-1].width + 2 + width_of(row.note) <= width:
+        lines[-1].right(row.note, width, row.note_style, row.target)
+    elif row.note:
+        lines += item(" " * max(2, width_of(label)), row.note, width, row.note_style, row.target)
+    return lines
