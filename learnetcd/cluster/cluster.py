@@ -47,7 +47,7 @@ class Cluster(BaseCluster):
     keyword arguments set fields of `learnetcd.core.raft.Config`, such as `skip_terms`.
 
     Election timeouts are multiples of 100 ms, or of 1 ms if you set `election_timeout_ms` or
-    `heartbeat_ms`.
+    `heartbeat_ms`. With an etcd profile, `fidelity=0` gives the outcomes of version 0.5.0.
     """
 
     __slots__ = ()
@@ -73,6 +73,7 @@ class Cluster(BaseCluster):
         check_quorum: bool | None = None,
         snapshot_entries: int | None = None,
         rules_off: str | Iterable[str] | None = None,
+        fidelity: int | None = None,
         **config: int | bool | str,
     ) -> None:
         setup = build_setup(
@@ -89,6 +90,7 @@ class Cluster(BaseCluster):
             check_quorum=check_quorum,
             snapshot_entries=snapshot_entries,
             rules_off=rules_off,
+            fidelity=fidelity,
             **config,
         )
         self._attach(Runner(Session(new_cluster(setup))))
@@ -290,6 +292,9 @@ class Cluster(BaseCluster):
 
         With `start=False`, it is down until you call its `restart`, like one with a mistyped URL.
         In a partition, it joins the larger side.
+
+        With an etcd profile, it first waits for any member that has just started. It then follows
+        etcd 3.5.30, where a quorum must be connected. etcd 3.4.23 requires all members.
         """
         return self._runner.member(membership.add(self._runner, learner=learner, start=start))
 

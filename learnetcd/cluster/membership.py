@@ -15,12 +15,13 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.errors import LEARNER_NOT_READY
+from learnetcd.core.wire.rpcpb.errors import LEARNER_NOT_READY, NOT_ENOUGH_STARTED, UNHEALTHY
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
-from learnetcd.etcd.api.member_changes import check_promote
+from learnetcd.etcd.api.member_changes import CONNECTED_S, check_promote
 from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Crash, StartMember
 from learnetcd.simulator.server import reconfiguration
+from learnetcd.simulator.world import World
 
 
 def add(runner: Runner, *, learner: bool, start: bool) -> int:
@@ -29,9 +30,8 @@ def add(runner: Runner, *, learner: bool, start: bool) -> int:
         member = max(runner.world.member_ids) + 1
         if member > MAX_MEMBERS:
             raise UserError(f"A cluster can have only the members S1 to S{MAX_MEMBERS}.")
-        leader = _wait_for_ready_leader(runner)
         change = Change(ChangeKind.ADD_LEARNER if learner else ChangeKind.ADD_VOTER, member)
-        _require_allowed(runner, leader, change)
+        leader = _wait_until_allowed(runner, change)
         runner.execute(StartMember(member))
         if not start:
             runner.execute(Crash(member, is_clean=True))
@@ -46,9 +46,9 @@ def promote(runner: Runner, member: int) -> None:
         if member not in leader.configuration.learners:
             raise RequestRejectedError(f"{member_name(member)} is not a learner.")
         if runner.world.setup.rejects_unsafe_changes:
-            leader = _wait_for_learner(runner, member)
+            _wait_for_learner(runner, member)
         change = Change(ChangeKind.ADD_VOTER, member)
-        _require_allowed(runner, leader, change)
+        leader = _wait_until_allowed(runner, change)
         _change_and_wait(runner, leader, change)
 
         def is_informed() -> bool:
@@ -67,7 +67,7 @@ def remove(runner: Runner, member: int) -> None:
         if member not in (*leader.configuration.voters, *leader.configuration.learners):
             raise RequestRejectedError(f"{member_name(member)} does not belong to the cluster.")
         change = Change(ChangeKind.REMOVE, member)
-        _require_allowed(runner, leader, change)
+        leader = _wait_until_allowed(runner, change)
         _change_and_wait(runner, leader, change)
         exits_on_resume = runner.world.setup.fidelity and runner.world.paused(member)
         if runner.world.alive(member) and not exits_on_resume:
@@ -91,8 +91,8 @@ def _wait_for_ready_leader(runner: Runner) -> Raft:
         raise RequestRejectedError(f"The request was not sent. {error}") from None
 
 
-def _wait_for_learner(runner: Runner, learner: int) -> Raft:
-    """Give a learner time to catch up, as etcd requires for a promotion, and return the leader."""
+def _wait_for_learner(runner: Runner, learner: int) -> None:
+    """Give a learner time to catch up, as etcd requires for a promotion."""
 
     def is_in_sync() -> bool:
         leader = leaders.lasting_leader(runner.world)
@@ -101,14 +101,26 @@ def _wait_for_learner(runner: Runner, learner: int) -> Raft:
         return check_promote(runner.world.member(leader), learner) != LEARNER_NOT_READY
 
     runner.run_to(runner.world.now + runner.world.config(learner).request_timeout_ms, is_in_sync)
-    return _wait_for_ready_leader(runner)
 
 
-def _require_allowed(runner: Runner, leader: Raft, change: Change) -> None:
+def _wait_until_allowed(runner: Runner, change: Change) -> Raft:
+    """Return a leader that accepts a change, or raise its rejection."""
+    leader = _wait_for_ready_leader(runner)
+    status = reconfiguration.rejection(runner.world, leader.id, change)
+    if status in (UNHEALTHY, NOT_ENOUGH_STARTED) and _has_new_connection(runner.world, leader):
+        runner.run_to(runner.world.now + CONNECTED_S * 1000, lambda: False)
+        leader = _wait_for_ready_leader(runner)
     try:
         reconfiguration.require_allowed(runner.world, leader.id, ConfigChange((change,)))
     except reconfiguration.UnsafeChangeError as error:
         raise RequestRejectedError(str(error)) from None
+    return leader
+
+
+def _has_new_connection(world: World, leader: Raft) -> bool:
+    """Whether a voter has started too recently for etcd to count it."""
+    connected_for_s = reconfiguration.server_info(world, leader.id).connected_for_s
+    return any(0 < connected_for_s(voter) < CONNECTED_S for voter in leader.configuration.voters)
 
 
 def _change_and_wait(runner: Runner, leader: Raft, change: Change) -> None:

@@ -198,12 +198,16 @@ class Setup:
             return self
         setup = replace(self, profile=profile)
         settings = profile_settings(profile)
-        own = dict(self.knobs)
-        if all(name in own for name in settings):
+        if self.has_profile_settings:
             return replace(setup.with_knobs(**settings), fidelity=profile_fidelity(profile))
-        if "paper_timer" in own:  # in the recordings of 0.4.0, only this one follows
+        if "paper_timer" in dict(self.knobs):  # in the recordings of 0.4.0, only this one follows
             return setup.with_knobs(paper_timer=settings["paper_timer"])
         return setup
+
+    @property
+    def has_profile_settings(self) -> bool:
+        """Whether it has all `profile_settings`, as a new cluster does and a scene does not."""
+        return profile_settings(self.profile).keys() <= dict(self.knobs).keys()
 
     @property
     def is_strict(self) -> bool:

@@ -6,6 +6,7 @@ import pytest
 import trio
 
 from learnetcd import Cluster, OutcomeUnknownError, RequestError, UserError
+from learnetcd.client.v3 import Key
 from learnetcd.controller.controller import Controller
 from learnetcd.prompt.prompt import Prompt
 from learnetcd.stage import Stage
@@ -223,3 +224,70 @@ def test_a_table_of_logs_can_still_lose_an_entry(profile):
     cluster = Cluster.from_logs("1 2 / 1 2 / 1 2 / 1 / 1 3", profile=profile)
     cluster.lose_entry("S1", 2)
     assert cluster["S1"].entry(2).term == 3
+
+
+def test_a_change_waits_for_a_member_that_has_just_started():
+    cluster = ready_cluster(1)
+    second = cluster.add_member()
+    cluster.add_member()
+    cluster.remove_member(second)
+    assert [voter.name for voter in cluster.leader.voters] == ["S1", "S3"]
+
+
+def test_a_change_does_not_wait_for_a_member_that_is_down():
+    cluster = ready_cluster()
+    cluster.followers[0].crash()
+    before = cluster.now_ms
+    with pytest.raises(RequestError, match="unhealthy cluster"):
+        cluster.add_member()
+    assert cluster.now_ms == before
+
+
+def test_without_fidelity_only_etcdctl_rejects_an_unsafe_change():
+    cluster = ready_cluster(fidelity=0)
+    cluster.followers[0].crash()
+    assert "unhealthy cluster" in enter(cluster, "member add S4 --peer-urls=http://s4:1")
+    assert cluster.add_member() in cluster.leader.voters
+
+
+@pytest.mark.parametrize(("fidelity", "is_accepted"), [("", True), ("; fidelity 1", False)])
+def test_a_scenes_change_is_checked_only_with_fidelity(fidelity, is_accepted, tmp_path):
+    scene = tmp_path / "mine.txt"
+    setup = f"setup: knob reject_unsafe_changes on{fidelity}"
+    scene.write_text(f"claim: It grows.\n{setup}\nstart: elect S1; crash S3\n\nstep\n", "utf-8")
+    cluster = Cluster.from_scene(scene)
+    with suppress(UserError):
+        cluster.act("change S1 +S4")
+    assert bool(cluster.requests) == is_accepted
+
+
+def test_an_addition_that_older_releases_reject_names_the_release_that_accepts_it():
+    line = "member add S6 --peer-urls=http://127.0.0.1:2390"
+    assert "3.5.30" not in enter(ready_cluster(5), line)
+    cluster = ready_cluster(5)
+    cluster.followers[0].crash()
+    assert "3.5.30" in enter(cluster, line)
+
+
+def test_a_learner_cannot_force_a_new_cluster():
+    cluster = ready_cluster(learners=1)
+    assert "removed all voters" in enter(cluster, "stop S4", "start S4 --force-new-cluster")
+    assert "S4" not in enter(cluster, "ps")
+
+
+def test_the_client_accepts_any_kind_of_integer():
+    class Integer:
+        def __init__(self, value):
+            self.value = value
+
+        def __index__(self):
+            return self.value
+
+    async def main(etcd):
+        lease = await etcd.grant(Integer(5))
+        await etcd.put("y", "1", lease=Integer(lease.id))
+        assert (await etcd.txn(when=[Key("y").version == Integer(1)])).succeeded
+        return await lease.renew()
+
+    cluster = ready_cluster()
+    assert cluster.run_program(main, cluster.client("Ann")) == 5

@@ -17,7 +17,7 @@ Left out: ranges other than prefixes, and nested transactions.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, NoReturn, TypeAlias
+from typing import TYPE_CHECKING, Literal, NoReturn, SupportsIndex, TypeAlias
 
 from learnetcd.client.v3.results import to_bytes
 from learnetcd.core.mvcc.key_range import OPEN_END, end_of_prefix
@@ -98,7 +98,7 @@ def put(key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = Fals
 
 def whole_seconds(ttl_s: object) -> int:
     """Check a lease's TTL. It may be a float such as `10 / 2`, but etcd has no fractions."""
-    if not isinstance(ttl_s, int | float):
+    if not isinstance(ttl_s, SupportsIndex | float):
         raise TypeError(f"a TTL must be a number of seconds, not {ttl_s!r}")
     if isinstance(ttl_s, float) and not ttl_s.is_integer():
         raise ValueError(f"a TTL must be a whole number of seconds, not {ttl_s!r}: round it up")
@@ -107,9 +107,9 @@ def whole_seconds(ttl_s: object) -> int:
 
 def _lease_id(lease: object) -> int:
     lease_id = getattr(lease, "id", lease)
-    if not isinstance(lease_id, int):
+    if not isinstance(lease_id, SupportsIndex):
         raise TypeError(f"expected a lease, its ID, or 0 for no lease, not {lease!r}")
-    return lease_id
+    return int(lease_id)
 
 
 def delete(key: Text, *, prefix: bool = False, previous: bool = False) -> DeleteRangeRequest:
@@ -201,6 +201,8 @@ class CompareOperand:
             )
         if self._name == "lease":
             other = _lease_id(other)
+        elif isinstance(other, SupportsIndex):  # such as one of NumPy's integers
+            other = int(other)
         low, end = key_range(self._key, self._prefix)
         if isinstance(other, int) == (self._name == "value"):
             expected = "str or bytes" if self._name == "value" else "an int"

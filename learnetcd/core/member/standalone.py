@@ -57,7 +57,7 @@ def force_new_cluster(
     """Build the sole member's initial state. Write it to disk before starting the member."""
     commit_index = max(stored.hard_state.commit_index, stored.snapshot.index)
     committed = tuple(entry for entry in stored.entries if entry.index <= commit_index)
-    configuration = configuration_after(stored.snapshot.configuration, committed)
+    configuration = committed_configuration(stored)
     changes = single_member_changes(configuration, ClusterMember(member_id, peer_urls=peer_urls))
     term = stored.hard_state.term
     added = tuple(
@@ -82,6 +82,12 @@ def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredStat
             commit_index = entry.index
         configuration = configuration_after(configuration, [entry])
     return replace(stored, hard_state=replace(stored.hard_state, commit_index=commit_index))
+
+
+def committed_configuration(stored: StoredState) -> Configuration:
+    """The configuration after the entries that a member knows to be committed."""
+    committed = (entry for entry in stored.entries if entry.index <= stored.hard_state.commit_index)
+    return configuration_after(stored.snapshot.configuration, committed)
 
 
 def configuration_after(configuration: Configuration, entries: Iterable[Entry]) -> Configuration:

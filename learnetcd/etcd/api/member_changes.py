@@ -12,6 +12,10 @@ Each check takes an optional list of `members`, which defaults to the one in thi
 A learner does not vote, so it can be added before other members have started. It can be promoted to
 a voter once it has nearly all of the leader's log, which only the leader can determine.
 
+Differs: as in etcd 3.5.30, a member can be added while another is down, if the connected ones are a
+quorum of the larger cluster. etcd 3.4.23 rejects that. The simulator's `etcd-3.3` follows 3.5.30
+here too.
+
 Differs: a learner is promoted only if the started voters form a quorum, regardless of
 `--strict-reconfig-check`.
 

@@ -12,7 +12,7 @@ from learnetcd.ctl.hints import USE_V3
 from learnetcd.ctl.v3 import line
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL, Program
-from learnetcd.prompt.cluster import etcdctl_lines, membership, v2
+from learnetcd.prompt.cluster import endpoints, etcdctl_lines, membership, v2
 from learnetcd.prompt.cluster.simulated_host import (
     VARIABLES,
     SimulatedHost,
@@ -99,6 +99,9 @@ def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: Comma
 
 def _explain_addition(context: Context) -> None:
     world = context.scheduler.world
+    down = [voter for voter in endpoints.current_voters(world) if not world.alive(voter)]
+    if world.setup.rejects_unsafe_changes and any(world.machine(voter).has_data for voter in down):
+        context.hint_once(etcdctl_lines.ADDED_WHILE_DOWN)
     if membership.starts_added_members(context.scheduler):
         context.hint_once(etcdctl_lines.AUTO_START)
     elif not world.setup.takes_no_shortcuts:  # in an incident, that is for the reader to find

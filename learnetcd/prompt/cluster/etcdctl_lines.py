@@ -48,6 +48,7 @@ RECONFIGURATION = (
     "have been connected for five seconds, so `sleep 5` after you start one. To replace a member "
     "that is down, remove it first."
 )
+ADDED_WHILE_DOWN = "This follows etcd 3.5.30. etcd 3.4.23 adds no member while another is down."
 AUTO_START = "Here, an added member starts by itself. In etcd, it is down until you start it."
 NO_PROGRESS = "etcd reports a watch's progress every ten minutes. Simulated members never do."
 OTHER_ENDPOINT = (

@@ -197,6 +197,9 @@ def _set_up_machine(context: Context, member: int, flags: StartFlags) -> Steps[N
     if not scheduler.world.machine(member).has_data:
         yield from _create_data(context, member, flags)
     elif flags.given and flags.settings().force_new_cluster:
+        if files.is_stored_as_learner(scheduler.world, member):
+            context.hint("A learner cannot be a cluster's only member. Use a voter, or a backup.")
+            raise UserError("panic: removed all voters")
         yield from scheduler.decide(ForceNewCluster(member))
     elif any(name.startswith("initial-cluster") for name in flags.given):
         context.hint_once("A member that has data ignores the --initial-cluster flags.")

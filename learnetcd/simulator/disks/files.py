@@ -255,6 +255,13 @@ def _create_data(world: World, decision: CreateData) -> None:
         _remove(world, path)
 
 
+def is_stored_as_learner(world: World, member: int) -> bool:
+    """Whether a stopped member is a learner, according to the entries that it has committed."""
+    machine = _stopped_machine(world, member)
+    stored = _commit_through_database(readable_part(machine), machine.database)
+    return standalone.committed_configuration(stored).is_learner(member)
+
+
 def _force_new_cluster(world: World, member: int) -> None:
     """Make a stopped member the only member of its cluster, keeping its data."""
     machine = _stopped_machine(world, member)

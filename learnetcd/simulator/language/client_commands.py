@@ -125,7 +125,9 @@ def _parse_change_command(match: re.Match[str]) -> Plan:
     submit = _plan_submit(match, MembershipRequest(change))
 
     def plan(world: World) -> list[Decision]:
-        reconfiguration.require_allowed(world, matched_member(match), change)
+        # In a scene without `fidelity`, `reject_unsafe_changes` applies only to etcdctl.
+        if world.setup.is_strict or world.setup.has_profile_settings:
+            reconfiguration.require_allowed(world, matched_member(match), change)
         return submit(world)
 
     return plan

@@ -54,6 +54,9 @@ def rejection(world: World, member: int, change: Change) -> Status | None:
     """Return etcd's error for a change, provided that the setup rejects unsafe changes."""
     if not world.setup.rejects_unsafe_changes or not world.alive(member):
         return None
+    setup = world.setup
+    if setup.has_profile_settings and not setup.fidelity and setup.profile != "paper":
+        return None  # with `Cluster(fidelity=0)`, only etcdctl's changes are checked
     leader = routing.reachable_leader(world, member) or member
     learners = world.member(leader).raft.configuration.learners
     is_promotion = change.kind is ChangeKind.ADD_VOTER and change.member in learners

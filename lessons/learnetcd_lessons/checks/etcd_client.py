@@ -14,6 +14,7 @@ Left out: `wait=False`.
 from __future__ import annotations
 
 from math import isfinite
+from numbers import Real
 from typing import TYPE_CHECKING, Any
 
 from learnetcd.cluster import arguments
@@ -79,4 +80,4 @@ class Etcd(ClientMethods):
 
 
 def _is_duration(seconds: object) -> bool:
-    return isinstance(seconds, int | float) and isfinite(seconds) and seconds >= 0
+    return isinstance(seconds, Real) and isfinite(seconds) and float(seconds) >= 0
