@@ -1,5 +1,6 @@
 """The client of the v3 exercises, and the seeded faults that their programs meet."""
 
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,7 +12,7 @@ from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.checks.client_programs.check import first_mistake
 from learnetcd_lessons.checks.client_programs.faults import LOST_RESPONSE, LOST_WRITE, late_commit
-from learnetcd_lessons.checks.clients import Client
+from learnetcd_lessons.checks.clients import Client, NoAnswer
 from learnetcd_lessons.checks.connection import Connection
 from learnetcd_lessons.checks.etcd_client import Etcd
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
@@ -79,7 +80,7 @@ def test_misuse_gets_advice():
         Etcd(client).put("a", "1", wait=False)
     with pytest.raises(UserError, match="number of seconds"):
         Etcd(client).sleep("1")
-    with pytest.raises(AttributeError, match="from `etcd` to `client`"):
+    with pytest.raises(AttributeError, match="earlier client"):
         Etcd(client).v3_get("a")
     with pytest.raises(AttributeError, match="name the first parameter `etcd`"):
         client.txn()
@@ -89,6 +90,7 @@ def test_the_storage_rejects_only_a_lower_token():
     etcd = Etcd(Connection(CALM))
     etcd.save("a # b", 7)
     etcd.save("again", 7)
+    etcd.save("without a token")
     with pytest.raises(RequestRejectedError, match="token 7"):
         etcd.save("stale", 6)
 
@@ -110,11 +112,29 @@ def test_a_write_that_times_out_has_the_effect_that_its_fault_describes(timeout,
 
 def test_only_a_v3_exercise_selects_the_client_by_the_name_of_the_parameter():
     received = []
+    first_clients = []
     programs = [lambda etcd, me: received.append(etcd), lambda client, me: received.append(client)]
     for name in ("claim", "add_server"):
         for program in programs:
+            received.clear()
             first_mistake(EXERCISES[name][1], program)
-    assert list(map(type, received)) == [Etcd, Client, Client, Client]
+            first_clients.append(type(received[0]))
+    assert first_clients == [Etcd, Client, Client, Client]
+
+
+def test_a_program_for_the_earlier_client_may_call_it_etcd():
+    def claim(etcd, me):
+        while True:
+            with suppress(NoAnswer):
+                if found := etcd.v3_get("owner"):
+                    return found.value == me
+                etcd.v3_txn("version(owner)=0", f"put owner={me}")
+
+    _, exercise = EXERCISES["claim"]
+    assert first_mistake(exercise, claim) == ("", None)
+    mistake, _ = first_mistake(exercise, lambda etcd, me: bool(etcd.v3_put("owner", me)))
+    expected, _ = first_mistake(exercise, lambda client, me: bool(client.v3_put("owner", me)))
+    assert mistake == expected != ""
 
 
 def test_a_program_that_catches_every_exception_is_still_stopped():

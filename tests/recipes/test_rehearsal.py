@@ -2,6 +2,8 @@
 
 import pytest
 
+from learnetcd import Cluster
+from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.recipes.demo.simulated_demo import COLUMNS, outcome_table, simulate_demo
@@ -35,3 +37,11 @@ def test_an_unknown_demo_or_fault_is_named():
         simulate_demo("lokc")
     with pytest.raises(UserError, match="pubsub fault"):
         simulate_demo("pubsub", "killed")
+
+
+def test_a_saved_demo_has_three_members_and_ends_in_the_state_of_its_verdict(tmp_path, capsys):
+    assert main(["demo", "discovery", "--save", str(tmp_path / "run")]) == 0
+    assert "listed: a, b" in capsys.readouterr().out
+    cluster = Cluster.load(tmp_path / "run")
+    assert len(cluster) == 3
+    assert list(cluster.get("/services/", prefix=True)) == ["/services/web/a", "/services/web/b"]

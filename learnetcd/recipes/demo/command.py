@@ -90,7 +90,7 @@ def simulate_and_save(args: Namespace) -> int:
     """Run a demo on a simulated cluster, and save it for the stage."""
     if args.against:
         raise UserError("--save simulates a cluster, so it cannot be used with --endpoint.")
-    demo = simulate_demo(args.name, args.fault, naive=args.naive)
+    demo = simulate_demo(args.name, args.fault, naive=args.naive, size=SIZE)
     demo.cluster.save(args.save)
     print(demo)
     print("Watch it:", shell_command("learnetcd", "tui", "--recording", args.save))

@@ -8,8 +8,8 @@
      ...
     BROKEN: each program gets its turn, and none writes after a later lock holder. ...
 
-The cluster normally has a single member that never fails, since the faults affect the programs. For
-the `leader` fault, it has three.
+The faults affect the programs, so by default the cluster has a single member, which is faster. For
+the `leader` fault, it has at least three.
 """
 
 from __future__ import annotations
@@ -66,14 +66,18 @@ class SimulatedConnection:
         self._cluster._runner.execute(Note(f"{self._name} {text}."))
 
 
-def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -> SimulatedDemo:
+def simulate_demo(
+    name: str, fault: str | None = None, *, naive: bool = False, size: int = 1
+) -> SimulatedDemo:
     """Run a demo, with a fault or without one."""
     if name not in DEMOS:
         raise unknown_name_error("demo", name, DEMOS)
     if fault is not None and fault not in DEMOS[name].faults:
         raise unknown_name_error(f"{name} fault", fault, DEMOS[name].faults)
     lines: list[str] = []
-    cluster = Cluster(3 if fault == "leader" else 1, seed=7, profile="etcd-3.3")
+    if fault == "leader":
+        size = max(size, 3)
+    cluster = Cluster(size, seed=7, profile="etcd-3.3")
     leader = cluster.wait_for_leader()
     began_ms = cluster.now_ms
 
@@ -84,15 +88,18 @@ def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -
     async def kill_leader() -> None:
         leader.crash()
 
-    async def run_demo() -> DemoResult:
+    async def run_demo() -> tuple[DemoResult, int]:
         async with trio.open_nursery() as nursery:
             connect = partial(SimulatedConnection, cluster)
             runner = DemoRunner(connect, nursery, log=log, kill_leader=kill_leader, fault=fault)
             result = await DEMOS[name].run(runner, naive)
+            verdict_step = cluster._runner.world.step
             nursery.cancel_scope.cancel()
-        return result
+        return result, verdict_step
 
-    result = cluster.run_program(run_demo)
+    result, verdict_step = cluster.run_program(run_demo)
+    # The programs delete their keys when they are cancelled, which the verdict does not describe.
+    cluster.back(cluster._runner.world.step - verdict_step)
     cluster._runner.execute(
         Note(f"The guarantee is {'kept' if result.held else 'broken'}: {result.observed}.")
     )

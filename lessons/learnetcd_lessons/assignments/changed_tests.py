@@ -42,6 +42,7 @@ ADDED_TESTS = {
     "Do not delete any keys": "0.6.0",
     "The scene figure7-c": "0.6.0",
     "The scene figure7-d": "0.6.0",
+    "The user scales from 2 to 3 just after your list": "0.7.0",
 }
 """Each test that was added to a released exercise, as the first line of its failure names it."""
 

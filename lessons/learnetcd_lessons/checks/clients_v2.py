@@ -86,7 +86,7 @@ class Client(V3Client):
     # -- external storage ---------------------------------------------------------------------
 
     def save(self, text: str, number: int = 0) -> None:
-        """Write to external storage, which rejects a fencing token lower than the last one.
+        """Write to external storage, which rejects a fencing token lower than an earlier one.
 
         `number` is the token. Without one, the write is unconditional.
         """

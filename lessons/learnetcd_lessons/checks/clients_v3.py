@@ -194,7 +194,9 @@ class V3Client(Connection):
 
         def __getattr__(self, name: str) -> object:
             if not name.startswith("_") and hasattr(Etcd, name):
-                raise AttributeError(f"To use {name}, name the first parameter `etcd`.")
+                raise AttributeError(
+                    f"To use {name}, name the first parameter `etcd`, and call no `v3_` method."
+                )
             raise no_attribute_error(self, name)
 
 

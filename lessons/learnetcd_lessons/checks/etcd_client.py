@@ -24,6 +24,9 @@ from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedReque
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 
+EARLIER_CLIENT = "belongs to the earlier client."
+"""After an error with these words, the check runs the program again with that client."""
+
 
 class Etcd(ClientMethods):
     """A blocking client. Time passes only during its calls."""
@@ -72,10 +75,7 @@ class Etcd(ClientMethods):
 
         def __getattr__(self, name: str) -> object:
             if name.startswith("v3_"):
-                raise AttributeError(
-                    f"{name} belongs to the earlier client. To use that, rename the first "
-                    "parameter from `etcd` to `client`."
-                )
+                raise AttributeError(f"{name} {EARLIER_CLIENT}")
             raise arguments.no_attribute_error(self, name)
 
 

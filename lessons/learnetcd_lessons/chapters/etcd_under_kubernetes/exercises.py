@@ -197,6 +197,11 @@ The stub lists the methods of `api`.
             replica_set_commands(2, pods=0),
             (("after list 1", "controller S2 replicaset web"),),
         ),
+        ClientScenario(
+            "The user scales from 2 to 3 just after your list",
+            replica_set_commands(2, pods=2),
+            (("after list 1", "kubectl S2 patch replicaset web replicas=3"),),
+        ),
     ),
 )
 

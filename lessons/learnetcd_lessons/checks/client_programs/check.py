@@ -25,7 +25,7 @@ from learnetcd_lessons.checks.client_programs.watchdog import (
 )
 from learnetcd_lessons.checks.clients_v2 import Client
 from learnetcd_lessons.checks.connection import NoAnswer, Refused
-from learnetcd_lessons.checks.etcd_client import Etcd
+from learnetcd_lessons.checks.etcd_client import EARLIER_CLIENT, Etcd
 from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
 from learnetcd_lessons.checks.run import Run
 
@@ -51,11 +51,32 @@ def first_mistake(exercise: ClientProgram, program: Program) -> tuple[str, Run |
             f"Define {exercise.name} with `def`, not `async def`, and remove each `await`: the "
             "client's calls block."
         )
+    takes_etcd = exercise.random_faults is not None and _client_name(program) == "etcd"
+    mistake, run = _first_mistake_with(exercise, program, takes_etcd)
+    if not (mistake and takes_etcd):
+        return mistake, run
+    # A program for the earlier client may call it `etcd` too.
+    needs_earlier_client = EARLIER_CLIENT in mistake
+    if needs_earlier_client or _imports_earlier_client(program):
+        earlier_mistake, earlier_run = _first_mistake_with(exercise, program, takes_etcd=False)
+        if needs_earlier_client or not earlier_mistake:
+            return earlier_mistake, earlier_run
+    return mistake, run
+
+
+def _imports_earlier_client(program: Program) -> bool:
+    names = getattr(program, "__globals__", {})
+    return any(name in names for name in ("clients", "Client", "NoAnswer", "Refused"))
+
+
+def _first_mistake_with(
+    exercise: ClientProgram, program: Program, takes_etcd: bool
+) -> tuple[str, Run | None]:
     for scenario in exercise.scenarios:
-        if failure := _run_scenario(exercise, scenario, program):
+        if failure := _run_scenario(exercise, scenario, program, takes_etcd):
             return f"{scenario.name}: {failure.mistake}", failure.run
     faults = exercise.random_faults
-    if faults and (failure := _find_random_failure(exercise, faults, program)):
+    if faults and (failure := _find_random_failure(exercise, faults, program, takes_etcd)):
         lines = [f"{faults.scenario.name}: {failure.mistake}"]
         if failure.faults:
             lines += ["In this run:", *(f"  {sentence}" for sentence in failure.faults)]
@@ -81,7 +102,7 @@ def sleep_note(exercise: ClientProgram, program: Program, source: bytes) -> str:
 
 
 def _find_random_failure(
-    exercise: ClientProgram, faults: RandomFaults, program: Program
+    exercise: ClientProgram, faults: RandomFaults, program: Program, takes_etcd: bool
 ) -> Failure | None:
     """Return the first failure in the seeded runs, without the faults that it does not need."""
 
@@ -89,7 +110,8 @@ def _find_random_failure(
     def failure_with(schedule: Schedule) -> Failure | None:
         if faults.last:
             schedule += ((f"request {faults.requests + 1}", faults.last),)
-        return _run_scenario(exercise, replace(faults.scenario, faults=schedule), program, faults)
+        scenario = replace(faults.scenario, faults=schedule)
+        return _run_scenario(exercise, scenario, program, takes_etcd, faults)
 
     for schedule in faults.schedules():
         if failure_with(schedule):
@@ -101,14 +123,13 @@ def _run_scenario(
     exercise: ClientProgram,
     scenario: ClientScenario,
     program: Program,
+    takes_etcd: bool,
     faults: RandomFaults | None = None,
 ) -> Failure | None:
     if exercise.play is not None:
         mistake, played = exercise.play(scenario, program)
         return Failure(mistake, played) if mistake else None
     client = Client(scenario)
-    is_v3 = exercise.random_faults is not None
-    takes_etcd = is_v3 and _client_name(program) == "etcd"
     result, mistake = _call(program, client, Etcd(client) if takes_etcd else client)
     run = client.run(faults.last if faults else None)
     assert exercise.check_run is not None, f"{exercise.name} has no check"

@@ -42,15 +42,26 @@ class DirectConnection:
     def write_to_storage(self, text: str, token: int) -> None:
         """Write to the storage outside etcd. A token of 0 makes the write unconditional."""
         leader = self.wait_for_leader()
-        latest = self.runner.world.member(leader).node_at(SAVED)
-        last_token = int((latest.value or "").partition(":")[0]) if latest else 0
-        is_stale = 0 < token < last_token
+        highest_token = self._highest_token()
+        is_stale = 0 < token < highest_token
         # A rejected write is part of the run too, as a request whose condition fails.
         condition = False if is_stale else None
         request = KeyRequest(Method.PUT, f"/{SAVED}", f"{token}:{text}", prev_exist=condition)
         self._send_to_storage(leader, request)
         if is_stale:
-            raise RequestRejectedError(f"the storage has already seen fencing token {last_token}")
+            raise RequestRejectedError(
+                f"the storage has already seen fencing token {highest_token}"
+            )
+
+    def _highest_token(self) -> int:
+        """The storage's fence, which a write without a token does not lower."""
+        tokens = [0]
+        for record in self.runner.world.clients.values():
+            if isinstance(record.request, KeyRequest) and record.request.key == f"/{SAVED}":
+                token, _, _ = record.request.value.partition(":")
+                if token.isdecimal():
+                    tokens.append(int(token))
+        return max(tokens)
 
     def _send_to_storage(self, member: int, request: Request) -> None:
         self.wait_for_response(self.submit(member, request))
