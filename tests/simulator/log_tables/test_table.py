@@ -1,5 +1,7 @@
 """A table of logs is read as people write it, or else rejected."""
 
+from itertools import permutations
+
 import pytest
 
 from learnetcd.errors import UserError
@@ -139,7 +141,9 @@ def test_row_names_are_kept_unless_they_name_the_members():
         ("S1: 1 2\nS2: 1\n1 2", "no name"),
         ("S1: 1\nS2: 1\nS1: 1 2", "two rows"),
         ("S1: 1/1 2/1\nS2: 1/1", "starts a row"),
-        ("S1: 1 (was down)\nS2: 1", "down now"),
+        ("S1: 1 (if down)\nS2: 1", "down now"),
+        ("S1: 1\nS2: 1\nS3: 1\nS4: 1\nS5: 1\n\n7\n", "no name"),
+        ("S1: 1\nS2: 1\nAnswer:", "member or a title"),
         ("S1: 1\nS2: 1\nthe leader is dead", "down now"),
         ("S1 3 [1 2]\nS2 2 [1]", "not a term"),
         ("S1 | 3 | 1 1 2\nS2 | 2 | 1 1", "which cell"),
@@ -174,3 +178,24 @@ def test_entries_can_be_pairs_of_index_and_term(text, rows):
 def test_pairs_are_rejected_if_either_part_could_be_the_index():
     with pytest.raises(UserError, match="indexes from the terms"):
         parse_table("1.1 3.4")
+
+
+@pytest.mark.parametrize("separator", [" ", ": ", ":  ", ":   ", "\t"])
+@pytest.mark.parametrize("gap", [" ", "  "])
+@pytest.mark.parametrize("logs", [((1, 1), (1, 1), (1, 1)), ((1,), (1, 1, 2), (1, 2))])
+def test_renaming_the_rows_does_not_change_the_logs(separator, gap, logs):
+    for names in permutations(["Al", "Bob", "Eve", "Dave", "Alice"], 3):
+        rows = zip(names, logs, strict=True)
+        text = "\n".join(name + separator + gap.join(map(str, log)) for name, log in rows)
+        table = parse_table(text)
+        assert table.rows == parse_table(table.text()).rows == logs, text
+
+
+@pytest.mark.parametrize("name", ["S3", "new", "Dave"])
+def test_a_name_below_the_logs_has_an_empty_log(name):
+    assert parse_table(f"S1: 1 2\nS2: 1 2\n{name}:").rows == ((1, 2), (1, 2), ())
+
+
+@pytest.mark.parametrize("row", ["S1 (was down): 1", "S1: 1 (was down)"])
+def test_a_member_that_was_down_is_running(row):
+    assert parse_table(f"{row}\nS2: 1 2") == parse_table("S1: 1\nS2: 1 2")

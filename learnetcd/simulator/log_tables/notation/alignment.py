@@ -15,6 +15,9 @@ def insert_holes(rows: list[Row], heading: Row | None) -> None:
     _insert_first_cells(rows)
     if not rows or not all(row.spans for row in rows):
         return
+    if _follow_their_names(rows):
+        heading = None
+        _align_first_entries(rows)
     columns = _find_columns([heading, *rows]) if heading else []
     columns = columns or _find_columns(rows)
     if not columns:
@@ -29,6 +32,20 @@ def insert_holes(rows: list[Row], heading: Row | None) -> None:
         if row.name and not before.strip(" ["):  # without a name, it is only indented
             first = leftmost
         row.words = [words.get(column, "-") for column in range(first, max(words) + 1)]
+
+
+def _follow_their_names(rows: list[Row]) -> bool:
+    """Whether the logs start in different columns only because their names differ in length."""
+    starts = [row.text[: row.spans[0].start] for row in rows]
+    gaps = {len(start) - len(start.rstrip(" [")) for start in starts}
+    return all(row.name for row in rows) and len(gaps) == 1 and len(set(map(len, starts))) > 1
+
+
+def _align_first_entries(rows: list[Row]) -> None:
+    column = max(row.spans[0].start for row in rows)
+    for row in rows:
+        shift = column - row.spans[0].start
+        row.spans = [range(span.start + shift, span.stop + shift) for span in row.spans]
 
 
 def _insert_first_cells(rows: list[Row]) -> None:

@@ -29,7 +29,7 @@ def check_members(rows: list[Row], heading: Row | None, notes: list[Row]) -> Non
     """Raise `UserError` unless each row is clearly one member's log. `notes` are the titles."""
     for row in rows:
         if row.name:
-            _check_name(row, [other for other in rows if other is not row])
+            _check_name(row, rows)
         elif re.search("[0-9]", row.text) and not row.is_list:
             _check_unnamed(row, rows)
         _check_cells(row, heading)
@@ -39,7 +39,8 @@ def check_members(rows: list[Row], heading: Row | None, notes: list[Row]) -> Non
             raise unclear_error(f"the other members' logs, given {note.quoted}")
 
 
-def _check_name(row: Row, others: list[Row]) -> None:
+def _check_name(row: Row, rows: list[Row]) -> None:
+    others = [other for other in rows if other is not row]
     series = common_series(other.name for other in others if other.name)
     name = row.name.lower()
     is_figure = series and name in ("term", "terms", "total", "quorum", "majority")
@@ -51,7 +52,7 @@ def _check_name(row: Row, others: list[Row]) -> None:
         raise unclear_error(f"how many members {row.quoted} stands for")
     if series_of(row.name) and any(place_of(other.name) == place_of(row.name) for other in others):
         raise unclear_error(f"which of two rows is the log of {row.name}")
-    if row.words or row.is_down:
+    if row.words or row.is_down or (row.is_bare_name and row is not rows[0]):
         return
     is_sentence = len(row.name.partition("(")[0].split()) > 2 and not row.is_name_closed
     is_outsider = bool(series) and series_of(row.name) != series
@@ -65,7 +66,8 @@ def _check_unnamed(row: Row, rows: list[Row]) -> None:
     is_in_order = all(member_number(other.name) == member for member, other in named.items())
     longest = max(len(other.words) for other in rows)
     counts = longest > 1 and row.words == [str(index) for index in range(1, longest + 1)]
-    if len(named) > 1 and (counts or not is_in_order):
+    may_be_page_number = row.is_detached and row.text.strip(" -").isdecimal()
+    if len(named) > 1 and (counts or may_be_page_number or not is_in_order):
         raise unclear_error(f"whether {row.quoted} is a member, because it has no name")
 
 

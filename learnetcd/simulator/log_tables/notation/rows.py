@@ -13,6 +13,8 @@ WORD = re.compile(r"[^\s,()\[\]{}⟦⟧]+")
 DOWN = re.compile(r"(?<![\w=])(?:is )?(?:down|crashed|dead|offline|failed)\b(?![^\s,|]*@)", re.I)
 DOUBT = re.compile(r"\b(?:not|never|was|if|back|stepped|steps|restart\w*|recover\w*)\b", re.I)
 """Beside a word such as `down`, these may mean that the member is running."""
+WAS_DOWN = re.compile(r"\(was (?:down|dead|offline)\)", re.I)
+BARE_NAME = re.compile(r"(?!(?:answer|solution|note|hint|legend|reason)s?:)\w+:", re.I)
 REMARK = re.compile(
     r"""(?<=[ |])(?:<-+|←|\#)[ ]*[a-z][^@|]*$             # 10 11 12  <- log entry
       | \([a-z, ]*(?:leader|follower|candidate)[, ]*\)(?=[ |]*$)   # 1 4 4 (leader)
@@ -53,11 +55,18 @@ class Row:
     """Whether its entries are in square brackets, so that it is certainly no title."""
     is_underlined: bool = False
     is_down: bool = False
+    is_detached: bool = False
+    """Whether it is the last line, and follows a blank one."""
 
     @property
     def quoted(self) -> str:
         """The line, for an error message."""
         return repr(" ".join(self.text.split())[:50])
+
+    @property
+    def is_bare_name(self) -> bool:
+        """Whether it is only a name and a colon, and so an empty log if it follows other logs."""
+        return bool(BARE_NAME.fullmatch(self.text.strip())) and not self.is_detached
 
     @property
     def has_entries(self) -> bool:
@@ -85,11 +94,16 @@ class Row:
 def read_rows(text: str) -> list[Row]:
     """Split the text of a table."""
     lines, underlined = read_lines(text)
-    return [read_row(line, number == underlined) for number, line in enumerate(lines)]
+    rows = [read_row(line, number == underlined) for number, line in enumerate(lines)]
+    typed_lines = text.strip().splitlines()
+    if rows and len(typed_lines) > 1:
+        rows[-1].is_detached = not typed_lines[-2].strip()
+    return rows
 
 
 def read_row(line: str, is_underlined: bool = False) -> Row:
     """Split a line. An empty cell before an entry is a hole."""
+    line = WAS_DOWN.sub(_blank, line)
     text = _without_remarks(line)
     row = _read_cells(split_cells(text)) if "|" in text else _read_words(text)
     row.text = line
@@ -103,15 +117,15 @@ def read_row(line: str, is_underlined: bool = False) -> Row:
 
 def _without_remarks(text: str) -> str:
     """Blank out the remarks, so that the entries stay in their columns."""
-
-    def blank(match: re.Match[str]) -> str:
-        return " " * len(match[0])
-
     if re.search(r"[0-9\]]", text):  # otherwise, `(leader)` is the whole name
-        text = REMARK.sub(blank, text)
+        text = REMARK.sub(_blank, text)
     if DOWN.search(text):
-        return _without_remarks(re.sub(r"\( +\)|\[ {4,}\]", blank, DOWN.sub(blank, text)))
+        return _without_remarks(re.sub(r"\( +\)|\[ {4,}\]", _blank, DOWN.sub(_blank, text)))
     return text
+
+
+def _blank(match: re.Match[str]) -> str:
+    return " " * len(match[0])
 
 
 def _read_words(text: str) -> Row:

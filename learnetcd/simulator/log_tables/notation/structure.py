@@ -39,7 +39,7 @@ def find_members(rows: list[Row]) -> tuple[list[Row], Row | None]:
     notes = _take_lines_above_heading(rows)
     while len(rows) > 1 and _is_note(rows[0], rows[1:]):
         notes.append(rows.pop(0))
-    while len(rows) > 1 and _is_note(rows[-1], rows[:-1]):
+    while len(rows) > 1 and not _is_empty_log(rows[-1]) and _is_note(rows[-1], rows[:-1]):
         notes.append(rows.pop())
     heading = _take_heading(rows)
     _find_numbers_in_names(rows, heading)
@@ -106,6 +106,10 @@ def _take_lines_above_heading(rows: list[Row]) -> list[Row]:
         if row.has_entries or row.is_list or _is_named_like_a_member(row, below):
             break
     return []
+
+
+def _is_empty_log(last: Row) -> bool:
+    return last.is_bare_name and not CAPTION.match(last.text)
 
 
 def _is_note(row: Row, others: list[Row]) -> bool:
