@@ -15,11 +15,13 @@ from learnetcd.controller.menu.search import (
     explain_no_match,
     find_items,
     find_obstacle,
+    is_about,
     similar_items,
 )
 from learnetcd.core.tracing import member_name
 from learnetcd.pages.places import Place, library_places, view_places
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.simulator.language.scene_index import TERMS
 
 MAX_LIBRARY_RESULTS = 8
 
@@ -68,6 +70,10 @@ class Menu:
             return found + related
         if self._is_command(typed, has_matches=bool(found)):
             return [MenuItem(Group.MEMBER, typed, "run this command"), *found, *related]
+        if found and not is_about(typed, found[0]):
+            # `queue` means the scene with that keyword, and not an action that mentions a queue.
+            wanted = [place for place in self.library if place.name in TERMS.get(typed.lower(), ())]
+            return list(dict.fromkeys([*wanted, *found, *related]))
         if found or (related and not find_obstacle(typed, self.items)):
             return found + related
         # Enter must not perform an action that is merely similar. It gets the parser's advice if

@@ -104,7 +104,7 @@ def test_the_pane_is_not_remembered_between_launches(tmp_path: Path):
 def test_s_lists_a_few_scenes_and_searches_all():
     async def scenario(user):
         await user.type("s")
-        for text in (*START_HERE, "v3-lock-lost", "tour"):
+        for text in (*START_HERE, "uses", "tour"):
             assert text in user.screen
         assert "one-way-cut" not in user.screen
         await user.type("down", "enter")
@@ -113,6 +113,22 @@ def test_s_lists_a_few_scenes_and_searches_all():
         assert user.app.controller.session.view().scene == "one-way-cut"
         await user.type("s", "own cluster", "enter")
         assert user.app.controller.session.view().scene == ""
+
+    use(new_app(), scenario)
+
+
+@pytest.mark.parametrize(
+    ("keys", "scene"),
+    [
+        (("s", "uses", "enter"), "service-discovery"),
+        (("s", "lock"), "v3-lock-lost"),
+        (("/", "queue"), "work-queue"),
+    ],
+)
+def test_a_use_of_etcd_is_the_first_result(keys, scene):
+    async def scenario(user):
+        await user.type(*keys, "enter")
+        assert user.app.controller.session.view().scene == scene
 
     use(new_app(), scenario)
 

@@ -60,6 +60,11 @@ def find_items(query: str, items: Sequence[MenuItem]) -> list[MenuItem]:
     return list(dict.fromkeys([*exact, *views, *matches]))
 
 
+def is_about(query: str, item: MenuItem) -> bool:
+    """Whether a word of the query is an item's verb or keyword, and not merely in its text."""
+    return any(score >= KEYWORD_SCORE for score in _scores(_words(query), item))
+
+
 def similar_items(query: str, items: Sequence[MenuItem]) -> list[MenuItem]:
     """The items that have the most words of the query."""
     words = [word for word in _words(query) if not FILLER.fullmatch(word)]

@@ -52,7 +52,6 @@ KEYS = (
 )
 
 TOPICS = (
-    "uses of etcd",
     "elections",
     "pre-vote",
     "replication",
@@ -63,6 +62,7 @@ TOPICS = (
     "reads",
     "clients",
     "v3 store",
+    "uses of etcd",
     "leadership",
     "clocks",
     "network",

@@ -56,7 +56,7 @@ TERMS = {
     "joint consensus": ("joint-commit", "joint-elect"),
     "keep-alive": ("v3-lease",),
     "leader completeness": ("empty-log-refused", "fig8"),
-    "leader election": ("first-leader", "split", "vote-once", "client-election"),
+    "leader election": ("first-leader", "split", "vote-once"),
     "leader lease": ("lease-read", "lease-pause", "stickiness"),
     "leadership transfer": ("transfer", "transfer-behind", "transfer-failed"),
     "linearizability": ("read-index", "quorum-read", "stale-read", "non-monotonic-reads"),

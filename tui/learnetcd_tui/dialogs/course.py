@@ -15,6 +15,7 @@ from learnetcd.controller.lists import Row, scene_rows
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.search import normalize, search
 from learnetcd.simulator.language.library import INCIDENTS, load_scene
+from learnetcd.simulator.language.scene_index import USES
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.guide import CourseSearch, SearchResult
 
@@ -22,7 +23,7 @@ MIN_QUERY_LENGTH = 2
 RESULT_NAME_WIDTH = 34
 
 START_ROWS = START_HERE | {
-    "v3-lock-lost": "A paused client loses its lock, and cannot write.",
+    "uses": "What etcd is for: service discovery, locks, queues.",
     "v3-watch-compacted": "A watch asks for history that has been compacted.",
     "lessons": "Chapters with questions and exercises, next to a cluster.",
     "own cluster": "Three members that do nothing until you press a key.",
@@ -65,6 +66,7 @@ class CourseDialog(ListDialog):
         first = own
         if self.is_about_everything:  # a section explains more than a scene that has the word
             first = [row for row in own if normalize(row.name).startswith(normalize(typed))]
+            first += [row for row in own if row.name in USES and typed.lower() in row.keywords]
         rows: dict[str, Row] = {}
         for row in (*first, *(Row(result.name, "", result.text) for result in found), *own):
             rows.setdefault(row.name, row)
@@ -86,3 +88,9 @@ def start_dialog(controller: Controller, search_course: CourseSearch) -> CourseD
         Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
     ]
     return CourseDialog("Scenes and lessons", rows, search_course, [*scenes, *incidents])
+
+
+def uses_dialog(controller: Controller) -> ListDialog:
+    """List the scenes that show what etcd is used for."""
+    claims = {row.name: row.text for row in scene_rows(controller)}
+    return ListDialog("Uses of etcd", [Row(name, "", claims[name]) for name in USES])

@@ -156,6 +156,8 @@ class Dialogs:
             self._choose_lesson()
         elif name in ("tour", "own cluster"):
             self.host.open_new_cluster(tour=name == "tour")
+        elif name == "uses":
+            self._ask(course.uses_dialog(self.controller), self.host.open_scene)
         elif name == "on call":
             self.host.open_scene(INCIDENTS[0])
         elif name == "other size":
