@@ -65,6 +65,7 @@ PURE = {
     "session",
     "student_code",
     "code_view",
+    "labels",
     "cluster",
     "figures",
     *("stage", "prompt", "controller", "pages", "playground", "data_files"),

@@ -160,6 +160,8 @@ class Member:
     """Empty unless it leads."""
     outdated: bool = False
     """It believes that it leads, but a later term has a leader."""
+    heartbeat_ms: int | None = None
+    """The time until a leader's next heartbeat, if that is known."""
 
     @property
     def has_started(self) -> bool:

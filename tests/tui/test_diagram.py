@@ -58,7 +58,7 @@ def positions(rows, *texts):
 def test_a_write_reads_from_top_to_bottom():
     rows = rows_of(played(7, "put S2 x=1", 2), (100, 30))
     order = positions(rows, "─ put x=1 ─", "─ x=1 ─", "saves x=1", "─ ack ─", "✓ commits x=1")
-    order += positions(rows, "sent, not yet delivered", "╌ ack ╌", " log ", "counts copies")
+    order += positions(rows, "sent, not yet delivered", "╌ ack ╌", " log ", "copies of x=1")
     assert order == sorted(set(order))
 
 
@@ -142,9 +142,9 @@ def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
 
 def test_the_meter_shows_the_responses_that_are_on_their_way():
     meter = rows_of(played(2))[-1]
-    assert "● S2 ◐ S1 ◂ majority  ◐ S3" in meter
-    assert "needs 1 more; 2 on the way" in meter
-    assert "◐" not in rows_of(played(2, "cut 2|13"))[-1]
+    assert "S2 ✓   S1 on the way   S3 on the way" in meter
+    assert "1 of 3; needs 1 more" in meter
+    assert "on the way" not in rows_of(played(2, "cut 2|13"))[-1]
 
 
 @pytest.mark.parametrize("members", range(1, 8))

@@ -6,6 +6,7 @@ import pytest
 from terminal_user import screen_after, use
 
 from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import HIDDEN, KEYS
 from learnetcd.controller.lists import Row
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
@@ -17,7 +18,7 @@ from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_text
 from learnetcd_tui.dialogs import Dialogs, ListDialog, show_help
-from learnetcd_tui.dialogs.help import all_keys
+from learnetcd_tui.dialogs.help import ESSENTIAL_KEYS
 from learnetcd_tui.guide import Lesson, SearchResult
 from learnetcd_tui.options import resolve_source
 from learnetcd_tui.terminal_app import TerminalApp
@@ -275,27 +276,30 @@ def test_an_impossible_table_stays_open_with_its_reason_until_it_is_corrected():
     assert [text for _, _, text in app.host.calls] == ["2 1\n1", "S1:\t1\t2\nS2:\t1", "1/1/1"]
 
 
-def test_the_help_fits_on_the_smallest_screen_and_leads_to_all_keys():
+def test_the_help_fits_on_the_smallest_screen():
     async def scenario(user):
         await user.type("f1")
         for text in ("→ ←", "quit", "●╌╌▷", "to be overwritten"):
             assert text in user.screen
-        await user.type("enter", "end")
-        assert "with an offer to save" in user.screen
         await user.type("q")
         show_help(user.app, keys=[("a", "own key")], extra=[("b", "extra key")])
         await user.wait()
         assert user.screen.index("extra key") < user.screen.index("own key")
-        assert "all keys" not in user.screen
 
     use(DialogApp(), scenario, SMALL)
 
 
-@pytest.mark.parametrize("width", [74, 114])
-def test_all_keys_fit_their_columns(width):
-    lines = all_keys((), width)
-    assert max(line.width for line in lines) <= width
-    assert not any("Inspect" in line.text for line in lines)
+def test_the_menu_lists_each_key_that_the_help_does_not():
+    controller = Controller(Session.open("cut-leader"))
+    controller.do("time_out")
+    controller.select_packet()
+    known = {item.command for item in Menu(controller).items}
+    known |= {label for labels, _ in ESSENTIAL_KEYS for label in labels.split()}
+    missing = {key.label for key in KEYS if key.group != HIDDEN} - known
+    other_spellings = {*"1234567", "arrows", "Ctrl-P", "Esc"}
+    listed_as_commands = {"f", "<", ">"}
+    only_for_real_members = {"v", "i"}
+    assert missing == other_spellings | listed_as_commands | only_for_real_members
 
 
 # --- what `learnetcd tui X` opens -----------------------------------------------------------------

@@ -79,8 +79,9 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
         view = stage.seek(number)
         terminal = one_line(terminal_rows(bridge.controller, 200, 60))
         image = html.unescape(one_line(re.findall(">([^<]+)<", draw_beat(view.beat, 960)[0])))
-        headings = [meter["heading"] for meter in beat["after"]["meters"]]
-        for words in (beat["caption"], beat["why"], *headings, *words_of(beat["after"])):
+        counts = [meter.wordings[-1] for meter in view.beat.after.meters if not meter.reached]
+        statuses = words_of(beat["after"] | {"meters": []})
+        for words in (beat["caption"], beat["why"], *counts, *statuses):
             assert words in terminal
         assert [words for words in words_of(beat["after"]) if words not in image] == []
 

@@ -64,10 +64,12 @@ def with_outdated_leaders(members: Sequence[Member]) -> tuple[Member, ...]:
 
 
 def with_timer(member: Member, view: MemberView) -> Member:
-    """Give a member the election timer in a view of it, if that has one."""
+    """Give a member the timer in a view of it, if that has one."""
     timer = view.timer
-    if timer is None or timer.kind != "election":
+    if timer is None:
         return member
+    if timer.kind != "election":
+        return replace(member, heartbeat_ms=timer.fires_in_ms)
     remaining = min(1.0, timer.fires_in_ms / max(1, timer.full_ms))
     return replace(member, timer=remaining, timer_ms=timer.fires_in_ms, timeout_ms=timer.full_ms)
 

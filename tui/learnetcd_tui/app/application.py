@@ -77,6 +77,7 @@ class Application(StageApp[SessionPlayer]):
         self._console: Console | None = None
         self._lesson_page: LessonPage | None = None
         self._event_loop: asyncio.AbstractEventLoop | None = None
+        self.has_spare_pane = True
         if shows_details:
             self.open_tab("why")
 

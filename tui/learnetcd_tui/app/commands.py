@@ -168,6 +168,8 @@ class Commands:
         elif self.player.hints.is_touring and not has_notice:
             self._end_tour()
             controller.notice = tour.SKIPPED
+        elif app.main_screen.parts.pane and not has_notice:
+            app.close_pane()
 
     def _end_tour(self) -> None:
         self.player.hints.is_touring = False

@@ -41,6 +41,9 @@ MIN_WIDTH = 60
 MIN_HEIGHT = 16
 TALL_HEIGHT = 30
 
+WIDE_WIDTH = 160
+"""From this width on, the pane starts open, and every page goes beside the picture."""
+
 MIN_PICTURE_WIDTH = 72
 PAGE_WIDTHS = range(38, 65)
 
@@ -128,7 +131,7 @@ class MainScreen(Screen[None]):
             self.show_picture(state)
         self._show_caption(state)
         self.timeline.show(partial(draw_timeline, state))
-        if (keys := fit_keys(state.keys, width)) != self._keys:
+        if (keys := fit_keys(state, width)) != self._keys:
             self._keys = keys
             self.refresh_bindings()
 
@@ -172,9 +175,13 @@ class MainScreen(Screen[None]):
         below: Widget | None = parts.console
         if parts.pane is not None:
             page_width = PAGE_WIDTHS.start if parts.page else 0
-            fits = parts.pane.wanted_width + page_width <= spare
-            below = _place(parts.pane, parts.pane.wanted_width if fits else 0, below)
-            spare -= parts.pane.wanted_width if fits else 0
+            pane_width = parts.pane.wanted_width
+            if width - page_width >= WIDE_WIDTH:
+                pane_width = min(max(pane_width, width // 3), spare - page_width)
+            if pane_width + page_width > spare:
+                pane_width = 0
+            below = _place(parts.pane, pane_width, below)
+            spare -= pane_width
         if parts.page is not None:
             fits = spare >= PAGE_WIDTHS.start and not parts.page.has_class("-brief")
             below = _place(parts.page, min(spare, PAGE_WIDTHS[-1]) if fits else 0, below)

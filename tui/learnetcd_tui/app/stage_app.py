@@ -20,7 +20,7 @@ from textual.widget import Widget
 
 from learnetcd import garbage_collection
 from learnetcd.controller.keys import KEYS_BY_NAME
-from learnetcd_tui.app.screen import MainScreen, Parts
+from learnetcd_tui.app.screen import WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
 from learnetcd_tui.stage.player import Player
@@ -64,6 +64,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """What was last drawn."""
         self.question: Question | None = None
         self.is_pane_open = False
+        self.has_spare_pane = False
+        """Whether Why fills the spare room of a wide screen. Keys then act as if it were closed."""
         self._pane: DetailsPane | None = None
         self._clock: Timer | None = None
         self._last_frame = monotonic()
@@ -105,7 +107,9 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def screen_parts(self) -> Parts:
         """The optional widgets that are open."""
-        return Parts(pane=self._pane if self.is_pane_open else None)
+        hides_answers = self.state and (self.state.hides_future or self.state.view.beat.verdicts)
+        fills_room = self.has_spare_pane and self.size.width >= WIDE_WIDTH and not hides_answers
+        return Parts(pane=self.pane if self.is_pane_open or fills_room else None)
 
     def pane_subject(self, state: StageState) -> Subject:
         """What the tabs describe."""
@@ -252,14 +256,19 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         focused = self.main_screen.focused
         return focused is not None and self._pane in focused.ancestors
 
-    def open_tab(self, name: str) -> None:
-        """Open the pane at a tab, or at one of the sections of More."""
+    @property
+    def pane(self) -> DetailsPane:
+        """The pane, whether it is open or not."""
         if self._pane is None:
             from learnetcd_tui.tabs.pane import DetailsPane  # lazy: the first frame has no pane
 
             self._pane = DetailsPane()
+        return self._pane
+
+    def open_tab(self, name: str) -> None:
+        """Open the pane at a tab, or at one of the sections of More."""
         self.is_pane_open = True
-        self._pane.open(name)
+        self.pane.open(name)
 
     def toggle_tab(self, name: str) -> None:
         """Open a tab or a section, or close the pane if it already shows that."""
@@ -273,6 +282,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         if self.has_pane_focus:
             self.main_screen.set_focus(None)
         self.is_pane_open = False
+        self.has_spare_pane = False
 
     def toggle_pane(self) -> None:
         """Open the pane at More, which lists every detail, or close it from there."""
@@ -280,6 +290,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def cycle_explanation(self) -> None:
         """Go from Why to Code, and then close the pane."""
+        if self.main_screen.parts.pane and not self.tab:
+            self.player.notice = "The reason is on the right. Press ? again for the code."
         if self.tab == "code":
             self.close_pane()
         else:
@@ -304,6 +316,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def on_details_pane_tab_changed(self, event: Message) -> None:
         """The new tab may need another place."""
+        self.is_pane_open = True
         self.redraw()
 
     # --- questions ------------------------------------------------------------------------------

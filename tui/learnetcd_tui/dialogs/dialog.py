@@ -19,16 +19,22 @@ FRAME_COLUMNS = 6
 
 
 class Dialog(ModalScreen[Result | None]):
-    """A frame in the middle of the screen. Its result is None if the user closes it."""
+    """A frame in the middle of the screen. Its result is None if the user closes it.
+
+    With the class `-floating`, it leaves the title and the cards in sight.
+    """
 
     DEFAULT_CSS = """
     Dialog {
         align: center middle;
         background: $background;  /* to dim the screen behind would double the cost */
+        &.-floating { align: center bottom; background: $background 30%; }
+        &.-floating > #frame { max-height: 80%; }
         & > #frame {
             height: auto;
             max-height: 100%;
             padding: 0 1;
+            background: $background;
             border: round $primary;
             border-title-color: $foreground;
             border-title-style: bold;

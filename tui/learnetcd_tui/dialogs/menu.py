@@ -30,9 +30,10 @@ class MenuDialog(Picker[MenuItem]):
     """The menu, with the details of the highlighted item below it."""
 
     DEFAULT_CSS = """
-    MenuDialog > #frame { height: 32; }
+    MenuDialog > #frame { height: 24; }
     MenuDialog #detail { height: 3; margin-top: 1; padding-left: 1; color: $text-muted; }
     """
+    DEFAULT_CLASSES = "-floating"
     BINDINGS = [Binding("tab", "edit")]
 
     empty_message = "None of these actions is possible now. Type to search all."

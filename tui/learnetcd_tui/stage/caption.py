@@ -14,12 +14,12 @@ UNWRAPPED = 10_000
 
 NOUN_STYLES = {
     "plain": "strong",
-    "member": "here",
-    "leader": "leader-fill",
-    "vote": "vote-fill",
-    "entry": "entry-fill",
-    "committed": "commit-fill",
-    "fault": "bad",
+    "member": "strong",
+    "leader": "leader",
+    "vote": "vote",
+    "entry": "entry",
+    "committed": "committed",
+    "fault": "wall",
 }
 
 

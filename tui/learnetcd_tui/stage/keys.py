@@ -25,14 +25,20 @@ PARTITION = KeyHint("C", "C", "partition")
 KEPT_KEYS = (MENU, QUIT)
 """These stay at the end of a footer that is too narrow for all keys."""
 
-MAX_KEYS = 8
+MAX_KEYS = 7
 """Even a wide footer has no more keys than this, besides those."""
+
+TOUR_KEYS = ("right", "left", "question_mark", "escape", "slash", "q")
+"""During the tour, its hint names the next key, so the footer has only these."""
 
 GAP = 2
 
 
-def fit_keys(keys: tuple[KeyHint, ...], width: int) -> tuple[KeyHint, ...]:
+def fit_keys(state: StageState, width: int) -> tuple[KeyHint, ...]:
     """Leave out the last keys until the rest fit."""
+    keys = state.keys
+    if state.is_touring and state.hint and not (state.selected or state.is_playing):
+        keys = tuple(key for key in keys if key.name in TOUR_KEYS)
     kept = [key for key in keys if key in KEPT_KEYS]
     others = [key for key in keys if key not in KEPT_KEYS][:MAX_KEYS]
     while others and sum(len(f"{key.label} {key.text}") + GAP for key in others + kept) > width:

@@ -1,10 +1,11 @@
 """The logs below the diagram: a row for each member, and a cell for each entry.
 
-─ log ───── 1 ────────── 2 ──────── t1: term 1   ( ) in memory   ✓ committed ─
- S1    t1 no-op ✓   t1 (x=1)
- S2 ★  t1 no-op ✓   t1 x=1
+ log      1          2          3          commit  match  next
+ S1    t1 no-op ✓    x=1 ✓   t2 (y=2)           2      2     4
+ S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
-In a narrow space, a cell gives up its command, and then everything but the digits of its term.
+A tag shows where the term changes. In a narrow space, the indexes on the right go first. A cell
+then gives up its command, and finally everything but the digits of its term.
 """
 
 from __future__ import annotations
@@ -13,7 +14,6 @@ from collections.abc import Collection, Sequence
 
 from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
-from learnetcd.stage.palette import term_color
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
@@ -21,26 +21,56 @@ MIN_CELLS = 3
 READABLE_WIDTH = 20
 MIN_COMMAND_WIDTH = 3
 
-STYLES = {"memory": "entry", "disk": "on-disk", "committed": "is-committed", "doomed": "conflict"}
-FILLS = {"memory": "entry-fill", "disk": "entry-fill", "committed": "commit-fill", "doomed": "bad"}
+INDEX_NAMES = ("commit", "match", "next")
+INDEX_WIDTH = 7
+WIDTH_WITH_INDEXES = 104
+AMPLE_WIDTH = 130
+WANTED_CELLS = 8
+"""Below the ample width, these cells matter more than the indexes."""
+
+STYLES = {"memory": "durable", "disk": "durable", "committed": "good", "doomed": "cut"}
+FILLS = {"memory": "on-disk", "disk": "on-disk", "committed": "is-committed", "doomed": "conflict"}
 """The style of an entry that the caption is about."""
 
 MARKS = {"committed": "✓", "doomed": "✗"}
 LEGEND = {"doomed": "✗ will be overwritten", "memory": "( ) in memory", "committed": "✓ committed"}
+EXPLAINED_ENTRIES = 2
+"""The check mark is explained only at the start of a run."""
 
 
 def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
-    """A rule with the indexes, and below it the logs."""
-    name_width = min(8, max(width_of(member.name) for member in frame.members)) + len("  ★ ")
+    """The logs, and if there is room, each commit index and what the latest leader tracks."""
+    room = width - len(INDEX_NAMES) * INDEX_WIDTH - 1
+    shown, _ = _lay_out(frame, room - _name_width(frame))
+    is_crowded = width < AMPLE_WIDTH and len(shown) < min(frame.last_index, WANTED_CELLS)
+    if width < WIDTH_WITH_INDEXES or is_crowded:
+        return draw_entries(frame, subjects, width)
+    leader = max(frame.members, key=lambda member: (bool(member.progress), member.term))
+    tracked = {peer.member: (peer.match_index, peer.next_index) for peer in leader.progress}
+    rows: list[Sequence[object]] = [INDEX_NAMES if tracked else INDEX_NAMES[:1]]
+    for member in frame.members:
+        rows.append((member.commit_index if member.up else "", *tracked.get(member.id, ())))
+    lines = draw_entries(frame, subjects, room)
+    for line, row in zip(lines, rows, strict=True):
+        line.fit(room).add("".join(str(cell).rjust(INDEX_WIDTH) for cell in row), "dim")
+    return lines
+
+
+def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
+    """The log indexes, and below them each member's entries."""
+    name_width = _name_width(frame)
     indexes, cell_width = _lay_out(frame, width - name_width)
     lines = [_draw_header(frame, indexes, name_width, cell_width, width)]
     for member in frame.members:
         line = _draw_name(member, name_width)
         tiles = {tile.index: tile for tile in member.log}
+        term = 0
         for index in indexes:
             if tile := tiles.get(index):
                 is_subject = f"entry-{member.id}-{index}" in subjects
-                line.append(_draw_cell(tile, member, cell_width, frame, is_subject))
+                is_new = tile.term != term or index == frame.diverges_at
+                line.append(_draw_cell(tile, member, cell_width, frame, is_new, is_subject))
+                term = tile.term
             elif index <= member.snapshot_index:
                 line.add(center_text("snap" if cell_width > 3 else "", cell_width, "▒"), "dim")
             else:
@@ -51,6 +81,10 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)
     return lines
+
+
+def _name_width(frame: Frame) -> int:
+    return min(8, max(width_of(member.name) for member in frame.members)) + len("  ★ ")
 
 
 def _lay_out(frame: Frame, room: int) -> tuple[list[int], int]:
@@ -79,17 +113,17 @@ def _draw_header(
     frame: Frame, indexes: Sequence[int], name_width: int, cell_width: int, width: int
 ) -> Line:
     grid = Grid(width, 1)
-    grid.put(0, 0, "─" * width, "rule")
-    end = grid.put(0, 0, " log ", "dim")
+    grid.put(0, 0, " log ", "dim")
     for column, index in enumerate(indexes):
         text = f" {index} " if len(str(index)) + 2 <= cell_width else str(index)
         x = name_width + column * (cell_width + 1) + (cell_width - len(text)) // 2
-        end = grid.put(x, 0, text, "dim")
+        grid.put(x, 0, text, "dim")
+    end = name_width + len(indexes) * (cell_width + 1)
     states = {_state(tile) for member in frame.members for tile in member.log}
     meanings = [text for state, text in LEGEND.items() if state in states]
-    if frame.shows_terms:
-        meanings.append("t = term")
-    while meanings and end + len("  ".join(meanings)) + 6 > width:
+    if "committed" in states and frame.last_index > EXPLAINED_ENTRIES:
+        meanings.pop()
+    while meanings and end + len("  ".join(meanings)) + 4 > width:
         meanings.pop()
     if meanings:
         legend = f" {'  '.join(meanings)} "
@@ -109,21 +143,24 @@ def _state(tile: Tile) -> str:
     return "doomed" if tile.conflicts else tile.state
 
 
-def _draw_cell(tile: Tile, member: Member, width: int, frame: Frame, is_subject: bool) -> Line:
-    """A tag for the term, and then as much of the command and its mark as fits."""
+def _draw_cell(
+    tile: Tile, member: Member, width: int, frame: Frame, is_new: bool, is_subject: bool
+) -> Line:
+    """A tag if the term is new, and then as much of the command and its mark as fits."""
     target = Target("entry", member=member.id, index=tile.index)
     state = _state(tile)
     mark = MARKS.get(state, "")
     tag = f"t{tile.term}" if frame.shows_terms else ""
     if len(tag) >= width:
         tag = str(tile.term)
-    line = Line(tag, term_color(tile.term), target)
-    room = width - line.width
+    room = width - len(tag)
     text = mark or ("?" if state == "memory" else "")
     if room >= MIN_COMMAND_WIDTH + 2:
         text = _command_text(tile, mark, room, frame.labels)
-    style = FILLS[state] if is_subject else STYLES[state]
-    return line.add(fit(text, room), style, target)
+        if not is_new:
+            tag = " " * len(tag)
+    style = f"{FILLS[state]} subject" if is_subject else STYLES[state]
+    return Line(tag, "dim", target).add(fit(text, room), style, target)
 
 
 def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) -> str:

@@ -1,61 +1,91 @@
-"""The meters, which count toward a majority.
+"""The tally, which counts toward a majority.
 
-S2 counts votes  ● S2 ◐ S1 ◂ majority  ◐ S3  needs 1 more; 2 on the way
-
-A full dot has been counted. A half dot is a member whose response is still under way.
+votes for S2   S2 ✓   S1 on the way   S3 on the way   1 of 3; needs 1 more
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
-
-from learnetcd.stage import Frame, Meter
-from learnetcd_tui.canvas import Line, width_of
-from learnetcd_tui.stage.diagram.arrows import FILLS
+from learnetcd.labels import Label
+from learnetcd.stage import Beat, Frame, Meter
+from learnetcd.stage.meters import OUTCOMES, shortfall
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.stage.grid import clip_text
 
 RESPONSES = {"votes": "ballot", "commit": "ack"}
 """The kind of message that each kind of meter counts."""
 
-MAX_METERS = 3
-MIN_RESULT_WIDTH = len("2 of 3: needs 1 more")
+GAP = "   "
 
 
-def meters_of(frame: Frame) -> list[Meter]:
-    """The meters to show: those of elections first, and before any election an empty one."""
-    meters = sorted(frame.meters, key=lambda meter: meter.kind != "votes")
-    if not meters and frame.empty_meter:
-        return [frame.empty_meter]
-    return meters[:MAX_METERS]
+def meters_of(beat: Beat, frame: Frame) -> list[Meter]:
+    """The one count that the caption is about. A joint configuration has two meters for it."""
+    candidates = [member.voted_for for member in frame.members if member.id in beat.focus]
+    terms = {member.id: member.term for member in frame.members}
+
+    def rank(meter: Meter) -> tuple[bool, bool, bool, int]:
+        owner = meter.owner
+        return meter.id in beat.subjects, owner in beat.focus, owner in candidates, terms[owner]
+
+    settled = [(meter.id, meter.index) for meter in beat.before.meters if meter.reached]
+    meters = [
+        meter
+        for meter in frame.meters
+        if meter.id in beat.subjects or (meter.id, meter.index) not in settled or not meter.reached
+    ]
+    if not meters:
+        return [frame.empty_meter] if frame.empty_meter else []
+    return [meter for meter in meters if meter.id == max(meters, key=rank).id]
 
 
-def draw_meter(meter: Meter, frame: Frame, subjects: Collection[str], width: int) -> Line:
-    """Who counts, a dot for each voter, and the result."""
-    on_the_way = _members_on_the_way(meter, frame)
-    for has_names, has_label in ((True, True), (False, True), (False, False)):
-        line = Line(f" {meter.heading}  " if meter.heading else " ", "dim")
-        line.append(_draw_dots(meter, frame, on_the_way, has_names, has_label))
-        if line.width + MIN_RESULT_WIDTH + 3 <= width:
+def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
+    """What is counted, who has responded as far as there is room, and the result."""
+    if not meter.owner:
+        return Line(f" {meter.wording(width - 1)}", "dim")
+    style = "good" if meter.reached else ""
+    yes = [frame.name(member) for member in meter.yes]
+    no = [frame.name(member) for member in meter.no]
+    coming = [frame.name(member) for member in _members_on_the_way(meter, frame)]
+    groups = [(yes, "✓", style), (no, "✗", "cut"), (coming, "on the way", "dim")]
+    forms = (
+        [(f"{name} {word}", look) for names, word, look in groups for name in names],
+        [(f"{' '.join(names)} {word}", look) for names, word, look in groups if names],
+        [(f"{len(coming)} on the way", "dim")] if coming else [],
+        [],
+    )
+    for responses in forms:
+        line = Line(f" {clip_text(_heading(meter, frame), width // 3, frame.labels)}", "dim")
+        for text, look in responses:
+            line.add(GAP + text, look)
+        line.add(GAP + _result(meter), f"{style} subject")
+        if line.width <= width:
             break
-    room = width - line.width - 3
-    result = meter.wording(room)
-    ending = f"; {len(on_the_way)} on the way"
-    if on_the_way and width_of(meter.wording(room - len(ending)) + ending) <= room:
-        result = meter.wording(room - len(ending)) + ending
-    style = _style(meter)
-    if meter.id in subjects:
-        return line.add(" ").add(f" {result} ", FILLS[style])
-    return line.add(f"  {result}", style if meter.owner and not meter.reached else "dim")
+    return line
 
 
-def _style(meter: Meter) -> str:
+def _heading(meter: Meter, frame: Frame) -> str:
+    owner = next(member for member in frame.members if member.id == meter.owner)
     if meter.kind == "votes":
-        return "vote"
-    return "committed" if meter.reached else "entry"
+        return f"votes for {owner.name}"
+    if meter.kind == "read":
+        return f"read at {owner.name}"
+    entries = (tile.text for tile in owner.log if tile.index == meter.index)
+    return Label("copies of ", next(entries, f"entry {meter.index}"))
+
+
+def _result(meter: Meter) -> str:
+    count = f"{len(meter.yes)} of {meter.slots} {meter.group}".rstrip()
+    if meter.reached:
+        return f"{count}: {OUTCOMES[meter.kind]}"
+    if meter.slots - len(meter.no) < meter.needed:
+        return f"{count}: lost"
+    if len(meter.yes) < meter.needed:
+        return f"{count}; {shortfall(len(meter.yes), meter.needed)}"
+    return count if meter.group else f"{count}, but not {OUTCOMES[meter.kind]}"
 
 
 def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
-    """The members whose response is under way, while the owner still needs one."""
-    if meter.reached or meter.group:
+    """The members whose response is under way."""
+    if meter.group:
         return []
     members = {member.id: member for member in frame.members}
     cut_links = {(link.a, link.b) for link in frame.links if not link.a_to_b}
@@ -71,21 +101,3 @@ def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
         if is_open and is_current and can_count:
             senders.append(sender.id)
     return senders
-
-
-def _draw_dots(
-    meter: Meter, frame: Frame, on_the_way: list[int], has_names: bool, has_label: bool
-) -> Line:
-    def dot(symbol: str, member: int) -> str:
-        return f"{symbol} {frame.name(member)} " if has_names else f"{symbol} "
-
-    dots = [(dot("●", member), _style(meter)) for member in meter.yes]
-    dots += [(dot("◐", member), "past") for member in on_the_way]
-    dots += [("○ ", "dim")] * (meter.slots - len(dots) - len(meter.no))
-    dots += [(dot("✗", member), "") for member in meter.no]
-    line = Line()
-    for position, (text, style) in enumerate(dots, 1):
-        line.add(text, style)
-        if position == meter.needed:
-            line.add("◂ majority  " if has_label else "│ ", "dim")
-    return line

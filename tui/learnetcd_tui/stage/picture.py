@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from learnetcd.stage import Beat
 from learnetcd_tui.canvas import Line, fill
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
@@ -20,9 +19,9 @@ MIN_BOARD_ROWS = 10
 MIN_DIAGRAM_ROWS = 3
 """With less room than this, the diagram takes the rows of the logs."""
 
-ROOMY_DIAGRAM_ROWS = 8
-"""With this much room, the diagram gives up a row to set the meters apart, and with twice as
-much, another for the logs."""
+ROOMY_DIAGRAM_ROWS = 6
+"""With more room than this, the diagram gives up a row to set the logs apart, and with twice as
+much, another for the tally."""
 
 
 def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
@@ -55,12 +54,6 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
     return [Line(indent).append(line) for line in lines]
 
 
-def _subject_members(beat: Beat) -> list[int]:
-    """The members that act in a beat, and any outdated leader that its caption mentions."""
-    outdated = [member.id for member in beat.after.members if member.outdated]
-    return [*beat.focus, *(member for member in outdated if f"member-{member}" in beat.subjects)]
-
-
 def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     """The parts have the heights of the beat's end, so that nothing moves during its animation."""
     beat = state.view.beat
@@ -69,23 +62,18 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     members = {member.id for member in (*frame.members, *beat.after.members)}
     lanes = Lanes(width, names, tuple(sorted(members)))
     clients = state.history.clients_in(frame)
-    cards = draw_cards(frame, clients, lanes, _subject_members(beat), state.selected_member)
+    cards = draw_cards(frame, clients, lanes, state.selected_member)
 
     room = height - len(cards)
-    meter_rows = max(1, len(meters_of(beat.after)))
+    meter_rows = max(1, len(meters_of(beat, beat.after)))
     log_rows = 1 + len(members) if beat.after.last_index else 0
-    if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
-        meter_rows = min(1, len(meters_of(beat.after)))
     if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
         log_rows = 0
     gap = [Line()] if room - log_rows - meter_rows > ROOMY_DIAGRAM_ROWS else []
-    diagram_rows = max(0, room - log_rows - len(gap) - meter_rows)
-    if diagram_rows > 2 * ROOMY_DIAGRAM_ROWS:
-        diagram = [*draw_rows(state, lanes, diagram_rows - 1), Line()]
-    else:
-        diagram = draw_rows(state, lanes, diagram_rows)
-
     subjects = beat.subjects if state.hops_played is None else ()
-    logs = fill(draw_logs(frame, subjects, width), log_rows) if log_rows else []
-    meters = [draw_meter(meter, frame, subjects, width) for meter in meters_of(frame)]
-    return [*cards, *diagram, *logs, *gap, *meters[:meter_rows]][:height]
+    logs = [*gap, *fill(draw_logs(frame, subjects, width), log_rows)] if log_rows else []
+    if room - len(logs) - meter_rows < 2 * ROOMY_DIAGRAM_ROWS:
+        gap = []
+    diagram = draw_rows(state, lanes, max(0, room - len(logs) - len(gap) - meter_rows))
+    meters = [draw_meter(meter, frame, width) for meter in meters_of(beat, frame)]
+    return [*cards, *diagram, *logs, *gap, *meters][:height]

@@ -102,6 +102,7 @@ class SessionPlayer(Player):
             marks=marks,
             goals=self.stage.goals(),
             hint=hint,
+            is_touring=self.hints.is_touring,
             card=controller.card,
         )
 

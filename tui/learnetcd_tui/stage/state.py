@@ -52,6 +52,7 @@ class StageState:
     """The result of the last key. It takes the place of the hint."""
     hint: str = ""
     """The next step of the tour, or another suggestion."""
+    is_touring: bool = False
     aside: str = ""
     """Prose that belongs to the caption, such as the reason in a film."""
     card: PredictionCard | None = None

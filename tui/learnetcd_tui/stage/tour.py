@@ -28,10 +28,6 @@ def next_tour_hint(frame: Frame) -> str:
         return "Tour: press H to heal the partition, or → to watch it."
     if not leaders and has_written:
         return "Tour 3/4: press → until a new leader is elected."
-    if not leaders and any(message.kind == "vote-request" for message in frame.messages):
-        return "Tour 1/4: press . to deliver just one message, or → for the whole step."
-    if not leaders and any(message.kind == "ballot" for message in frame.messages):
-        return "Tour 1/4: press ↑ to select a vote, then Enter to deliver that one."
     if not leaders:
         return "Tour 1/4: press → until a leader is elected. Esc skips the tour."
     is_first_leader = leaders[0].term == 1

@@ -1,11 +1,9 @@
 """The cards at the top of the lanes. A member's color shows its role and health, and nothing else.
 
-╭ S1 ──── voted S2 ╮   ┏ S2 ━━━━━━━━━━━━━┓   ╭ S3 ─ t1╮
-│ follower  term 1 │   ┃ ★ leader term 1 ┃   │follower│
-│ ▇▇▇▇▇▇▁▁▁   1.2s │   ┃                 ┃   │▇▇▁ 0.4s│
-╰────────┬─────────╯   ┗━━━━ cut off ━━━━┛   ╰───┬────╯
-
-A heavy border marks the members that the caption is about.
+╭ S1 ──── voted S2 ╮   ╭ S2 ─────────────╮   ╭ S3 ─ t1╮
+│ follower  term 1 │   │ ★ leader term 1 │   │follower│
+│ ━━━━━━───   1.2s │   │ ♥ in 80 ms      │   │━━─ 0.4s│
+╰────────┬─────────╯   ╰──── cut off ────╯   ╰───┬────╯
 """
 
 from __future__ import annotations
@@ -23,13 +21,12 @@ CARD_ROWS = 4
 MAX_LABEL_ROWS = 2
 
 LIGHT = "╭╮╰╯─│"
-HEAVY = "┏┓┗┛━┃"
 DASHED = "╭╮╰╯╌╎"
 
 EDGES = {"leader": "leader-line", "candidate": "vote", "pre-vote": "vote", "crashed": "cut"}
-FILLS = {
-    "leader": "leader-fill",
-    "candidate": "vote-fill",
+ROLE_STYLES = {
+    "leader": "leader",
+    "candidate": "vote",
     "pre-vote": "vote",
     "crashed": "wall",
     "paused": "wall",
@@ -42,9 +39,7 @@ URGENT = 0.2
 """A timer changes color for this last fraction of its time."""
 
 
-def draw_cards(
-    frame: Frame, clients: Sequence[Client], lanes: Lanes, subjects: Collection[int], selected: int
-) -> list[Line]:
+def draw_cards(frame: Frame, clients: Sequence[Client], lanes: Lanes, selected: int) -> list[Line]:
     """The cards, and below them any labels that the scene has given the members."""
     labels = {
         member.id: wrap(" · ".join(member.notes), lanes.pitch - 1) for member in frame.members
@@ -59,7 +54,7 @@ def draw_cards(
         _draw_client(grid, box, name, requests.get(name), frame.labels)
     for member in frame.members:
         box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
-        _draw_member(grid, box, member, frame, member.id in subjects, member.id == selected)
+        _draw_member(grid, box, member, frame, member.id == selected)
         for y, text in enumerate(labels[member.id], CARD_ROWS):
             grid.put(box.x, y, center_text(text, box.width), "warn")
     for y in range(grid.height):
@@ -85,14 +80,10 @@ def _draw_client(
         grid.put(box.x, y, center_text(text, box.width), style, target)
 
 
-def _draw_member(
-    grid: Grid, box: Box, member: Member, frame: Frame, is_subject: bool, is_selected: bool
-) -> None:
+def _draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected: bool) -> None:
     target = Target("member", member=member.id) if member.has_started else None
     edge = EDGES.get(member.status, "link")
-    border = HEAVY if is_subject else LIGHT
-    if not member.up:
-        border = DASHED
+    border = LIGHT if member.up else DASHED
     grid.box(box, border, edge, "", target)
     inner = box.width - 2
 
@@ -105,7 +96,7 @@ def _draw_member(
     vote = _vote_text(member, frame)
     if term:
         role = f" {role}".ljust(inner - len(term) - 1) + f"{term} "
-    grid.put(box.x + 1, 1, center_text(role, inner), FILLS.get(member.status, ""), target)
+    grid.put(box.x + 1, 1, center_text(role, inner), ROLE_STYLES.get(member.status, ""), target)
 
     name = clip_text(f"▸{member.name}◂" if is_selected else f" {member.name} ", inner)
     corner = f" {vote} " if vote else ""
@@ -123,7 +114,11 @@ def _draw_member(
         grid.put(room.x, room.y, center_text("outdated", room.width), "bad", target)
     elif member.timer is not None:
         _draw_timer(grid, room, member, frame, target)
-    _draw_foot(grid, box, member, frame, edge, is_subject)
+    elif member.heartbeat_ms is not None:
+        forms = [f"{words}{member.heartbeat_ms}ms" for words in ("next ♥ in ", "♥ in ", "♥ ", "♥")]
+        text = next((form for form in forms if len(form) <= room.width), "")
+        grid.put(room.x, room.y, text, "dim", target)
+    _draw_foot(grid, box, member, frame, edge)
 
 
 def _term_text(member: Member, frame: Frame, room: int) -> str:
@@ -137,20 +132,25 @@ def _term_text(member: Member, frame: Frame, room: int) -> str:
 
 
 def _vote_text(member: Member, frame: Frame) -> str:
+    """A vote matters only until its term's election is over."""
     if member.was_leader:
         return "was leader"
+    has_leader = any(
+        other.role == "leader" and other.term >= member.term for other in frame.members
+    )
+    has_entries = any(tile.term == member.term for tile in member.log)
+    if (has_leader or has_entries) and not any(meter.kind == "votes" for meter in frame.meters):
+        return ""
     return f"voted {frame.name(member.voted_for)}" if member.voted_for else ""
 
 
-def _draw_foot(
-    grid: Grid, box: Box, member: Member, frame: Frame, edge: str, is_subject: bool
-) -> None:
+def _draw_foot(grid: Grid, box: Box, member: Member, frame: Frame, edge: str) -> None:
     """The start of the lifeline, or else a warning, on the lower border."""
     if member.up and Backdrop.of(frame).is_cut_off(member.id):
         text = " cut off " if box.width > 10 else "cut off"
         grid.put(box.x + (box.width - len(text)) // 2, box.bottom, text, "wall")
     elif member.up:
-        grid.put(box.x + box.width // 2, box.bottom, "┳" if is_subject else "┬", edge)
+        grid.put(box.x + box.width // 2, box.bottom, "┬", edge)
 
 
 def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Target | None) -> None:
@@ -164,6 +164,6 @@ def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Targ
     room = bar.width - len(label)
     length = max(1, round(room * member.timeout_ms / longest_ms)) if member.timeout_ms else room
     filled = ceil(member.timer * length)
-    x = grid.put(bar.x, bar.y, "━" * filled, "vote" if member.timer < URGENT else "timer", target)
+    x = grid.put(bar.x, bar.y, "━" * filled, "vote" if member.timer < URGENT else "link", target)
     grid.put(x, bar.y, "─" * (length - filled), "rule", target)
     grid.put(bar.x + room, bar.y, label, "dim", target)
