@@ -20,8 +20,9 @@ from learnetcd.raft_lab.history import Finding, History, Moment
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.runner import Failure, replay
-from learnetcd.stage.drawing import NOUNS, Animation, arrival, departure
 from learnetcd.raft_lab.tallies import tally
+from learnetcd.stage.animation.journal import Journal, Status
+from learnetcd.stage.drawing import NOUNS, Animation, arrival, departure
 from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import Entry, Record
 
@@ -63,6 +64,8 @@ class Shot:
     calls: Sequence[code_view.Call] = ()
     """The student's functions that handled the step."""
     code: code_view.CodeView | None = None
+    status: Status | None = None
+    """The step's member afterward."""
 
 
 def verdict(failure: Failure | RetryFailure) -> str:
@@ -185,7 +188,21 @@ class Camera:
         calls = calls_of_last_input(self.calls)
         why = self._why(step)
         code = self._code(member, step, calls)
-        return Shot(kind, caption, self._frame(), why, label, step, calls, code)
+        return Shot(
+            kind, caption, self._frame(), why, label, step, calls, code, self._status(member)
+        )
+
+    def _status(self, member: Member) -> Status:
+        return Status(
+            "down" if member.name in self.absent else member.role,
+            member.term,
+            self._vote(member),
+            member.leader or "",
+            member.commit_index,
+            member.snapshot.index,
+            tuple(member.entries),
+            saved=[entry for entry in member.entries if _is_saved(member, entry)],
+        )
 
     # -- after the run -------------------------------------------------------------------------
 
@@ -255,6 +272,8 @@ class Camera:
             shot.step.event.packet: number for number, shot in enumerate(self.shots) if shot.step
         }
         resting: list[Packet] = []
+        journal = Journal(self.animation.ids)
+        beats = []
         for number, shot in enumerate(self.shots):
             resting = [packet for packet in resting if last_delivery[packet] > number]
             flights = []
@@ -265,12 +284,40 @@ class Camera:
                 flights = self._flights(step, arriving)
                 resting += [packet for packet in step.sent if packet in last_delivery]
                 name = step.event.member
+                self._report(journal, shot, arriving)
+            elif shot.kind == "heal":
+                for absent in self.absent:
+                    journal.stop(absent)
             frame = replace(shot.frame, messages=tuple(map(self._draw, resting)))
             self.animation.add(
                 shot.kind, shot.caption, frame, *flights, why=shot.why, label=shot.label, focus=name
             )
-        beats = zip(self.animation.beats, self.shots, strict=True)
-        return [replace(beat, code=shot.code) for beat, shot in beats]
+            beat = self.animation.beats[-1]
+            beats.append(replace(beat, code=shot.code, occurrences=journal.end_beat()))
+        return beats
+
+    def _report(self, journal: Journal, shot: Shot, arriving: Container[object]) -> None:
+        """Enter a shot's step in the journal."""
+        assert shot.step
+        assert shot.status
+        event = shot.step.event
+        name = event.member
+        inputs = []
+        if event.packet:
+            inputs.append(self._draw(event.packet).id)
+            journal.arrive(inputs[0])
+        elif event.kind == "propose":
+            inputs.append(f"request-{journal.step}")
+            journal.request(inputs[0], "client", name, event.command)
+        journal.handle(name, *inputs)
+        if event.is_crash or event.kind == "crash":
+            journal.stop(name)
+        journal.observe(name, shot.status)
+        for packet in shot.step.sent:
+            journal.send(self.cluster.messages[packet], self._draw(packet))
+        for packet in shot.step.sent:
+            if packet not in arriving:
+                journal.lose(self._draw(packet).id)
 
     def _flights(self, step: Step, arriving: Container[object]) -> list[stage.Flight]:
         """Draw the messages of a step. Those that it sends are lost unless they are `arriving`."""
@@ -423,6 +470,11 @@ class Camera:
         return self.animation.member(
             member.name, role, member.term, self._vote(member), member, member.commit_index
         )
+
+
+def _is_saved(member: Member, entry: Entry) -> bool:
+    """The records on the disk may be of the student's classes, so compare their fields."""
+    return any(vars(record) == vars(entry) for record in member.disk)
 
 
 # -- reading the traced calls ------------------------------------------------------------------

@@ -5,7 +5,7 @@ thread, on a mock clock. Only the sockets and the disk are simulated. A run is t
 commands, so going back and acting differently replays them.
 
 Modules, in reading order: the simulation (`disk`, `sources`, `guard`, `state`, `machine`, `client`,
-`safety`, `world`) and its thread (`host`); the beats (`step`, `frames`, `captions`, `code`,
-`details`, `events`, `moment`, `recorder`); `run` for a view; `cluster`, `handles`, `hooks` and
-`alternatives` for a program; the films `failover` and `walk`.
+`safety`, `world`) and its thread (`host`); the beats (`step`, `frames`, `stepper`, `captions`,
+`code`, `details`, `events`, `moment`, `recorder`); `run` for a view; `cluster`, `handles`, `hooks`
+and `alternatives` for a program; the films `failover` and `walk`.
 """

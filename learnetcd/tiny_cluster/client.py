@@ -32,6 +32,9 @@ class Response:
     index: int = 0
 
 
+CONNECTION_LOST = Response("unknown", "connection lost")
+
+
 @dataclass(eq=False)
 class Request:
     """A put, or a get if it has no value."""
@@ -44,6 +47,8 @@ class Request:
     is_local: bool = False
     """Whether a get reads the member's store without going through the log."""
     response: Response = Response()
+    command: str = ""
+    """What its handler has put into the member's inbox."""
     calls: list[Call] = field(default_factory=list)
     """The calls of the step in which it arrived, which include its handler."""
 

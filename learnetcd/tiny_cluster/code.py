@@ -75,7 +75,7 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
             return [(earlier, "render_error(error), "), (earlier, "render_event(event), ")]
         case "fsync" if step.gate:
             return [(step.gate.calls, "fsync(file"), (step.gate.calls, "sync(")]
-        case "message" if step.was_busy:
+        case "message" if step.is_queued:
             return [(calls, "inbox.send(")]
     if step.sends_before_saving:
         return [(machine.loop_calls, "self.send_messages()")]

@@ -23,7 +23,7 @@ from learnetcd.tiny_cluster.state import state_in_memory, state_on_disk
 
 if TYPE_CHECKING:
     from learnetcd.tiny_cluster.client import Request
-    from learnetcd.tiny_cluster.world import World
+    from learnetcd.tiny_cluster.world import Packet, World
 
 NAMES = ("S1", "S2", "S3")
 
@@ -34,12 +34,13 @@ current_machine: ContextVar[Machine] = ContextVar("current_machine")
 class Gate:
     """A point at which one of a member's tasks waits for the next step."""
 
-    kind: Literal["proposal", "fsync", "response"]
+    kind: Literal["proposal", "message", "fsync", "response"]
     name: str
     calls: list[Call]
     """The calls of the step that led here."""
     command: str = ""
     request: Request | None = None
+    packet: Packet | None = None
     opened: trio.Event = field(default_factory=trio.Event)
 
 
@@ -62,6 +63,10 @@ class Machine:
         """The calls with which it started, which include its loop."""
         self.tasks: dict[trio.lowlevel.Task, None] = {}
         """Its tasks, oldest first."""
+        self.inbox: list[Packet] = []
+        """The messages that have arrived, and that its loop has not taken yet."""
+        self.taken: list[object] = []
+        """The inputs that its loop has taken since this list was last replaced."""
         self.has_run = False
         self._nursery = world.nursery
         self._context = copy_context()
@@ -83,6 +88,7 @@ class Machine:
         if self.member is not None:
             self._nursery.cancel_scope.cancel()
         self.member = None
+        self.inbox.clear()
         self.has_run = True
         self.world.disconnect(self.name)
 
@@ -131,18 +137,53 @@ class Machine:
 
 
 class _GatedInputs(trio.abc.ReceiveChannel[object]):
-    """A member's inbox, from which a client's command takes a step of its own."""
+    """A member's inbox, from which a command or a message that has waited takes its own step."""
 
-    def __init__(self, machine: Machine, inputs: trio.abc.ReceiveChannel[object]) -> None:
+    def __init__(self, machine: Machine, inputs: trio.MemoryReceiveChannel[object]) -> None:
         self._machine = machine
         self._inputs = inputs
 
     async def receive(self) -> object:
+        machine = self._machine
         item = await self._inputs.receive()
+        packet = self._packet_of(item)
         if isinstance(item, str):
-            machine = self._machine
             await machine.wait_at(Gate("proposal", machine.name, machine.calls, command=item))
+        elif packet and packet is not machine.world.arriving:
+            await machine.wait_at(Gate("message", machine.name, machine.calls, packet=packet))
+        machine.taken.append(packet or self._request_of(item))
         return item
+
+    def receive_nowait(self) -> object:
+        item = self._inputs.receive_nowait()
+        self._machine.taken.append(self._packet_of(item) or self._request_of(item))
+        return item
+
+    def _packet_of(self, item: object) -> Packet | None:
+        for packet in self._machine.inbox:
+            if packet.message == item:
+                self._machine.inbox.remove(packet)
+                return packet
+        return None
+
+    def _request_of(self, item: object) -> Request | None:
+        if not isinstance(item, str):
+            return None
+        for request in self._machine.world.requests:
+            is_new = request.response.state == "waiting" and not request.command
+            if is_new and request.name == self._machine.name and not request.is_local:
+                request.command = item
+                return request
+        return None
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._inputs, name)
+
+    def __enter__(self) -> object:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._inputs.close()
 
     async def aclose(self) -> None:
         await self._inputs.aclose()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from functools import partial
 from itertools import combinations
@@ -10,15 +9,15 @@ from itertools import combinations
 from learnetcd import stage
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
-from learnetcd.stage.drawing import Animation
 from learnetcd.tiny_cluster import frames
-from learnetcd.tiny_cluster.captions import describe
+from learnetcd.tiny_cluster.captions.steps import describe
 from learnetcd.tiny_cluster.code import code_of
 from learnetcd.tiny_cluster.details import details_of
 from learnetcd.tiny_cluster.events import events_of
-from learnetcd.tiny_cluster.machine import NAMES, Gate
+from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.moment import Command, Moment
 from learnetcd.tiny_cluster.step import Step
+from learnetcd.tiny_cluster.stepper import Stepper
 from learnetcd.tiny_cluster.world import TICK_MS, Packet, World, time_to_wakeup_ms
 
 HEALTHY_TICKS = 5
@@ -29,24 +28,23 @@ MAX_QUIET_STEPS = 1000
 """Members that answer each other forever would otherwise never let the clock advance."""
 
 
-class Recorder:
+class Recorder(Stepper):
     """Makes one beat of each command."""
-
-    def __init__(self, world: World) -> None:
-        self.world = world
-        self.animation = Animation(NAMES)
 
     async def execute(self, command: Command) -> Moment:
         """Execute a command that is possible now."""
         world = self.world
         step = await self._dispatch(command)
+        self.report(step)
         machines = world.machines
         return Moment(
             command,
             self._add_beat(step),
             world.states,
             details={name: details_of(machine) for name, machine in machines.items()},
-            busy=frozenset(name for name in NAMES if world.gates(name, "proposal", "fsync")),
+            busy=frozenset(
+                name for name in NAMES if world.gates(name, "proposal", "message", "fsync")
+            ),
             failures={name: one.failure for name, one in machines.items() if one.failure},
             responses=tuple(request.response for request in world.requests),
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
@@ -59,32 +57,32 @@ class Recorder:
         name = command.name
         match command.verb:
             case "start":
-                return await self._take(Step("start", NAMES[0]), self._start_all)
+                return await self.take(Step("start", NAMES[0]), self._start_all)
             case "next":
                 return await self._next(skips_routine=True, until_ms=command.until_ms)
             case "step":
                 return await self._next(skips_routine=False)
             case "deliver":
-                return await self._advance(self._packet(command.message))
+                return await self.advance(self._packet(command.message))
             case "drop":
                 packet = self._packet(command.message)
-                world.pending.remove(packet)
-                return await self._take(Step("drop", packet.message.receiver, packet))
+                step = Step("drop", packet.message.receiver, packet)
+                return await self.take(step, partial(world.drop, packet))
             case "put" | "get":
                 send = partial(world.request, name, command.key, command.value, command.is_local)
-                step = await self._take(Step("request", name), send)
-                return replace(step, request=world.requests[-1])
+                return await self.take(Step("request", name), send)
             case "time_out":
                 return await self._time_out(name)
             case "crash":
-                return await self._take(Step("crash", name), partial(world.crash, name))
+                return await self.take(Step("crash", name), partial(world.crash, name))
             case "restart":
-                return await self._take(Step("restart", name), partial(world.start, name))
+                return await self.take(Step("restart", name), partial(world.start, name))
             case "partition" | "heal":
                 sides = {member: group for group in command.groups for member in group}
                 pairs = combinations(NAMES, 2)
-                world.cut({frozenset((a, b)) for a, b in pairs if sides.get(a) != sides.get(b)})
-                return await self._take(Step("partition" if world.cut_links else "heal"))
+                links = {frozenset((a, b)) for a, b in pairs if sides.get(a) != sides.get(b)}
+                step = Step("partition" if links else "heal")
+                return await self.take(step, partial(world.cut, links))
 
     async def _start_all(self) -> None:
         await self.world.load()
@@ -104,69 +102,32 @@ class Recorder:
         deadline_ms = world.now_ms + _patience_ms(world) if until_ms is None else until_ms
         for _ in range(MAX_QUIET_STEPS):
             if world.pending:
-                step = await self._advance(world.pending[0])
+                step = await self.advance(world.pending[0])
             elif world.now_ms < deadline_ms:
                 tick = partial(world.tick, deadline_ms - world.now_ms)
-                step = await self._take(Step("tick"), tick)
+                step = await self.take(Step("tick"), tick)
             else:
                 break
             if not skips_routine:
-                for packet in step.sent:
+                for packet in filter(None, [step.packet, *step.sent]):
                     packet.is_routine = False
-            if self._is_notable(step) or (step.packet and not skips_routine):
+            if self._is_notable(step):
                 return step
-        return await self._take(Step("idle" if until_ms is None else "wait"))
+            self.report(step, is_skipped=True)
+        return await self.take(Step("idle" if until_ms is None else "wait"))
 
     async def _time_out(self, name: str) -> Step:
         for _ in range(_timeout_ticks(self.world)):
-            step = await self._take(Step("tick", name), partial(self.world.hurry, name))
+            step = await self.take(Step("tick", name), partial(self.world.hurry, name))
             if self._is_notable(step) or step.sent:
                 return step
-        return await self._take(Step("idle"))
-
-    async def _advance(self, item: Packet | Gate) -> Step:
-        if isinstance(item, Gate):
-            step = Step(item.kind, item.name, gate=item, request=item.request)
-        else:
-            step = Step("message", item.message.receiver, packet=item)
-        return await self._take(step, partial(self.world.advance, item))
-
-    async def _take(self, step: Step, cause: Callable[[], Awaitable[object]] | None = None) -> Step:
-        """Let something happen, and fill in a step with what has changed."""
-        world = self.world
-        world.sent = step.sent
-        step.before = world.states
-        earlier_failures = {name: machine.failure for name, machine in world.machines.items()}
-        for machine in world.machines.values():
-            machine.calls = []
-        step.was_busy = bool(world.gates(step.name, "proposal", "fsync"))
-        step.was_unsynced = self._is_unsynced(step.name)
-        earlier_violations = len(world.safety.violations)
-        if cause:
-            await cause()
-        step.violations = world.safety.violations[earlier_violations:]
-        step.after = world.states
-        for name, machine in world.machines.items():
-            if machine.failure and machine.failure is not earlier_failures[name]:
-                step.failures[name] = machine.failure
-        for packet in step.sent:
-            _classify(packet, step)
-        if step.failures or step.cause == "tick":
-            changed = [name for name in NAMES if step.before[name] != step.after[name]]
-            senders = sorted(step.sent, key=lambda packet: packet.is_routine)
-            names = [*step.failures, *changed, *(packet.message.sender for packet in senders)]
-            step.name = names[0] if names else step.name
-        step.is_syncing = bool(world.gates(step.name, "fsync"))
-        step.is_unsynced = self._is_unsynced(step.name)
-        return step
-
-    def _is_unsynced(self, name: str) -> bool:
-        files = self.world.machines[name].disk.files.values() if name else ()
-        return any(file.data != file.durable for file in files)
+        return await self.take(Step("idle"))
 
     def _is_notable(self, step: Step) -> bool:
         """What a leader sends again on every tick, only for it to be lost, is not notable."""
-        if step.gate or step.failures or step.violations or step.before != step.after:
+        if step.gate and not step.packet:
+            return True
+        if step.failures or step.violations or step.before != step.after:
             return True
         if step.packet and not step.packet.is_routine:
             return True
@@ -182,7 +143,8 @@ class Recorder:
         frame = frames.draw(animation, world)
         before = animation.beats[-1].after if animation.beats else frame
         frame = replace(frame, clients=frames.clients(world.requests, before.clients))
-        delivered = [step.packet] if step.packet and step.cause == "message" else []
+        is_delivery = step.cause == "message" and not step.gate
+        delivered = [step.packet] if step.packet and is_delivery else []
         flights = frames.message_flights(
             before,
             frame,
@@ -203,7 +165,7 @@ class Recorder:
             focus=step.name,
         )
         code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
-        beat = replace(animation.beats[-1], code=code)
+        beat = replace(animation.beats[-1], code=code, occurrences=self.journal.end_beat())
         return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
 
 
@@ -232,20 +194,3 @@ def _is_healthy(world: World) -> bool:
         for state in states.values()
         if state.is_up
     )
-
-
-def _classify(packet: Packet, step: Step) -> None:
-    """Recognize heartbeats by who sends them and why, since each design has its own messages."""
-    sender = packet.message.sender
-    is_leader = step.after[sender].role == "leader"
-    body = packet.message.body
-    is_empty = b'"type": "Entry"' not in packet.data and b'"type": "Snapshot"' not in packet.data
-    is_vote = type(body).__name__ == "RequestVoteReply"
-    packet.is_heartbeat = is_leader and is_empty and not is_vote
-    if packet.is_heartbeat:
-        is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
-        packet.is_routine = is_idle and step.before[sender] == step.after[sender]
-    elif step.packet and not is_leader:
-        packet.is_routine = (
-            step.packet.is_heartbeat and step.packet.message.term == packet.message.term
-        )

@@ -50,8 +50,10 @@ class Step:
     failures: dict[str, Failure] = field(default_factory=dict)
     """The members that have stopped in this step."""
     violations: list[Violation] = field(default_factory=list)
-    was_busy: bool = False
-    """The member's loop was waiting at a gate, so it could take no input."""
+    lost: list[Packet] = field(default_factory=list)
+    taken: dict[str, list[object]] = field(default_factory=dict)
+    """By member: the packets, requests and ticks that its loop has taken from its inbox."""
+    finished: list[Request] = field(default_factory=list)
     is_syncing: bool = False
     """The member now waits for an fsync."""
     was_unsynced: bool = False
@@ -65,7 +67,31 @@ class Step:
     @property
     def received(self) -> list[Packet]:
         """The messages that the member's loop has taken."""
-        return [self.packet] if self.packet else []
+        taken = [item for item in self.taken[self.name] if isinstance(item, Packet)]
+        if taken or self.cause != "message" or not self.packet:
+            return taken
+        # Another design may have no inbox, but a change shows that it has handled the message.
+        has_acted = bool(self.sent) or self.old != self.new
+        return [self.packet] if has_acted and self.packet.message.receiver == self.name else []
+
+    @property
+    def is_queued(self) -> bool:
+        """Whether a message has arrived while the member's loop was busy."""
+        return self.cause == "message" and not self.received
+
+    @property
+    def saved(self) -> list[Entry]:
+        """The entries that have become durable."""
+        return [entry for entry in self.new.durable.entries if not self.old.durable.holds(entry)]
+
+    @property
+    def synced(self) -> str:
+        """What an fsync has made durable, if that is no entry."""
+        if self.new.durable.snapshot != self.old.durable.snapshot:
+            return "its snapshot"
+        if self.is_syncing or self.new.durable != self.new.log:
+            return "a file"
+        return "its vote" if self.new.voted_for else "its term"
 
     @property
     def old(self) -> State:

@@ -4,15 +4,17 @@ Each step of the walk runs the actions in its `do` field, such as `sync S1; deli
 shows the cluster beside a `line` of code that a `member` ran, with a `caption` and a `why`.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 
 from learnetcd import code_view, stage
-from learnetcd.stage.drawing import Animation
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.host import Host
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.sources import read_sources
+from learnetcd.tiny_cluster.step import Step
+from learnetcd.tiny_cluster.stepper import Stepper
 from learnetcd.tiny_cluster.world import World
 
 SNAPSHOT_COUNT = 5
@@ -20,64 +22,75 @@ SNAPSHOT_COUNT = 5
 
 def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
     """Run the steps of a walk, and return a beat for each."""
-    animation = Animation(NAMES)
 
-    async def walk(world: World) -> None:
+    async def walk(world: World) -> list[stage.Beat]:
+        stepper = Stepper(world)
+        calls: dict[str, list[code_view.Call]] = {name: [] for name in NAMES}
         await world.load()
-        world.modules.member.SNAPSHOT_COUNT = SNAPSHOT_COUNT
         for step in steps:
             for action in filter(None, step.get("do", "").split(";")):
-                await _perform(world, action)
-            _add_beat(animation, world, step)
+                async for taken in _perform(stepper, action):
+                    stepper.report(taken)
+                    for name, machine in world.machines.items():
+                        calls[name] += machine.calls
+            _add_beat(stepper, step, calls[step["member"]])
+        return stepper.animation.beats
 
-    host = Host(read_sources(), seed)
+    sources = read_sources()
+    path = sources.paths["member"]
+    text = f"{sources.texts[path]}SNAPSHOT_COUNT = {SNAPSHOT_COUNT}\n"
+    host = Host(replace(sources, texts={**sources.texts, path: text}), seed)
     try:
-        host.call(walk)
+        return host.call(walk)
     finally:
         host.close()
-    return animation.beats
 
 
-async def _perform(world: World, action: str) -> None:
+async def _perform(stepper: Stepper, action: str) -> AsyncIterator[Step]:
+    world = stepper.world
     match action.split():
         case "start", name:
-            await world.start(name)
+            step = Step("restart" if stepper.animation.beats else "start", name)
+            yield await stepper.take(step, partial(world.start, name))
         case "crash", name:
-            await world.crash(name)
+            yield await stepper.take(Step("crash", name), partial(world.crash, name))
         case ("tick",):
-            await world.tick()
+            yield await stepper.take(Step("tick"), world.tick)
         case "timeout", name:
             while not world.gates(name, "fsync"):  # an election begins by saving the vote
                 assert not world.pending, f"the seed lets another member time out before {name}"
-                await world.tick()
+                yield await stepper.take(Step("tick"), world.tick)
         case "sync", name:
-            await world.advance(*world.gates(name, "fsync"))
+            yield await stepper.advance(*world.gates(name, "fsync"))
         case "deliver", sender, receiver:
             for packet in world.packets:
                 if (packet.message.sender, packet.message.receiver) == (sender, receiver):
-                    await world.advance(packet)
+                    yield await stepper.advance(packet)
         case "cut", *names:
-            world.cut({frozenset(names)})
+            yield await stepper.take(Step("partition"), partial(world.cut, {frozenset(names)}))
         case ("heal",):
-            world.cut(set())
+            yield await stepper.take(Step("heal"), partial(world.cut, set()))
         case "put", name, assignment:
             key, value = assignment.split("=")
-            await world.request(name, key, value, is_local=False)
-            await world.advance(*world.gates(name, "proposal"))
+            send = partial(world.request, name, key, value, is_local=False)
+            yield await stepper.take(Step("request", name), send)
+            yield await stepper.advance(*world.gates(name, "proposal"))
         case "respond", name:
-            await world.advance(*world.gates(name, "response"))
+            yield await stepper.advance(*world.gates(name, "response"))
         case ("settle",):
             while world.pending:
-                await world.advance(world.pending[0])
+                yield await stepper.advance(world.pending[0])
         case _:
             raise AssertionError(f"the walk has no action {action!r}")
 
 
-def _add_beat(animation: Animation, world: World, step: Mapping[str, str]) -> None:
+def _add_beat(stepper: Stepper, step: Mapping[str, str], calls: list[code_view.Call]) -> None:
     """Show the cluster as it is now, beside the last call in which a member ran the step's line."""
+    animation = stepper.animation
+    world = stepper.world
     name = step["member"]
     line = step["line"]
-    calls = [call for call in world.machines[name].calls if call.has_run(line)]
+    calls = [call for call in calls if call.has_run(line)]
     assert calls, f"{name} has not run `{line}`"
     clients = frames.clients(world.requests[-1:], earlier=())
     frame = replace(frames.draw(animation, world), clients=clients, meters=())
@@ -95,4 +108,6 @@ def _add_beat(animation: Animation, world: World, step: Mapping[str, str]) -> No
         focus=name,
     )
     code = code_view.view_of(calls[-1], name, line)
-    animation.beats[-1] = replace(animation.beats[-1], code=code)
+    animation.beats[-1] = replace(
+        animation.beats[-1], code=code, occurrences=stepper.journal.end_beat()
+    )

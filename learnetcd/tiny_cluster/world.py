@@ -15,7 +15,7 @@ from trio.testing import MockClock, wait_all_tasks_blocked
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.member import TICK_SECONDS
-from learnetcd.tiny_cluster.client import Request, Response, serve_message, serve_request
+from learnetcd.tiny_cluster.client import CONNECTION_LOST, Request, serve_message, serve_request
 from learnetcd.tiny_cluster.guard import Guard, InterfaceError
 from learnetcd.tiny_cluster.machine import NAMES, STAND_INS, Gate, Machine, current_machine
 from learnetcd.tiny_cluster.safety import Safety
@@ -38,6 +38,7 @@ class Packet:
     """A copy, which its sender cannot change."""
     data: bytes
     is_heartbeat: bool = False
+    answers_heartbeat: bool = False
     is_routine: bool = False
     """It is an idle heartbeat or the reply to a heartbeat, and has not been shown."""
 
@@ -64,6 +65,8 @@ class World:
         """What can happen next, in the order in which it would."""
         self.sent: list[Packet] = []
         """The packets that were sent since this list was last replaced, including lost ones."""
+        self.arriving: Packet | None = None
+        self.lost: list[Packet] = []
         self.cut_links: set[frozenset[str]] = set()
         self.requests: list[Request] = []
         self.safety = Safety()
@@ -131,8 +134,15 @@ class World:
             item.opened.set()
         else:
             machine = self.machines[item.message.receiver]
+            machine.inbox.append(item)
+            self.arriving = item
             machine.spawn(serve_message, machine, item.data)
         await self._settle()
+        self.arriving = None
+
+    async def drop(self, packet: Packet) -> None:
+        """Lose a packet."""
+        self._lose(packet)
 
     async def request(self, name: str, key: str, value: str | None, is_local: bool) -> Request:
         """Send a member a client's put or get."""
@@ -142,12 +152,12 @@ class World:
         await self._settle()
         return request
 
-    def cut(self, links: set[frozenset[str]]) -> None:
+    async def cut(self, links: set[frozenset[str]]) -> None:
         """Cut exactly these links, and lose the messages on them."""
         self.cut_links = links
         for packet in self.packets:
             if not self._can_arrive(packet):
-                self.pending.remove(packet)
+                self._lose(packet)
 
     async def _settle(self) -> None:
         self.guard.renew()
@@ -182,6 +192,8 @@ class World:
         self.sent.append(packet)
         if self._can_arrive(packet):
             self.pending.append(packet)
+        else:
+            self.lost.append(packet)
 
     def trace(self, member: object, verb: str, subject: object) -> None:
         """Call the hooks. Their errors are not the member's, so they do not stop it."""
@@ -197,11 +209,17 @@ class World:
     def disconnect(self, name: str) -> None:
         """Forget what was waiting for a member that has gone down."""
         for item in list(self.pending):
-            if name == (item.name if isinstance(item, Gate) else item.message.receiver):
+            if isinstance(item, Gate) and item.name == name:
                 self.pending.remove(item)
+            elif isinstance(item, Packet) and item.message.receiver == name:
+                self._lose(item)
         for request in self.requests:
             if request.name == name and request.response.state == "waiting":
-                request.response = Response("unknown", "connection lost")
+                request.response = CONNECTION_LOST
+
+    def _lose(self, packet: Packet) -> None:
+        self.pending.remove(packet)
+        self.lost.append(packet)
 
     def _can_arrive(self, packet: Packet) -> bool:
         message = packet.message

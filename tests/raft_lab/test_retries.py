@@ -11,6 +11,7 @@ from learnetcd_lessons.grading import folder
 from tests.raft_lab import retries
 from tests.raft_lab.designs import edit
 from tests.raft_lab.retries import DESIGNS, MISTAKES, SOLUTION, design, load
+from tests.tiny_cluster.occurrences import assert_consistent
 
 CHAPTER = chapter_by_number(18)
 
@@ -35,6 +36,7 @@ def test_a_mistake_gets_its_rule_and_a_film(tmp_path, name):
     assert recorded.rule == rule, text
     assert recorded.beats[-1].after.violation
     assert recorded.beats[-1].code
+    assert_consistent(recorded.beats)
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from learnetcd.raft_lab.stages import STAGES
 from learnetcd.stage import Beat
 from learnetcd.verification.tiny.editions import FOLDER
 from tests.raft_lab.mistakes import EMPTY_HEARTBEATS, MISTAKES, NO_NO_OP, RECOVER
+from tests.tiny_cluster.occurrences import assert_consistent
 
 SOLUTIONS = Path(__file__).parent / "solutions"
 NO_DISK = {"self.unsaved.append(record)": "pass"}
@@ -68,6 +69,7 @@ def test_a_mistake_fails_first_in_its_own_stage_and_cites_its_rule(tmp_path, nam
     assert (stage, recorded.rule) == MISTAKES[name][:2]
     assert len(failure.events) <= 30
     beats = recorded.beats
+    assert_consistent(beats)
     assert beats[-1].after.violation == f"{failure.error.title} is violated"
     for beat in beats:
         arrived = {flight.message for flight in beat.flights if flight.fate == "arrives"}

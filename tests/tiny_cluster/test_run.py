@@ -12,6 +12,7 @@ from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.raft_lab.designs import DESIGNS, SOLUTIONS
 from tests.tiny_cluster.copies import act, copy_with, decisive_line, play_until
+from tests.tiny_cluster.occurrences import assert_consistent
 
 CHAPTER = chapter_by_number(18)
 IDLE = "Only heartbeats"
@@ -60,6 +61,30 @@ def test_next_skips_heartbeats_and_a_single_step_does_not():
     assert [message.kind for message in run.view().beat.after.messages] == ["heartbeat"] * 2
 
 
+def test_a_single_step_says_why_a_message_changes_nothing():
+    run = open_run()
+    for _ in range(25):
+        act(run, "Take one step, even a heartbeat")
+    captions = " ".join(beat.caption for beat in run.beats())
+    for words in ("already won", "already committed", "resets S2's election timer", "logs match"):
+        assert words in captions
+
+
+def test_a_commit_is_caused_by_the_put_and_by_two_fsyncs():
+    run = idle_run()
+    act(run, "Write to S1")
+    play_until(run, "commits x=1")
+    items = [item for beat in run.beats() for item in beat.occurrences]
+    wanted = {[item for item in items if item.kind == "committed"][-1].id}
+    chain = set()
+    for item in reversed(items):
+        if item.id in wanted:
+            wanted.update(item.causes)
+            chain.add(f"{item.kind} {getattr(item, 'party', None) or item.receiver}")
+    leader = {"request 1", "appended 1", "saved 1", "ack 1", "committed 1"}
+    assert chain == leader | {"entry 2", "appended 2", "saved 2"}
+
+
 def test_a_member_that_was_down_catches_up_from_a_snapshot(tmp_path):
     run = idle_run(copy_with(tmp_path, "member.py", {"SNAPSHOT_COUNT = 100": "SNAPSHOT_COUNT = 2"}))
     act(run, "Crash S3")
@@ -100,6 +125,7 @@ def test_a_correct_design_survives_random_actions_which_replay(design, tmp_path)
             verb = random.choice(sorted({action.verb for action in run.actions()}))
             action = random.choice([action for action in run.actions() if action.verb == verb])
             action.perform(action.default)
+    assert_consistent(run.beats())
     for earlier, beat in pairwise(run.beats()):
         assert len(beat.caption.split()) <= MAX_CAPTION_WORDS, beat.caption
         assert beat.before == earlier.after

@@ -8,6 +8,7 @@ from learnetcd import code_view, stage
 from learnetcd.raft_lab.film import Film, verdict, without_decisive_line
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.retries.model import MEMBERS, Append, Step
+from learnetcd.raft_lab.retries.reporter import Reporter, tile_text, visible_entries
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.retries.service import NOBODY, Service
 from learnetcd.raft_lab.rules import PropertyError
@@ -24,6 +25,7 @@ def record(program: Program, failure: RetryFailure) -> Film:
     opening = f"The test “{failure.test.name}” runs your code on our Raft."
     with program.watchdog(), suppress(PropertyError):
         camera.service.start()
+        camera.reporter.start()
         camera.add(Step("start", NOBODY, opening, why="Only the events that it needs are left."))
         program.around_call = camera.trace
         camera.service.network.before_delivery = camera.note_delivery
@@ -56,6 +58,7 @@ class Camera:
     def __init__(self, service: Service) -> None:
         self.service = service
         self.animation = Animation(MEMBERS)
+        self.reporter = Reporter(service, self.animation)
         self.code: code_view.CodeView | None = None
         """The code that the next beat will show."""
         self.clients: tuple[stage.Client, ...] = ()
@@ -80,6 +83,7 @@ class Camera:
 
     def note_delivery(self, messages: list[Message]) -> None:
         """Remember the cluster as it is while some messages are in flight."""
+        self.reporter.report_departures(messages)
         if messages:
             self._deliveries.append((self._frame(), messages))
 
@@ -88,6 +92,7 @@ class Camera:
         beats = self.animation.beats
         code = self.code
         self.code = None
+        self.reporter.report_step(step)
         flights = list(self._flights(step))
         if step.append:
             self.clients = (self._draw_client(step, step.append),)
@@ -102,7 +107,7 @@ class Camera:
                 label=label,
                 focus=step.member,
             )
-            beats[-1] = replace(beats[-1], code=code)
+            beats[-1] = replace(beats[-1], code=code, occurrences=self.reporter.journal.end_beat())
             if self._deliveries:
                 beats[-1] = self._with_deliveries(beats[-1])
                 self._deliveries = []
@@ -145,10 +150,7 @@ class Camera:
             raft = member.raft
             log = Log()
             log.snapshot = raft.log.snapshot
-            for entry in raft.log.entries:
-                call = self.service.sent.get(entry.command)
-                append = call.append if call else None
-                log.entries.append(replace(entry, command=tile_text(append)))
+            log.entries = visible_entries(self.service, raft.log.entries)
             drawn = self.animation.member(name, raft.role, raft.term, "", log, raft.commit_index)
             notes = tuple(f"{key} = {value!r}" for key, value in member.values.items() if value)
             members.append(replace(drawn, notes=notes))
@@ -167,8 +169,3 @@ class Camera:
 
 def _flight(message: stage.Message, departs: float, arrives: float) -> stage.Flight:
     return stage.Flight(message, departs, arrives, start=0, end=1, fate="arrives")
-
-
-def tile_text(append: Append | None) -> str:
-    """Return the label of an append, such as `x+a`, or nothing for a no-op."""
-    return f"{append.key}+{append.value}" if append else ""

@@ -25,6 +25,8 @@ class Network:
         self._members = members
         self.before_delivery: Callable[[list[raft.Message]], None] = lambda _: None
         """Receives each set of messages that are in flight together."""
+        self.on_lost: Callable[[list[raft.Message]], None] = lambda _: None
+        self.after_delivery: Callable[[raft.Message], None] = lambda _: None
 
     def can_win(self, name: str) -> bool:
         """Whether some peer's log is no newer. Among three members, that one vote is enough."""
@@ -46,8 +48,10 @@ class Network:
             within_group = [sent for sent in queued if {sent.sender, sent.receiver} <= set(group)]
             arriving = [message for message in within_group if isinstance(message.body, kinds)]
             self.before_delivery(arriving)
+            self.on_lost([message for message in queued if message not in arriving])
             for message in arriving:
                 self._members[message.receiver].raft.step(message)
+                self.after_delivery(message)
 
     def _drain_outboxes(self) -> list[raft.Message]:
         messages = []

@@ -1,4 +1,4 @@
 """The animation of a beat: which messages fly when, and the states between them.
 
-Modules, in reading order: `journeys`, `hops`, `waypoints`.
+Modules, in reading order: `journeys`, `hops`, `waypoints`; and `journal`, for the tiny edition.
 """

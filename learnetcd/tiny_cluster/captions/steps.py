@@ -2,41 +2,43 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from textwrap import shorten
-from typing import NamedTuple
 
-from learnetcd.stage.drawing import NOUNS, Animation, command_text
-from learnetcd.tiny.raft import Entry
-from learnetcd.tiny_cluster.frames import QUORUM, drawn
+from learnetcd.stage.drawing import command_text
+from learnetcd.tiny_cluster.captions.arrivals import (
+    MAJORITY_RULE,
+    VOTE_RULE,
+    describe_arrival,
+    describe_vote_request,
+)
+from learnetcd.tiny_cluster.captions.words import (
+    Words,
+    entries_text,
+    kind_of,
+    listed,
+    noun,
+    sends_text,
+    short,
+)
+from learnetcd.tiny_cluster.frames import QUORUM
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.step import Effect, Step
-from learnetcd.tiny_cluster.world import Packet
 
-MAX_TEXT_LENGTH = 20
 MAX_PROBLEM_LENGTH = 80
 
 REASONS: dict[Effect, str] = {
-    "elected": "A candidate needs the votes of a majority: two of three, including its own.",
+    "elected": MAJORITY_RULE,
     "timeout": "A member that hears from no leader for an election timeout starts a new term.",
     "deposed": "A leader must step down when it sees a later term.",
     "snapshot": "A snapshot is a copy of the store, which replaces the entries that produced it.",
     "stored": "A new entry is only in memory until its fsync returns.",
     "commit": "An entry may be committed once a majority has it on disk. Each member then "
     "applies it to its store.",
-    "vote": "A member may vote once in a term, for a candidate whose log is not behind its own.",
+    "vote": VOTE_RULE,
     "follow": "Every message carries its sender's term, which is how members learn of new terms.",
-    "": "Its role, its term and its log stay as they were.",
 }
-
-
-class Words(NamedTuple):
-    """The fields of a beat that have these names."""
-
-    caption: str
-    why: str
-    label: str = ""
 
 
 def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
@@ -66,11 +68,11 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
             assert step.packet
             message = step.packet.message
             return Words(
-                f"The network loses {_noun(step.packet)} from {message.sender} to {name}.",
+                f"The network loses {noun(step.packet)} from {message.sender} to {name}.",
                 "Nobody is notified. Raft must recover by sending again.",
             )
         case "partition":
-            sides = " from ".join(map(_listed, sorted(groups, key=len)[:2]))
+            sides = " from ".join(map(listed, sorted(groups, key=len)[:2]))
             caption = f"A network partition separates {sides}."
             if len(groups) == len(NAMES):
                 caption = "A network partition separates all members."
@@ -87,7 +89,7 @@ def _stop(step: Step) -> Words:
     verb = "stops" if len(names) == 1 else "stop"
     where = f" at {failure.location}" if failure.location else ""
     problem = shorten(failure.problem, MAX_PROBLEM_LENGTH, placeholder=" …")
-    caption = f"{_listed(names)} {verb}{where}: {problem}"
+    caption = f"{listed(names)} {verb}{where}: {problem}"
     reasons = dict.fromkeys(map(str, step.failures.values()))
     return Words(caption, "\n".join(reasons), f"{step.name} stops")
 
@@ -110,14 +112,14 @@ def _idle(step: Step) -> Words:
 def _client(step: Step) -> Words:
     request = step.request
     assert request
-    text = f"{request.method.lower()} {_short(str(request).partition(' ')[2])}"
+    text = f"{request.method.lower()} {short(str(request).partition(' ')[2])}"
     if step.cause == "response":
         why = "The handler's task has woken up, and writes the response to the socket."
         if request.response.state == "unknown":
             why = "The handler has given up. The request may still take effect, or never."
         elif request.is_local:
             why = "This read has consulted no other member, so it may be stale."
-        return Words(f"{step.name} responds to {text}: {_short(request.response.text, 3)}.", why)
+        return Words(f"{step.name} responds to {text}: {short(request.response.text, 3)}.", why)
     why = f"A task of its own parses `{request.method} {request.target}`"
     if request.is_local:
         why += ", and reads the store."
@@ -129,16 +131,10 @@ def _client(step: Step) -> Words:
 
 
 def _fsync(step: Step) -> Words:
-    saved = [entry for entry in step.new.durable.entries if not step.old.durable.holds(entry)]
-    if step.new.durable.snapshot != step.old.durable.snapshot:
-        what = "its snapshot"
-    elif saved:
-        what = _entries(saved)
-    else:
-        what = "its vote" if step.new.voted_for else "its term"
+    what = entries_text(step.saved) if step.saved else step.synced
     caption = f"{step.name}'s fsync makes {what} durable."
-    if step.shown:
-        caption += f" It {_sends(step)}."
+    if effect := _effect(step):
+        caption += f" It {effect}."
     why = "The write now survives a power failure, and the member's loop continues."
     return Words(caption, why)
 
@@ -169,32 +165,67 @@ def _restart(step: Step) -> Words:
 def _input(step: Step) -> Words:
     """A tick, a message or a client's command has reached a member's loop."""
     name = step.name
-    if step.packet and step.was_busy:
+    if step.packet and step.is_queued:
         return Words(
-            f"{name} receives {_noun(step.packet)}, which must wait for its loop.",
+            f"{name} receives {noun(step.packet)} from {step.packet.message.sender}. "
+            "It waits, because the loop is busy.",
             "The loop finishes with one input, including its fsync, before it takes the next.",
         )
     if step.cause == "tick" and step.effect == "timeout":
         names = [name for name in NAMES if replace(step, name=name).effect == "timeout"]
         if len(names) > 1:
-            caption = f"{_listed(names)} time out together, and become candidates."
+            caption = f"{listed(names)} time out together, and become candidates."
             return Words(caption, f"{REASONS['timeout']} They may split the vote.")
-    if step.packet:
-        cause = f"receives {_noun(step.packet)} from {step.packet.message.sender}"
-    elif step.gate:
-        cause = f"proposes {_short(command_text(step.gate.command))}"
-    else:
-        cause = "times out" if step.effect == "timeout" else "counts a tick"
-    effect = _effect(step)
-    caption = f"{name} {cause}, and {effect}." if effect else f"{name} {cause}."
+    if step.packet and not step.effect:
+        return describe_arrival(step, step.packet)
+    if step.packet and step.effect == "follow" and kind_of(step.packet) == "vote-request":
+        return describe_vote_request(step, step.packet)
+    if not step.effect:
+        return _without_effect(step)
+    caption = f"{_cause(step)} {_effect(step)}."
     label = f"{name} leads" if step.effect == "elected" else ""
     return Words(caption, f"{REASONS[step.effect]} {_durability(step)}".strip(), label)
+
+
+def _cause(step: Step) -> str:
+    """The start of a sentence that ends with the step's effect."""
+    name = step.name
+    if len(step.taken[name]) > 1:
+        return f"{name} takes {len(step.taken[name])} inputs at once, and"
+    if packet := step.packet:
+        sender = packet.message.sender
+        match step.effect, kind_of(packet):
+            case "elected", "ballot" if packet.message.term == step.new.term:
+                return f"{sender}'s vote makes a majority, so {name}"
+            case "commit", "ack" if step.after[sender].log.holds(step.committed[-1]):
+                return f"{sender}'s acknowledgment makes a majority, so {name}"
+            case "commit", "heartbeat" | "entry":
+                return f"{sender}'s message carries a new commit index, so {name}"
+            case "deposed", _ if packet.message.term > step.old.term:
+                return (
+                    f"{name} sees term {packet.message.term} in {noun(packet)} from {sender}, and"
+                )
+        return f"{name} receives {noun(packet)} from {sender}, and"
+    if step.gate:
+        return f"{name} proposes {short(command_text(step.gate.command))}, and"
+    return f"{name} times out, and" if step.effect == "timeout" else f"{name}'s timer fires, and it"
+
+
+def _without_effect(step: Step) -> Words:
+    """A tick or a command has left the member's role, vote and log as they were."""
+    if step.gate:
+        why = "Only a leader may append a command, so a follower forwards it if it knows one."
+        return Words(f"{_cause(step)} {_effect(step) or 'does not append it'}.", why)
+    why = "A leader sends on every tick, to prevent elections and to replace lost messages."
+    if step.new.role != "leader":
+        why = "One of its tasks was waiting for the clock."
+    return Words(f"{_cause(step)} {_effect(step) or 'updates its store or its disk'}.", why)
 
 
 def _effect(step: Step) -> str:
     new = step.new
     if step.sends_before_saving:
-        return f"sends {_noun(step.shown[0])} before its fsync"
+        return f"sends {noun(step.shown[0])} before its fsync"
     match step.effect:
         case "elected":
             return f"becomes the leader of term {new.term}"
@@ -203,25 +234,30 @@ def _effect(step: Step) -> str:
         case "deposed":
             return "steps down"
         case "snapshot":
-            is_own = new.log.snapshot.index <= step.old.log.snapshot.index + len(
-                step.old.log.entries
-            )
-            return "compacts its log" if is_own else "replaces its log with it"
-        case "stored" if step.gate:
+            if step.packet and kind_of(step.packet) == "snapshot":
+                return "replaces its log with it"
+            if step.committed:
+                return f"commits {entries_text(step.committed)}. It compacts its log"
+            return "compacts its log"
+        case "stored" if step.cause == "proposal" and len(step.taken[step.name]) == 1:
             return f"appends it as entry {step.appended[-1].index}"
+        case "stored" if step.appended[0].index <= step.old.log.last_index:
+            return f"overwrites its log from entry {step.appended[0].index}"
         case "stored":
-            return f"appends {_entries(step.appended)}"
+            return f"appends {entries_text(step.appended)}"
         case "commit":
             verb = "commits" if new.role == "leader" else "applies"
-            return f"{verb} {_entries(step.committed)}"
+            return f"{verb} {entries_text(step.committed)}"
         case "vote":
             return f"votes for {new.voted_for}"
+        case "follow" if new.leader and "reject" in map(kind_of, step.sent):
+            return f"follows {new.leader}, but reports that their logs differ"
         case "follow" if new.leader:
             return f"follows {new.leader}"
         case "follow" if not step.shown:
             return f"is a follower in term {new.term}"
         case _:
-            return _sends(step) if step.shown else ""
+            return sends_text(step) if step.shown else ""
 
 
 def _durability(step: Step) -> str:
@@ -238,38 +274,3 @@ def _durability(step: Step) -> str:
     if step.is_unsynced and step.effect:
         return f"{step.name}'s WAL has data that no fsync has made durable."
     return ""
-
-
-def _sends(step: Step) -> str:
-    """Name one kind of message, preferably one whose receiver is running."""
-    packets = step.shown
-    noun = _noun(max(packets, key=lambda packet: step.after[packet.message.receiver].is_up))
-    receivers = {packet.message.receiver for packet in packets if _noun(packet) == noun}
-    return f"sends {noun} to {_listed(sorted(receivers))}"
-
-
-def _noun(packet: Packet) -> str:
-    message = drawn(Animation(NAMES), packet)
-    if message.label == "ForwardProposal":
-        return "the command"
-    return NOUNS.get(message.kind, message.label)
-
-
-def _entries(entries: Sequence[Entry]) -> str:
-    if len(entries) > 1:
-        return f"{len(entries)} entries"
-    if not entries[0].command:
-        return "the no-op"
-    text = command_text(entries[0].command)
-    return "the read" if text.startswith("get ") else _short(text)
-
-
-def _short(text: str, max_words: int = 2) -> str:
-    """Shorten the user's text, so that a caption keeps to its length."""
-    kept = " ".join(text.split()[:max_words])[:MAX_TEXT_LENGTH]
-    return kept if kept == text else f"{kept}…"
-
-
-def _listed(names: Iterable[str]) -> str:
-    *others, last = names
-    return f"{', '.join(others)} and {last}" if others else last
