@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import ParamSpec, TypeVar
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import FILE_LIMITS, TEXT_FILE
+from learnetcd.input_limits import FILE_LIMITS, MIB, TEXT_FILE, check_first_line
 
 UTF_16_MARKS = (b"\xff\xfe", b"\xfe\xff")
 
@@ -63,7 +63,9 @@ def read_bytes(path: Path, kind: str) -> bytes:
     limit.check(path.stat().st_size, path)
     data = BytesIO()
     with path.open("rb") as file:
-        while chunk := file.read(1 << 20):  # a pipe has no size, and may never end
+        while chunk := file.read(MIB):  # a pipe has no size, and may never end
+            if data.tell() == MIB:  # a shorter file gets a more precise error from its parser
+                check_first_line(data.getvalue(), path, kind)
             data.write(chunk)
             limit.check(data.tell(), path)
     return data.getvalue()

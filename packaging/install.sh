@@ -14,6 +14,9 @@ extra=$2
 stamp=$venv/installed${extra:+-$extra} # holds the `fingerprint` of a finished installation
 in_progress=$venv/installing           # holds the ID of the process that is installing
 
+# A quoted ~ is not expanded, and in some shells, neither is one after `PYTHON=`.
+case $PYTHON in \~/*) PYTHON=$HOME/${PYTHON#*/} ;; esac
+
 fail() {
     echo "$*" >&2
     exit 1
@@ -113,6 +116,7 @@ run_installer() {
 install_packages() {
     echo "Installing learnetcd${extra:+ with the extra '$extra'} into $venv. This may take a few minutes."
     echo $$ >"$in_progress"
+    trap 'exit 130' INT # pip handles Ctrl+C and exits with 1, after which bash would continue
     status=0
     run_installer || status=$?
     # An installer that fails by itself, as without a network, leaves the environment intact.

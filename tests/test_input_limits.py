@@ -12,6 +12,7 @@ from learnetcd import input_limits
 from learnetcd.cli.entry_point import main
 from learnetcd.errors import UserError
 from learnetcd.input_limits import Limit, parse_nested
+from learnetcd.session.session import Session
 from learnetcd.simulator import share
 from learnetcd.simulator.class_vote import KEYWORD, ClassVote
 from learnetcd.simulator.decisions import parse
@@ -140,3 +141,23 @@ def test_a_wrong_file_gives_a_short_report(tmp_path, error_of, first_line, comma
     assert len(lines) == 101
     assert max(map(len, lines)) < 2_100
     assert "limit of 100 mistakes" in lines[-1]
+
+
+def test_a_large_file_that_is_no_recording_is_rejected_at_its_first_line(tmp_path, error_of):
+    with (tmp_path / "a.recording").open("wb") as file:
+        file.write(b"a video")
+        file.truncate(900 * input_limits.MB)
+    assert "a.recording begins with 'a video" in error_of("replay a.recording")
+
+
+def test_recordings_and_share_codes_have_the_expected_first_line():
+    session = Session.open()
+    for text in (session.recording().text(), session.share_code()):
+        assert input_limits.FIRST_LINES["recording"].match(text)
+
+
+@pytest.mark.plain("lowers the limit")
+def test_saving_says_if_the_recording_would_not_open(tmp_path, error_of, monkeypatch):
+    monkeypatch.setattr("learnetcd.simulator.recording.RECORDING", Limit("a recording", 100))
+    assert "would not open" in error_of("simulate one-write --record a.recording")
+    assert (tmp_path / "a.recording").exists()

@@ -5,6 +5,7 @@ The Makefile and the virtual environments are real. A stand-in for uv saves the 
 
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -22,6 +23,7 @@ if [ "$1" = venv ]; then exec {PYTHON} -m venv --without-pip "$6"; fi
 case $FAULT in
     offline) exit 2 ;;
     interrupt) kill -KILL $PPID; exit ;;
+    ctrl-c) kill -INT $PPID; exit 1 ;;
 esac
 program=${{4%python}}learnetcd
 echo "#!/bin/sh
@@ -45,9 +47,15 @@ class Clone:
         return program
 
     def make(self, *arguments: str, fault: str = "") -> str:
-        variables = {"PATH": str(self.programs), "FAULT": fault}
+        variables = {"PATH": str(self.programs), "HOME": str(self.programs), "FAULT": fault}
         result = subprocess.run(
-            ["make", *arguments], cwd=self.path, env=variables, capture_output=True, text=True
+            ["make", *arguments],
+            cwd=self.path,
+            env=variables,
+            capture_output=True,
+            text=True,
+            # If the tests run in the background, they inherit a shell's choice to ignore Ctrl+C.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
         assert (result.returncode == 0) == ("started" in result.stdout), result
         return result.stdout + result.stderr
@@ -94,8 +102,11 @@ def test_a_failed_installation_is_repeated_and_harms_nothing(clone: Clone):
     assert output.endswith(clone.started("lab"))
 
 
-def test_an_interrupted_installation_is_not_reused(clone: Clone):
-    assert "started" not in clone.make("tui", fault="interrupt")
+@pytest.mark.parametrize(("shell", "fault"), [("sh", "interrupt"), ("bash", "ctrl-c")])
+def test_an_interrupted_installation_is_not_reused(clone: Clone, shell: str, fault: str):
+    (clone.programs / "sh").unlink()
+    (clone.programs / "sh").symlink_to(shutil.which(shell))
+    assert "started" not in clone.make("tui", fault=fault)
     (leftover := clone.path / ".venv/half a package").touch()
     assert clone.make("tui").endswith(clone.started("tui"))
     assert not leftover.exists()
@@ -145,6 +156,10 @@ def test_a_python_that_was_named_once_stays_in_use(clone: Clone):
     assert clone.make("lab").endswith(clone.started("lab"))
     clone.path = clone.path.rename(clone.path.with_name("elsewhere"))
     assert clone.make("tui").endswith(clone.started("tui"))
+
+
+def test_a_python_in_the_home_folder_is_found(clone: Clone):
+    assert clone.make("tui", "PYTHON=~/python3").endswith(clone.started("tui"))
 
 
 def test_a_wrong_setting_deletes_nothing(clone: Clone):

@@ -58,7 +58,7 @@ def replay_command(path: Path, divergence: Divergence) -> str:
     assert recording is not None, "the run is there"
     file = Path(f"own-{divergence.function}.recording")
     try:
-        file.write_text(recording.text(), encoding="utf-8")
+        recording.save(file)
     except OSError as error:
         return f"  Cannot write {file}: {error.strerror}."
     return (

@@ -198,7 +198,7 @@ def check_not_exists(path: Path) -> None:
 def record(result: SceneResult, path: Path) -> None:
     """Write a recording of the run, for `replay` and the terminal UI."""
     recording = make_recording(result.scene.setup, result.decisions, result.scene.name)
-    path.write_text(recording.text(), encoding="utf-8")
+    recording.save(path)
     print(f"\nrecorded: {path} ({len(result.decisions):,} steps)")
 
 

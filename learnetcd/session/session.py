@@ -162,7 +162,7 @@ class Session(NavigationMethods, ActionMethods, RequestMethods, QueryMethods):
     @locked
     def save(self, path: str | Path) -> None:
         """Write the current branch to a file. Check `sharing_warning` before passing it on."""
-        user_path(path).write_text(self.recording().text(), encoding="utf-8")
+        self.recording().save(user_path(path))
         self._cursor.saved |= self._cursor.branch_lengths(self.history)
 
     @locked

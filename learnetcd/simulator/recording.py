@@ -45,6 +45,7 @@ from typing import overload
 from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.input_limits import RECORDING
 from learnetcd.simulator.class_vote import KEYWORD, ClassVote
 from learnetcd.simulator.decisions import Decision, ImpossibleDecisionError, parse
 from learnetcd.simulator.invariants import InvariantChecker
@@ -175,6 +176,16 @@ class Recording:
     def read(path: Path) -> Recording:
         """Read a recording from a file. A file that is not text also raises `UserError`."""
         return Recording.parse(read_text(path, "recording"))
+
+    def save(self, path: Path) -> None:
+        """Write the recording to a file, and then raise `UserError` if it is too large to open."""
+        path.write_text(self.text(), encoding="utf-8")
+        if path.stat().st_size > RECORDING.maximum:
+            raise UserError(
+                f"{path} was written, but it would not open, because it is over the limit of "
+                f"{RECORDING} for a recording. To open the start of the run, copy its first lines "
+                "to another file."
+            )
 
     def play_until_divergence(self, judge: InvariantChecker | None = None) -> tuple[Timeline, str]:
         """Replay up to any divergence. Return the timeline and, if it ends early, the reason."""

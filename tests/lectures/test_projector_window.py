@@ -2,6 +2,7 @@
 
 import sys
 from pathlib import Path
+from urllib.request import url2pathname
 
 import pytest
 
@@ -33,7 +34,7 @@ def test_only_a_local_desktop_gets_a_browser(platform, environment, expected):
 
 
 @pytest.mark.outside
-def test_the_browser_gets_the_address_and_cannot_print(monkeypatch, tmp_path: Path, capfd):
+def test_the_browser_gets_a_private_file_and_cannot_print(monkeypatch, tmp_path: Path, capfd):
     opened = tmp_path / "opened"
     program = tmp_path / "browser.py"
     program.write_text(
@@ -41,7 +42,11 @@ def test_the_browser_gets_the_address_and_cannot_print(monkeypatch, tmp_path: Pa
     )
     monkeypatch.setenv("BROWSER", f"{sys.executable} {program} %s")
     ProjectorWindow(ADDRESS, Projectors()).open()
-    wait_until(lambda: opened.exists() and opened.read_text() == ADDRESS)
+    wait_until(lambda: opened.exists() and opened.read_text())
+    assert "secret" not in opened.read_text()
+    page = Path(url2pathname(opened.read_text().removeprefix("file://")))
+    assert f"url={ADDRESS}" in page.read_text()
+    assert page.parent.stat().st_mode & 0o777 == 0o700
     assert capfd.readouterr() == ("", "")
 
 

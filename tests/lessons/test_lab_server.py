@@ -10,6 +10,7 @@ import webbrowser
 from pathlib import Path
 
 import pytest
+from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_client.manager import KernelManager
 from jupyter_server.serverapp import ServerApp
 
@@ -97,6 +98,11 @@ def test_terminals_find_our_commands():
     path = lab_server.environment()["PATH"]
     for name in ("learnetcd", "etcdctl", "etcdutl", "python"):
         assert shutil.which(name, path=path)
+
+
+def test_the_kernel_supports_what_ipykernels_own_does():
+    ours = CourseKernelSpecs(kernel_dirs=[]).get_kernel_spec("python3")
+    assert ours.metadata == KernelSpecManager(kernel_dirs=[]).get_kernel_spec("python3").metadata
 
 
 def test_an_ordinary_browser_gets_jupyters_own_file():

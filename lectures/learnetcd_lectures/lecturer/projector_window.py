@@ -6,15 +6,21 @@ window.state        "opening", then "connected"; later perhaps "closed"
 
 from __future__ import annotations
 
+import html
 import os
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Mapping
+from contextlib import ExitStack
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Literal
 
 from learnetcd_lectures.room import Projectors
+from learnetcd_lessons.jupyter.lab_server import has_snap_browser, is_wsl
+from learnetcd_lessons.jupyter.snap_browser import BROWSER_START_S
 
 CONNECT_TIMEOUT_S = 15
 """How long a browser may take to start and load the page."""
@@ -22,6 +28,10 @@ RECONNECT_S = 3
 """How long an open page may take to find a restarted lecture."""
 
 OPEN_URL = "import sys, webbrowser; sys.exit(not webbrowser.open(sys.argv[1]))"
+REDIRECT_PAGE = """<!doctype html>
+<meta http-equiv="refresh" content="0; url={address}">
+<a href="{address}">Open the projector page</a>
+"""
 
 State = Literal["unused", "opening", "failed", "connected", "closed"]
 
@@ -69,8 +79,28 @@ class ProjectorWindow:
             time.sleep(RECONNECT_S)
             if self._projectors.is_connected:
                 return
-        if not _open_in_browser(self.address):
-            self._deadline = time.monotonic()
+        with ExitStack() as cleanup:
+            if _open_in_browser(_private_redirect(self.address, cleanup)):
+                time.sleep(BROWSER_START_S)
+            else:
+                self._deadline = time.monotonic()
+
+
+def _private_redirect(address: str, cleanup: ExitStack) -> str:
+    """Return the URL of a file that leads to an address, or the address if no file would work.
+
+    The address has the lecturer's secret, and other users can read the browser's command line.
+    """
+    if is_wsl():
+        return address
+    parent = Path.home() if has_snap_browser() else None
+    try:
+        folder = TemporaryDirectory(prefix="open-learnetcd-class-", dir=parent)
+        page = Path(cleanup.enter_context(folder)) / "projector.html"
+        page.write_text(REDIRECT_PAGE.format(address=html.escape(address)), encoding="utf-8")
+    except OSError:
+        return address
+    return page.as_uri()
 
 
 def _open_in_browser(address: str) -> bool:

@@ -5,9 +5,9 @@ once registered and which lacks learnetcd, so here it always means the Python th
 Kernels with other names are unchanged.
 """
 
-import sys
 from pathlib import Path
 
+from ipykernel.kernelspec import RESOURCES, get_kernel_dict
 from jupyter_client.kernelspec import NATIVE_KERNEL_NAME, KernelSpec, KernelSpecManager
 
 STARTUP_FILE = Path(__file__).with_name("kernel_startup.py")
@@ -20,13 +20,9 @@ class CourseKernelSpecs(KernelSpecManager):
         """Describe how to start a kernel."""
         if kernel_name != NATIVE_KERNEL_NAME:
             return super().get_kernel_spec(kernel_name)
-        # -P keeps a learner's `random.py` from replacing the module of that name.
-        command = [sys.executable, "-P", "-Xfrozen_modules=off", "-m", "ipykernel_launcher"]
-        command += ["-f", "{connection_file}", f"--IPKernelApp.exec_files={STARTUP_FILE}"]
-        return KernelSpec(
-            argv=command,
-            display_name="Python 3 (ipykernel)",
-            language="python",
-            metadata={"debugger": True},
-            resource_dir=super().get_kernel_spec(kernel_name).resource_dir,
+        spec = get_kernel_dict(
+            extra_arguments=[f"--IPKernelApp.exec_files={STARTUP_FILE}"],
+            # -P keeps a learner's `random.py` from replacing the module of that name.
+            python_arguments=["-P", "-Xfrozen_modules=off"],
         )
+        return KernelSpec(resource_dir=RESOURCES, **spec)

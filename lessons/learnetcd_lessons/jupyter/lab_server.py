@@ -60,16 +60,26 @@ def browser_options() -> list[str]:
     path of WSL at all, so there the address must contain the token.
     """
     address_with_token = ["--ServerApp.use_redirect_file=False"]
-    if "microsoft" in platform.release().lower():
+    if is_wsl():
         if "BROWSER" not in os.environ and which("rundll32.exe"):
             return [*address_with_token, f"--ServerApp.browser={WINDOWS_BROWSER}"]
         return address_with_token
-    if any((SNAP_PROGRAMS / name).exists() for name in SNAP_BROWSERS):
+    if has_snap_browser():
         if not _is_writable(Path.home()):
             return address_with_token
         opener = shlex.join([sys.executable, "-P", "-m", f"{__package__}.snap_browser"])
         return [f"--ServerApp.browser={opener} %s &"]  # in the syntax of `webbrowser.get`
     return []
+
+
+def is_wsl() -> bool:
+    """Whether this is Linux within Windows, whose browser cannot open our files."""
+    return "microsoft" in platform.release().lower()
+
+
+def has_snap_browser() -> bool:
+    """Whether the browser may be a snap, which can open only the visible files of the home."""
+    return any((SNAP_PROGRAMS / name).exists() for name in SNAP_BROWSERS)
 
 
 def environment() -> dict[str, str]:
