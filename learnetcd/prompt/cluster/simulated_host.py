@@ -23,7 +23,8 @@ from learnetcd.core.wire.rpcpb.lease import (
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import CommandEnded, DeadlineExceededError, RequestError
-from learnetcd.ctl.host import CURRENT_HOST, Host, MessageT
+from learnetcd.ctl.host import CURRENT_HOST
+from learnetcd.ctl.host.interface import MessageT
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL
@@ -56,7 +57,7 @@ VARIABLES = (
 """The `ETCDCTL_` variables that have an effect here. The others name files or users."""
 
 
-class SimulatedHost(Host):
+class SimulatedHost:
     """The host of one command, with the journal of what it has asked for."""
 
     def __init__(self, context: Context, arguments: Sequence[str]) -> None:

@@ -1,9 +1,4 @@
-"""The host of a command: its clock, standard streams, connections and child processes.
-
-The commands reach the outside only through `host()`. By default that is this machine. The prompt of
-a simulated cluster substitutes its own (`learnetcd.prompt.cluster.simulated_host`), to run the same
-commands in simulated time.
-"""
+"""The real machine, as the host of a command."""
 
 from __future__ import annotations
 
@@ -12,8 +7,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
-from contextvars import ContextVar
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from learnetcd.platforms import uptime_s
 from learnetcd.text import text_to_bytes
@@ -22,14 +16,12 @@ if TYPE_CHECKING:
     from learnetcd.core.wire.proto3 import Message
     from learnetcd.ctl.call import Call
     from learnetcd.ctl.client import EndpointClient
+    from learnetcd.ctl.host.interface import MessageT, Result
     from learnetcd.ctl.settings import Settings
     from learnetcd.ctl.v3.session import Session
 
-MessageT = TypeVar("MessageT", bound="Message")
-Result = TypeVar("Result")
 
-
-class Host:
+class RealHost:
     """This machine. The imports are lazy, because most commands need few of them."""
 
     @property
@@ -74,11 +66,11 @@ class Host:
         sys.stderr.write(text)
 
     def simulated_file(self, path: str) -> bytes | None:
-        """The contents of a file, or None if this host has real files."""
+        """Return None, because the files are real."""
         return None
 
     def simulated_verb(self, name: str) -> Callable[[Call], None] | None:
-        """The stand-in for a verb that writes files, or None if the verb itself should run."""
+        """Return None, because every verb can run here."""
         return None
 
     def connect(self, settings: Settings) -> EndpointClient:
@@ -128,18 +120,3 @@ class Host:
         from learnetcd.ctl.v3 import supervision
 
         return supervision.run_command(command, variables, lease_session)
-
-
-THIS_MACHINE = Host()
-
-CURRENT_HOST: ContextVar[Host] = ContextVar("host", default=THIS_MACHINE)
-
-
-def host() -> Host:
-    """Return the host of the running command."""
-    return CURRENT_HOST.get()
-
-
-def print_line(text: str = "") -> None:
-    """Print a line on the host's stdout."""
-    host().write_line(text)
