@@ -22,7 +22,7 @@ from learnetcd.ctl.line import parse_flags
 from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.verbs import VERBS, find
 from tests.certificates import pki
-from tests.ctl import article
+from tests.ctl import v2_tutorial
 from tests.ctl.running import environment, run
 from tests.waiting import TIMEOUT_S
 
@@ -51,14 +51,14 @@ def test_every_help_example_parses():
         assert not rest or find(rest[0])
 
 
-@pytest.mark.parametrize("name", article.OPTIONS)
-def test_a_verb_has_the_flags_that_the_article_names(name):
+@pytest.mark.parametrize("name", v2_tutorial.OPTIONS)
+def test_a_verb_has_the_flags_that_tutorials_name(name):
     flag_names = {
         f"--{name}" if len(name) > 1 else f"-{name}"
         for flag in find(name).flags
         for name in flag.names
     }
-    assert flag_names >= set(article.OPTIONS[name])
+    assert flag_names >= set(v2_tutorial.OPTIONS[name])
 
 
 def test_consistent_flag_is_rejected_with_a_quorum_hint():

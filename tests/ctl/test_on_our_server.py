@@ -1,4 +1,4 @@
-"""Our ctl against our server: the recorded command lines, and the article's."""
+"""Our ctl against our server: the recorded command lines, and a tutorial's."""
 
 import shutil
 
@@ -6,7 +6,7 @@ import pytest
 
 from tests.certificates import SecureCluster
 from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl import accounts, article
+from tests.ctl import accounts, v2_tutorial
 from tests.ctl.player import (
     CASES,
     ONE_MEMBER,
@@ -66,12 +66,14 @@ def test_three_member_output_matches_the_recording(name, tmp_path):
         shutil.rmtree(tmp_path)
 
 
-@pytest.mark.parametrize("steps", [article.LINES, article.SESSION], ids=["lines", "session"])
-def test_article_commands_match_etcdctl_3_4_23(steps, tmp_path):
+@pytest.mark.parametrize(
+    "steps", [v2_tutorial.LINES, v2_tutorial.SESSION], ids=["lines", "session"]
+)
+def test_tutorial_commands_match_etcdctl_3_4_23(steps, tmp_path):
     cluster = Cluster(tmp_path, [OURS])
     try:
         cluster.wait_until_they_serve()
-        case = {"name": "article", "steps": steps}
+        case = {"name": "tutorial", "steps": steps}
         Player(CTL, cluster, case, tmp_path, run_in_process).play()
     finally:
         cluster.kill_all()

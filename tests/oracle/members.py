@@ -35,7 +35,7 @@ DEFAULT_PEER_URL = "http://localhost:2380"
 class Members:
     """One member with etcd's defaults (`alone`), or three as `learnetcd cluster` starts them.
 
-    In the cluster of the `article`, each member also advertises the first one's client URL.
+    With the setup `article`, each member also advertises the first one's client URL.
     """
 
     def __init__(self, setup: str, command: tuple[str, ...], folder: Path) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from tests.certificates import SecureCluster
 from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl import accounts, article
+from tests.ctl import accounts, v2_tutorial
 from tests.ctl.player import (
     CASES,
     ONE_MEMBER,
@@ -116,6 +116,8 @@ def test_three_member_output_matches_the_recording(three_etcds, program, name, t
 
 
 @PROGRAMS
-@pytest.mark.parametrize("steps", [article.LINES, article.SESSION], ids=["lines", "session"])
-def test_article_commands_match_etcdctl_3_4_23(fresh_etcd, program, steps, tmp_path):
-    Player(program, fresh_etcd, {"name": "article", "steps": steps}, tmp_path).play()
+@pytest.mark.parametrize(
+    "steps", [v2_tutorial.LINES, v2_tutorial.SESSION], ids=["lines", "session"]
+)
+def test_tutorial_commands_match_etcdctl_3_4_23(fresh_etcd, program, steps, tmp_path):
+    Player(program, fresh_etcd, {"name": "tutorial", "steps": steps}, tmp_path).play()

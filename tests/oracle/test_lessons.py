@@ -198,7 +198,7 @@ def test_only_concurrent_writes_share_fsyncs(folder: Path):
         cluster.kill_all()
 
 
-def test_etcd_computes_the_ids_that_the_article_prints(
+def test_etcd_computes_member_ids_from_the_peer_urls_and_the_token(
     folder: Path, start_etcd: Callable[..., Process]
 ):
     """C2. A restore computes them as a first start does, and dials none of these hosts."""
@@ -217,7 +217,7 @@ def test_etcd_computes_the_ids_that_the_article_prints(
     assert ids == ["2d2e457c6a1a76cb", "56e0b6dad4c53d42", "d2d2e9fc758e6790"]
 
 
-def test_the_articles_snapshot_has_five_rows_and_no_key(folder: Path):
+def test_a_snapshot_of_a_v2_cluster_has_five_rows_and_no_key(folder: Path):
     """C11: three members, the version of the cluster and the revision of its users."""
     cluster = Cluster(folder, [REAL] * 3, STABLE_LEADER)
     try:

@@ -85,7 +85,7 @@ def test_etcdctl_sees_a_healthy_cluster_of_one(start: Start):
 
 
 def test_a_backup_of_etcdctl_holds_the_last_write_and_can_be_restored(start: Start, folder: Path):
-    """The article's backup, of a server that runs; started on as it is, it says what to do."""
+    """A server that is started on an unrestored v2 backup says what to do."""
     server = start()
     assert etcdctl(server, "set", "/kept", "yes").returncode == 0
     wait_until(lambda: last_entry_if_committed(server))

@@ -28,7 +28,7 @@ REASONS: dict[type[decisions.Decision], Reason] = {
     decisions.HoldGate: faults.GATE,
     decisions.OpenGate: faults.GATE,
 }
-"""For the actions whose sentence in Inspect also serves as their caption."""
+"""For the actions whose sentence in the list of events also serves as their caption."""
 
 NOTE_REASONS = {
     "PreVote is ": elections.PRE_VOTE,

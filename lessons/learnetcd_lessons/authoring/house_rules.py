@@ -2,7 +2,7 @@
 
 - **Explanations.** Every wrong answer gets a reason (`why`).
 - **Closing sections.** The text ends with "Key terms" and "Further reading".
-- **Self-contained text.** Only the appendix mentions the article that inspired the project.
+- **Self-contained text.** A chapter states each claim itself, and relies on no outside text.
 - **Transcripts for a person.** Outside the v2 sections, a transcript is not a shell script.
 - **Stable numbers.** Everything that the first edition had keeps its number, and newer exercises
   state theirs.

@@ -9,7 +9,7 @@ from learnetcd.prompt import Prompt
 from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import Setup
-from tests.ctl import article
+from tests.ctl import v2_tutorial
 from tests.prompt.cluster.test_repairs import SETUP, Operator
 
 
@@ -68,7 +68,11 @@ def test_members_are_added_and_removed(operator):
 
 def test_each_v2_line_that_fails_in_v3_says_how_to_run_it():
     prompt = Prompt(Session.open())
-    typed = {shlex.join(step["args"]) for step in article.LINES + article.SESSION if "args" in step}
+    typed = {
+        shlex.join(step["args"])
+        for step in v2_tutorial.LINES + v2_tutorial.SESSION
+        if "args" in step
+    }
     hints = {}
     for line in sorted(typed):
         printed = prompt.run(f"etcdctl {line}")

@@ -171,8 +171,8 @@ def test_invalid_option_combinations_are_rejected(capsys, tmp_path, args, messag
     assert message in capsys.readouterr().err
 
 
-def test_member_ids_match_those_in_the_article(tmp_path):
-    """The article, 4.2.5: what `etcdctl member list` shows."""
+def test_member_ids_match_those_of_etcd(tmp_path):
+    """`etcdctl member list` shows these for the same URLs and token."""
     ids = {
         "etcd-0-8": 0x2D2E457C6A1A76CB,
         "etcd-0-14": 0x56E0B6DAD4C53D42,

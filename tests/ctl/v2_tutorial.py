@@ -1,8 +1,6 @@
-"""Every command line of chapter 5 of the article, in its order, with what 3.4.23 really answers.
+"""The command lines of a typical v2 tutorial, with the responses of etcd 3.4.23.
 
-`setup_step` adds a step of ours: what the article's author had done, and does not show. Where the
-article prints something else, a comment says what. Two of its lines can't be played yet: those with
-ETCDCTL_API=3, whose `snapshot save` speaks the v3 API.
+`setup_step` prepares the state that the next line assumes.
 """
 
 from typing import Any
@@ -36,7 +34,7 @@ def finish(name: str, out: str, **extra: Any) -> Step:
 
 
 LINES = [
-    # 5.1
+    # Creating
     run("set", "/testdir/testkey", "Hello world", out="Hello world\n"),
     setup_step("rm", "/testdir/testkey"),
     run("mk", "/testdir/testkey", "Hello world", out="Hello world\n"),
@@ -48,7 +46,7 @@ LINES = [
     run("mkdir", "testdir2"),
     run("mkdir", "testdir2", err=EXISTS.format("/testdir2", "+4"), code=4),
     run("setdir", "testdir3"),
-    # 5.2
+    # Deleting
     setup_step("set", "/testdir/testkey", "Hello"),
     run("rm", "/testdir/testkey", out="PrevNode.Value: Hello\n"),
     run("rm", "/testdir/testkey", err=NOT_FOUND.format("/testdir/testkey", "+7"), code=4),
@@ -56,7 +54,7 @@ LINES = [
     run("rmdir", "dir1"),
     run("set", "/dir/testkey", "hi", out="hi\n"),
     run("rmdir", "/dir", err="Error:  108: Directory not empty (/dir) [@+10]\n", code=4),
-    # 5.3
+    # Updating
     setup_step("set", "/testdir/testkey", "x"),
     run("update", "/testdir/testkey", "Hello", out="Hello\n"),
     run(
@@ -65,34 +63,34 @@ LINES = [
         code=4,
     ),
     run("updatedir", "testdir2"),
-    # 5.4
+    # Reading
     setup_step("set", "/testdir/testkey", "Hello world"),
     run("get", "/testdir/testkey", out="Hello world\n"),
     run("get", "/testdir/testkey2", err=NOT_FOUND.format("/testdir/testkey2", "+14"), code=4),
     run("ls", out="/dir\n/testdir\n/testdir2\n/testdir3\n", sort_lines=True),
     run("ls", "dir", out="/dir/testkey\n"),
-    # 5.5. A watch waits for the next change: in the article's order, after the set, it would hang.
+    # A watch waits for the next change, so it must start before the set.
     run("get", "/testdir/testkey", out="Hello world\n"),
     start("w", "watch", "testdir/testkey"),
     run("set", "/testdir/testkey", "Hello watch", out="Hello watch\n"),
     finish("w", "Hello watch\n"),
-    # The article lists a folder. Without a flag in front, 3.4.23 watches /ls and never runs `ls`.
+    # Without a flag in front, 3.4.23 watches /ls and never runs `ls`.
     start("x", "exec-watch", "testdir/testkey", "--", "sh", "-c", "ls"),
     setup_step("set", "/testdir/testkey", "again"),
     finish("x", "", signal="INT"),
-    # 5.6
+    # Backups
     run(
         *("backup", "--data-dir", "$(DATA)", "--backup-dir", "$(TMP)/etcd_backup"),
         err="<time> I | ignoring EntryConfChange raft entry\n"
         "<time> I | ignoring member attribute update on /0/members/<id>/attributes\n",
     ),
-    # 5.7
+    # Members
     run(
         *("member", "list"),
         out="<id>: name=n1 peerURLs=http://<peer1> clientURLs=http://<client1> isLeader=true\n",
     ),
     {"op": "saveid", "peer": "$(peer1)", "name": "only"},
-    # The article removes the only member. It is refused: there would be no cluster any more.
+    # The only member cannot be removed.
     run(
         *("member", "remove", "$(only)"),
         err="Received an error trying to remove member <id>: "
@@ -100,7 +98,7 @@ LINES = [
         code=1,
     ),
     # The last line: the new member counts from now on, and until it starts nothing is committed.
-    # The server dials the new address, so it is one of this machine, not the article's.
+    # The server dials the new address, so it must be a local one.
     run(
         *("member", "add", "etcd3", "http://127.0.0.1:$(spare)"),
         out="Added member named etcd3 with ID <id> to cluster\n\n"
@@ -109,7 +107,7 @@ LINES = [
         'ETCD_INITIAL_CLUSTER_STATE="existing"\n',
     ),
 ]
-"""5.1 to 5.7."""
+"""Each verb in turn."""
 
 OPTIONS = {
     "set": ("--ttl", "--swap-with-value", "--swap-with-index"),
@@ -125,12 +123,11 @@ OPTIONS = {
     "exec-watch": ("--after-index", "--recursive"),
     "backup": ("--data-dir", "--backup-dir"),
 }
-"""What the article says that each verb supports."""
+"""The flags that tutorials list for each verb."""
 
 SESSION = [
     run("set", "/msg", "hello k8s", out="hello k8s\n"),
     run("get", "/msg", out="hello k8s\n"),
-    # The article has no empty line before the value.
     run(
         *("-o", "extended", "get", "/msg"),
         out="Key: /msg\nCreated-Index: @+1\nModified-Index: @+1\nTTL: 0\nIndex: @+1\n\nhello k8s\n",
@@ -186,4 +183,4 @@ SESSION = [
         "<time> I | ignoring member attribute update on /0/members/<id>/attributes\n",
     ),
 ]
-"""The session at its end."""
+"""One longer session."""
