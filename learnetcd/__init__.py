@@ -52,7 +52,7 @@ if TYPE_CHECKING:
     )
     from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
     from learnetcd.simulator.log_tables.search import NoHistoryFoundError
-    from learnetcd.tiny_cluster.cluster import TinyCluster
+    from learnetcd.tiny_cluster.api.cluster import TinyCluster
 
 __all__ = [
     "Change",
@@ -89,7 +89,7 @@ _MODULES = {
     "RequestError": "errors",
     "RequestRejectedError": "errors",
     "TimeLimitError": "errors",
-    "TinyCluster": "tiny_cluster.cluster",
+    "TinyCluster": "tiny_cluster.api.cluster",
     "UserError": "errors",
 }
 """Where each class is defined. Every command imports this package, so they load on first use."""

@@ -125,7 +125,7 @@ LAZY_IMPORTS = {
     ("learnetcd/__init__.py", "cluster"),  # for `from learnetcd import Cluster`
     ("learnetcd/__init__.py", "simulator"),  # and for the errors of `Cluster.from_logs`
     ("learnetcd/__init__.py", "tiny_cluster"),  # and for `TinyCluster`
-    ("learnetcd/tiny_cluster/cluster.py", "widgets"),  # which displays itself in a notebook
+    ("learnetcd/tiny_cluster/api/cluster.py", "widgets"),  # which displays itself in a notebook
     ("learnetcd/cluster/base.py", "widgets"),  # a cluster displays itself in a notebook
 }
 """Imports of a higher layer that happen only on first use."""

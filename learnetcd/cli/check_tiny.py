@@ -12,6 +12,11 @@ from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.verification.tiny import editions, harness
 from learnetcd.widgets.stage_page import render_beats_page
 
+NOT_RUN = (
+    "This did not run wal.py, codec.py or server.py. "
+    "To test those, crash members in `learnetcd tui --tiny FOLDER`."
+)
+
 
 def run(args: Namespace) -> int:
     """Check a folder. An exception in its code is a finding too."""
@@ -36,6 +41,7 @@ def search(edition: editions.Edition, seeds: int) -> int:
     failure = harness.first_failure(edition, range(1, seeds + 1))
     if failure is None:
         print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
+        print(NOT_RUN)
         return 0
     print(f"{failure.summary()}\nTo see every step, add --seed {failure.seed}.")
     return 1
@@ -44,7 +50,7 @@ def search(edition: editions.Edition, seeds: int) -> int:
 def replay(edition: editions.Edition, seed: int) -> int:
     """Print every step of one seed."""
     result = harness.run(edition, seed)
-    print(*result.steps, result.violation or "No violation.", sep="\n")
+    print(*result.steps, result.violation or f"No violation.\n{NOT_RUN}", sep="\n")
     return 1 if result.violation else 0
 
 
@@ -60,6 +66,8 @@ def write_stage_page(folder: Path, bug: str | None, seed: int, page: Path) -> in
     except OSError as error:
         raise UserError(f"Cannot write {page}: {error.strerror}.") from None
     print(f"Open {page} in a browser.")
+    if run.moment.note:
+        print(run.moment.note)
     findings = [run.moment.beat.after.violation, *map(str, run.moment.failures.values())]
     for finding in dict.fromkeys(filter(None, findings)):
         print(finding)

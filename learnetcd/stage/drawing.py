@@ -13,6 +13,7 @@ from dataclasses import replace
 from itertools import combinations
 from typing import Any, Protocol
 
+from learnetcd.labels import Label, key_label, pair_label
 from learnetcd.stage import model
 from learnetcd.stage.model import EntryState, Fate, MessageKind, Waypoint
 from learnetcd.tiny.raft import Entry, Message, Snapshot
@@ -219,11 +220,15 @@ def command_text(command: object) -> str:
     A tiny member's command is a JSON list. The lab's is plain text, and a student's is arbitrary.
     """
     try:
-        [_request_id, method, key, value, *_] = json.loads(str(command))
-    except (ValueError, TypeError):
-        return str(command or "no-op")
-    name = str(key).removeprefix("/")
-    return f"get {name}" if method == "GET" else f"{name}={value}"
+        request = json.loads(str(command))
+    except ValueError:
+        request = None
+    match request:
+        case [_, "GET", key, _, *_] | {"method": "GET", "key": key}:
+            return Label("get ", key_label(str(key).removeprefix("/")), verb="get")
+        case [_, _, key, value, *_] | {"key": key, "value": value}:
+            return pair_label(str(key).removeprefix("/"), str(value))
+    return str(command or "no-op")
 
 
 def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:

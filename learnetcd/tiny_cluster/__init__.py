@@ -4,8 +4,8 @@ The unchanged `server.py`, `member.py`, `raft.py`, `store.py` and `wal.py` run u
 thread, on a mock clock. Only the sockets and the disk are simulated. A run is the list of its
 commands, so going back and acting differently replays them.
 
-Modules, in reading order: the simulation (`disk`, `sources`, `guard`, `state`, `machine`, `client`,
-`safety`, `world`) and its thread (`host`); the beats (`step`, `frames`, `stepper`, `captions`,
-`code`, `details`, `events`, `moment`, `recorder`); `run` for a view; `cluster`, `handles`, `hooks`
-and `alternatives` for a program; the films `failover` and `walk`.
+Modules, in reading order: the simulation (`system`, `sources`, `modules`, `guard`, `state`,
+`recovery`, `machine`, `inbox`, `client`, `safety`, `world`) and its thread (`host`); the beats
+(`step`, `frames`, `stepper`, `captions`, `code`, `details`, `events`, `moment`, `recorder`); `run`
+for a view, and `api` for a program; the films `failover` and `walk`.
 """

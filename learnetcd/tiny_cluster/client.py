@@ -14,8 +14,10 @@ import trio
 from trio.testing import MemoryReceiveStream, MemorySendStream
 
 from learnetcd.code_view import Call
+from learnetcd.labels import Label, key_label, pair_label
 from learnetcd.stage.model import ClientState
-from learnetcd.tiny_cluster.machine import Gate, Machine
+from learnetcd.tiny_cluster.guard import InterfaceError
+from learnetcd.tiny_cluster.machine import Machine
 
 KEY_NOT_FOUND = 100
 TIMED_OUT = 300
@@ -52,8 +54,12 @@ class Request:
     calls: list[Call] = field(default_factory=list)
     """The calls of the step in which it arrived, which include its handler."""
 
-    def __str__(self) -> str:
-        return f"get {self.key}" if self.value is None else f"put {self.key}={self.value}"
+    @property
+    def label(self) -> Label:
+        """`put x=1`."""
+        if self.value is None:
+            return Label("get ", key_label(self.key), verb="get")
+        return Label("put ", pair_label(self.key, self.value), verb="put")
 
     @property
     def method(self) -> str:
@@ -69,24 +75,30 @@ class Request:
 
 async def serve_message(machine: Machine, data: bytes) -> None:
     """Let a member's server receive an encoded Raft message."""
-    handler = partial(machine.world.modules.server.handle_peer, machine.member)
-    await _exchange(machine, handler, "POST", "/raft", data)
+    handler = partial(machine.modules.server.handle_peer, machine.member)
+    http = await _exchange(machine, handler, "POST", "/raft", data)
+    response, _ = http.trailing_data
+    if not response.startswith(b"HTTP/1.1 4"):
+        machine.world.has_accepted_message = True
+    elif not machine.world.has_accepted_message:
+        raise InterfaceError(
+            "its server rejects the simulator's `POST /raft`.\nThe simulator does not run your "
+            f"`send_to_peer`. The response was: {_read_body(http).decode(errors='replace').strip()}"
+        )
 
 
 async def serve_request(machine: Machine, request: Request) -> None:
     """Let a member's server handle a client's request, and record the response."""
-    gate = Gate("response", machine.name, machine.calls, request=request)
     request.calls = machine.calls
     writes = [other for other in machine.world.requests if other.method == "PUT"]
     acknowledged = [write for write in writes if write.response.state == "ok"]
 
-    async def on_send() -> None:
-        if not gate.opened.is_set():
-            await machine.wait_at(gate)
-
-    handler = partial(machine.world.modules.server.handle_client, machine.member, "")
+    on_send = partial(machine.wait_at, "response", request=request)
+    handler = partial(machine.modules.server.handle_client, machine.member, "")
     body = b"" if request.value is None else urlencode({"value": request.value}).encode()
     http = await _exchange(machine, handler, request.method, request.target, body, on_send)
+    if not machine.is_caller_alive:
+        return
     try:
         request.response = _read_response(request, http)
     except (h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError):
@@ -110,22 +122,38 @@ async def _exchange(
     incoming = MemoryReceiveStream()
     for event in (head, h11.Data(body), h11.EndOfMessage()):
         incoming.put_data(http.send(event) or b"")
-    incoming.put_eof()
-    outgoing = MemorySendStream(send_all_hook=on_send)
+
+    async def on_first_send() -> None:
+        outgoing.send_all_hook = None
+        if on_send:
+            await on_send()
+
+    async def handle(*arguments: object) -> None:
+        try:
+            await handler(*arguments)
+        finally:
+            incoming.put_eof()  # not earlier, or the handler would see its client hang up
+
+    outgoing = MemorySendStream(send_all_hook=on_first_send)
     stream = trio.StapledStream(outgoing, incoming)
-    await machine.world.modules.server.serve_connection(handler, stream)
+    await machine.modules.server.serve_connection(handle, stream)
     outgoing.close()
     http.receive_data(bytes(outgoing.get_data_nowait()))
     return http
 
 
+def _read_body(http: h11.Connection) -> bytes:
+    data = b""
+    while isinstance(event := http.next_event(), h11.Response | h11.Data):
+        if isinstance(event, h11.Data):
+            data += event.data
+    return data
+
+
 def _read_response(request: Request, http: h11.Connection) -> Response:
     head: Any = http.next_event()
     status = f"{head.status_code} {head.reason.decode()}"
-    data = b""
-    while isinstance(event := http.next_event(), h11.Data):
-        data += event.data
-    body = json.loads(data)
+    body = json.loads(_read_body(http))
     if "node" in body:
         node = body["node"]
         text = node["value"] if request.value is None else status

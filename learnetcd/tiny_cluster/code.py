@@ -74,7 +74,8 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
             earlier = step.request.calls
             return [(earlier, "render_error(error), "), (earlier, "render_event(event), ")]
         case "fsync" if step.gate:
-            return [(step.gate.calls, "fsync(file"), (step.gate.calls, "sync(")]
+            line = "fsync(self.directory" if step.gate.is_directory else "fsync(file"
+            return [(machine.worker_calls, line), (machine.worker_calls, "sync(")]
         case "message" if step.is_queued:
             return [(calls, "inbox.send(")]
     if step.sends_before_saving:

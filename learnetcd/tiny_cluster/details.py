@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 
 import trio
 
 from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Topic
+from learnetcd.text import printable
+from learnetcd.tiny.codec import decode
 from learnetcd.tiny.raft import Entry, HardState, Snapshot
-from learnetcd.tiny_cluster.disk import File
 from learnetcd.tiny_cluster.machine import Machine
-from learnetcd.tiny_cluster.state import read_record
+from learnetcd.tiny_cluster.system.disk import FileState
+
+LINE_START = re.compile(rb"[0-9a-f]+\s\{")
 
 
 def details_of(machine: Machine) -> dict[Topic, list[str]]:
@@ -28,26 +32,35 @@ def _store(machine: Machine) -> list[str]:
 
 def _disk(machine: Machine) -> list[str]:
     lines = []
-    for name, file in machine.disk.files.items():
-        is_renamed = machine.disk.durable_files.get(name) is not file
-        lines.append(f"{name} (a new file, not synced)" if is_renamed else name)
+    for file in machine.disk.files():
+        lines.append(
+            file.name if file.has_durable_name else f"{file.name} (a new file, not synced)"
+        )
         lines += _records(file) or ["  empty"]
     return lines
 
 
-def _records(file: File) -> list[str]:
+def _records(file: FileState) -> list[str]:
+    """The lines of a file in the tiny edition's format, or else only its size."""
+    if file.data and not LINE_START.match(file.data):
+        size = f"  {len(file.data)} bytes"
+        return [size if file.data == file.durable else f"{size} (not synced)"]
     *lines, tail = file.data.split(b"\n")
     durable_lines = file.durable.count(b"\n") if file.data.startswith(file.durable) else 0
     texts = [f"  {_record(line)}" for line in lines[:durable_lines]]
     texts += [f"  {_record(line)} (not synced)" for line in lines[durable_lines:]]
     if tail:
-        texts.append(f"  torn: {tail.decode(errors='replace')}")
+        texts.append(f"  torn: {printable(tail.decode(errors='replace'))}")
     return texts
 
 
 @lru_cache(maxsize=1024)
 def _record(line: bytes) -> str:
-    match read_record(line):
+    try:
+        record = decode(line[line.index(b"{") :])
+    except ValueError:
+        record = None
+    match record:
         case HardState(term, voted_for):
             return f"HardState: term {term}, voted for {voted_for or 'nobody'}"
         case Entry(index, term, command):
@@ -55,7 +68,7 @@ def _record(line: bytes) -> str:
         case Snapshot(index, term):
             return f"Snapshot up to entry {index}: term {term}"
         case _:
-            return line.decode(errors="replace")
+            return printable(line.decode(errors="replace"))
 
 
 def _tasks(machine: Machine) -> list[str]:

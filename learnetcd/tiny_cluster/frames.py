@@ -145,7 +145,7 @@ def _meter(state: State) -> stage.Meter:
 
 def _client(request: Request) -> stage.Client:
     response = request.response
-    return stage.Client(request.id, IDS[request.name], str(request), response.state, response.text)
+    return stage.Client(request.id, IDS[request.name], request.label, response.state, response.text)
 
 
 def _groups(world: World) -> tuple[tuple[int, ...], ...]:

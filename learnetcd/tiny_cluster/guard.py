@@ -11,6 +11,7 @@ Left out: a call that never releases Python's global lock, such as `sum(itertool
 from __future__ import annotations
 
 import ast
+import re
 import sys
 import traceback
 from collections.abc import Iterator, Mapping
@@ -21,22 +22,25 @@ from statistics import mode
 from types import FrameType
 from typing import Any, NamedTuple
 
+import trio
+
 from learnetcd.code_view.tracer import TraceFunction, parse_source
 from learnetcd.errors import unwrap_exception_group
 from learnetcd.tiny_cluster.sources import Sources, file_name
+from learnetcd.tiny_cluster.system.threads import Blocked
+from learnetcd.tiny_cluster.system.unsupported import Unsupported
 from learnetcd.trace_function import set_trace
 
 MAX_LINES = 50_000
 """The lines that may run in one step."""
-BLOCKING_CALLS = ("time.sleep", "sleep", "input", "breakpoint")
+BLOCKING_CALLS = ("input", "breakpoint")
+SLEEPS = ("time.sleep", "sleep")
+"""These block only in a class that was given, since the folder's modules get a simulated clock."""
+NO_VERDICT = "Your code may be correct: run it as real processes, with `python -m FOLDER`."
 
 
 class EndlessLoop(BaseException):
     """Ends a loop. It is not an `Exception`, which the loop might catch."""
-
-
-class Blocked(BaseException):
-    """Is raised in place of a call that would block."""
 
 
 class InterfaceError(Exception):
@@ -131,6 +135,9 @@ class Guard:
             for frame, line in traceback.walk_tb(error.__traceback__)
             if line and frame.f_code.co_filename in self._sources.texts
         ]
+        if not frames and isinstance(error, AttributeError | TypeError):
+            detail = re.sub(r"tiny_run_\w+:", "", str(error))
+            return Failure(f"the simulator needs the original names and signatures.\n{detail}")
         if not frames:
             return Failure(_problem(error))
         frame, line = frames[-1]
@@ -161,9 +168,13 @@ class Guard:
 def _problem(error: BaseException) -> str:
     match error:
         case EndlessLoop():
-            return "this loop never ends."
+            return f"this loop never ends, or exceeds the simulator's {MAX_LINES:,} lines."
         case Blocked():
             return "this line blocks every task of the member."
+        case Unsupported():
+            return f"the simulator lacks {error}.\n{NO_VERDICT}"
+        case AttributeError(obj=trio.StapledStream(), name=str(name)) if _is_of_socket(name):
+            return _problem(Unsupported(f"`SocketStream.{name}`"))
         case NotImplementedError():
             return "this is not written yet."
         case InterfaceError():
@@ -172,13 +183,18 @@ def _problem(error: BaseException) -> str:
             return f"{type(error).__name__}: {error}".removesuffix(": ")
 
 
+def _is_of_socket(name: str) -> bool:
+    return name == "socket" or hasattr(trio.SocketStream, name)
+
+
 def _blocking_lines(sources: Sources) -> Iterator[Place]:
     """The lines that are known to wait. They would slow every step, or take the keyboard."""
     for path, text in sources.texts.items():
+        blocking = BLOCKING_CALLS if path in sources.paths.values() else BLOCKING_CALLS + SLEEPS
         for number, statement in parse_source(text).statements.items():
             match statement:
                 case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
-                    if ast.unparse(called) in BLOCKING_CALLS:
+                    if ast.unparse(called) in blocking:
                         yield Place(path, number)
                 case ast.While(ast.Constant(value), [ast.Pass(lineno=line)]) if line == number:
                     if value:  # `while True: pass`, whose iterations Python 3.11 does not trace

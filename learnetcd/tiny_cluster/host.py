@@ -27,6 +27,7 @@ from learnetcd.cluster.programs.determinism import deterministic
 from learnetcd.tiny_cluster.guard import Guard, Place
 from learnetcd.tiny_cluster.machine import current_machine
 from learnetcd.tiny_cluster.sources import Sources
+from learnetcd.tiny_cluster.system.disk import current_disk
 from learnetcd.tiny_cluster.world import World
 
 THREAD_NAME = "tiny cluster"
@@ -107,7 +108,8 @@ class _Tracing(trio.abc.Instrument):
 
     def before_task_step(self, task: trio.lowlevel.Task) -> None:
         if machine := task.context.get(current_machine):
-            machine.tasks[task] = None
+            if task.context[current_disk] is machine.disk:
+                machine.tasks[task] = None
             self._guard.watch(self._tracer)
 
     def after_task_step(self, task: trio.lowlevel.Task) -> None:
@@ -131,8 +133,7 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
             while job := jobs.get():  # this blocks all tasks, which is the point
                 await _run_job(world, *job)
                 del job  # it may refer to the host, which could then never be freed
-            nursery.cancel_scope.cancel()
-            world.modules.unload()
+            world.close()
 
     # No beat shows the codec, and recording it would double the cost of a message.
     texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}

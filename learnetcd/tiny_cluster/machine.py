@@ -1,31 +1,35 @@
 """A machine: one member's process and its disk.
 
 Its tasks stop at *gates*, which the world opens one at a time. Each is a delay that a real member
-can have too: before its loop takes a client's command, during an fsync, and on a slow socket.
+can have too: before its loop takes an input, during an fsync, and on a slow socket.
 """
 
 from __future__ import annotations
 
-import os
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass, field
+from functools import partial
 from random import Random
-from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, Literal
 
 import trio
 
 from learnetcd.code_view import Call
-from learnetcd.tiny_cluster.disk import FCNTL, OS_FUNCTIONS, Disk, SimulatedPath, current_disk
-from learnetcd.tiny_cluster.guard import Failure
-from learnetcd.tiny_cluster.state import state_in_memory, state_on_disk
+from learnetcd.tiny_cluster.guard import Failure, InterfaceError
+from learnetcd.tiny_cluster.inbox import GatedInputs
+from learnetcd.tiny_cluster.recovery import Recovery
+from learnetcd.tiny_cluster.state import State, state_in_memory
+from learnetcd.tiny_cluster.system.disk import Disk, current_disk
+from learnetcd.tiny_cluster.system.threads import fsync_delay
 
 if TYPE_CHECKING:
     from learnetcd.tiny_cluster.client import Request
     from learnetcd.tiny_cluster.world import Packet, World
 
 NAMES = ("S1", "S2", "S3")
+
+GateKind = Literal["proposal", "message", "fsync", "response"]
 
 current_machine: ContextVar[Machine] = ContextVar("current_machine")
 
@@ -34,10 +38,10 @@ current_machine: ContextVar[Machine] = ContextVar("current_machine")
 class Gate:
     """A point at which one of a member's tasks waits for the next step."""
 
-    kind: Literal["proposal", "message", "fsync", "response"]
+    kind: GateKind
     name: str
-    calls: list[Call]
-    """The calls of the step that led here."""
+    is_directory: bool = False
+    """Whether an fsync is that of a directory."""
     command: str = ""
     request: Request | None = None
     packet: Packet | None = None
@@ -50,17 +54,21 @@ class Machine:
     def __init__(self, name: str, world: World) -> None:
         self.name = name
         self.world = world
-        self.disk = Disk()
+        self.peers = [peer for peer in NAMES if peer != name]
+        self.modules = world.modules
+        self.disk = Disk(f"/tiny.etcd/{name}")
         # It outlives a crash, or a restarted member would repeat the IDs of earlier requests.
         self.random = Random(f"{world.seed} {name}")
         self.member: Any = None
         """None while it is down."""
         self.failure: Failure | None = None
-        self.state = state_on_disk(name, self.disk)
+        self.state = State(name)
         self.calls: list[Call] = []
         """The calls that have begun since this list was last replaced."""
         self.loop_calls: list[Call] = []
         """The calls with which it started, which include its loop."""
+        self.worker_calls: list[Call] = []
+        """The calls of the step in which its latest worker thread began."""
         self.tasks: dict[trio.lowlevel.Task, None] = {}
         """Its tasks, oldest first."""
         self.inbox: list[Packet] = []
@@ -70,25 +78,34 @@ class Machine:
         self.has_run = False
         self._nursery = world.nursery
         self._context = copy_context()
-        self._context.run(current_machine.set, self)
-        self._context.run(current_disk.set, self.disk)
+        self._recovery = Recovery(name, self.peers, world.modules, world.guard)
+
+    @property
+    def is_caller_alive(self) -> bool:
+        """The tasks of a process that has ended still unwind, but they must have no effect."""
+        return current_disk.get(None) is self.disk
 
     def start(self) -> None:
         """Start the member from its disk."""
         self.failure = None
         self.loop_calls = self.calls
+        self._context.run(current_machine.set, self)
+        self._context.run(current_disk.set, self.disk)
+        self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))
         self._context.run(self.world.nursery.start_soon, self._run)
 
     def spawn(self, function: Callable[..., Awaitable[object]], *arguments: object) -> None:
         """Start a task in the member's process."""
         self._context.run(self._nursery.start_soon, function, *arguments)
 
-    def stop(self) -> None:
-        """End the member's process."""
+    def stop(self, *, loses_power: bool = False) -> None:
+        """End the member's process, in an instant."""
+        self.disk = self.disk.after_power_failure() if loses_power else self.disk.after_exit()
         if self.member is not None:
             self._nursery.cancel_scope.cancel()
         self.member = None
         self.inbox.clear()
+        self.tasks.clear()
         self.has_run = True
         self.world.disconnect(self.name)
 
@@ -96,117 +113,70 @@ class Machine:
         """Bring `state` up to date."""
         guard = self.world.guard
         self.has_run = False
+        if self.disk.waits and any(call.has_run("sync(") for call in self.calls):
+            self.worker_calls = self.calls
         if self.member is not None:
+            saved = self._recovery.state(self.disk)
             try:
                 with guard.watching(guard.trace):
-                    self.state = state_in_memory(self.name, self.member, self.disk)
+                    self.state = state_in_memory(self.name, self.member, saved)
             except BaseException as error:  # a student's code may raise anything
                 self._fail(error)
         if self.member is None:
-            self.state = state_on_disk(self.name, self.disk)
+            # If it cannot start, nothing shows that its entries are gone.
+            old = self.state
+            assumed = State(self.name, "down", old.term, old.voted_for, old.durable, old.durable)
+            self.state = self._recovery.state(self.disk) or assumed
 
-    async def wait_at(self, gate: Gate) -> None:
-        """Wait until the world opens a gate."""
+    async def wait_at(self, kind: GateKind, **subject: Any) -> None:  # noqa: ANN401 (a gate's fields)
+        """Wait until the world opens a new gate."""
+        if not self.is_caller_alive:
+            return
+        gate = Gate(kind, self.name, **subject)
         # A client's request goes first, so that a reader can follow it without interruptions.
-        position = len(self.world.pending) if gate.kind == "fsync" else 0
+        position = len(self.world.pending) if kind == "fsync" else 0
         self.world.pending.insert(position, gate)
-        await gate.opened.wait()
+        with trio.CancelScope(shield=True):  # or a timeout would lose the input that it holds
+            await gate.opened.wait()
+        if not self.is_caller_alive:
+            await trio.lowlevel.checkpoint_if_cancelled()
+
+    async def send_tick(self) -> None:
+        """Do what the member's timer does."""
+        await self.member.inbox.send(self.modules.new_tick())
 
     async def _run(self) -> None:
         """Assemble a member, as `run_member` in the tiny edition's `__main__.py` does."""
         world = self.world
-        peers = [name for name in NAMES if name != self.name]
+        modules = self.modules = world.modules.fork()
         try:
             async with trio.open_nursery() as self._nursery:
-                wal = world.modules.wal.Wal(SimulatedPath("tiny.etcd", self.name))
-                member = world.modules.new_member(
-                    self.name, peers, wal, world.send, world.trace, self.random
+                modules.load_process()
+                modules.load_server()
+                member = modules.new_member(
+                    self.name, self.peers, world.send, world.trace, self.random
                 )
-                member.inputs = _GatedInputs(self, member.inputs)
+                self._gate_inputs(member)
                 self.member = member
+                self.disk.is_starting = False
                 await member.run()
-                self.failure = Failure("`Member.run` has returned. It must loop until cancelled.")
-                self.stop()
+                raise InterfaceError("`Member.run` has returned. It must loop until cancelled.")
         except BaseException as error:  # a student's code may raise anything
-            if not world.nursery.cancel_scope.cancel_called:  # or else the whole run is ending
+            if self.is_caller_alive:
                 self._fail(error)
+        finally:
+            modules.unload()
+
+    def _gate_inputs(self, member: object) -> None:
+        channels = {
+            name: value
+            for name, value in vars(member).items()
+            if isinstance(value, trio.MemoryReceiveChannel)
+        }
+        for name, channel in channels.items():
+            if name == "inputs" or "inputs" not in channels:
+                setattr(member, name, GatedInputs(self, channel))
 
     def _fail(self, error: BaseException) -> None:
         self.failure = self.world.guard.describe(error)
         self.stop()
-
-
-class _GatedInputs(trio.abc.ReceiveChannel[object]):
-    """A member's inbox, from which a command or a message that has waited takes its own step."""
-
-    def __init__(self, machine: Machine, inputs: trio.MemoryReceiveChannel[object]) -> None:
-        self._machine = machine
-        self._inputs = inputs
-
-    async def receive(self) -> object:
-        machine = self._machine
-        item = await self._inputs.receive()
-        packet = self._packet_of(item)
-        if isinstance(item, str):
-            await machine.wait_at(Gate("proposal", machine.name, machine.calls, command=item))
-        elif packet and packet is not machine.world.arriving:
-            await machine.wait_at(Gate("message", machine.name, machine.calls, packet=packet))
-        machine.taken.append(packet or self._request_of(item))
-        return item
-
-    def receive_nowait(self) -> object:
-        item = self._inputs.receive_nowait()
-        self._machine.taken.append(self._packet_of(item) or self._request_of(item))
-        return item
-
-    def _packet_of(self, item: object) -> Packet | None:
-        for packet in self._machine.inbox:
-            if packet.message == item:
-                self._machine.inbox.remove(packet)
-                return packet
-        return None
-
-    def _request_of(self, item: object) -> Request | None:
-        if not isinstance(item, str):
-            return None
-        for request in self._machine.world.requests:
-            is_new = request.response.state == "waiting" and not request.command
-            if is_new and request.name == self._machine.name and not request.is_local:
-                request.command = item
-                return request
-        return None
-
-    def __getattr__(self, name: str) -> object:
-        return getattr(self._inputs, name)
-
-    def __enter__(self) -> object:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._inputs.close()
-
-    async def aclose(self) -> None:
-        await self._inputs.aclose()
-
-
-async def _run_in_thread(function: Callable[..., object], *arguments: object) -> object:
-    """Stands in for `trio.to_thread.run_sync`. The writes happen now, and the fsyncs at a gate."""
-    machine = current_machine.get()
-    syncs = machine.disk.slow_syncs = []
-    try:
-        result = function(*arguments)
-    finally:
-        machine.disk.slow_syncs = None
-    if syncs:
-        await machine.wait_at(Gate("fsync", machine.name, machine.calls))
-    for finish in syncs:
-        finish()
-    return result
-
-
-STAND_INS = {
-    "os": SimpleNamespace(**vars(os) | OS_FUNCTIONS),
-    "fcntl": SimpleNamespace(**FCNTL),
-    "trio": SimpleNamespace(**vars(trio) | {"to_thread": SimpleNamespace(run_sync=_run_in_thread)}),
-}
-"""What the tiny edition's modules get when they import these."""

@@ -45,6 +45,8 @@ class Moment:
     """One for each request so far."""
     is_quiet: bool
     """Nothing but heartbeats is under way."""
+    note: str
+    """Which of the student's code does not run, if any."""
     events: tuple[EventRecord, ...]
     cut_links: frozenset[frozenset[str]]
 

@@ -48,6 +48,7 @@ class Recorder(Stepper):
             failures={name: one.failure for name, one in machines.items() if one.failure},
             responses=tuple(request.response for request in world.requests),
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
+            note=_server_note(world),
             events=tuple(events_of(step)),
             cut_links=frozenset(world.cut_links),
         )
@@ -152,6 +153,8 @@ class Recorder(Stepper):
             [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine],
         )
         words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])
+        if step.cause == "start" and not step.failures and (note := _server_note(world)):
+            words = words._replace(caption="Three members start, but with our server.py.", why=note)
         if frame.violation != before.violation:
             words = words._replace(why=f"{frame.violation} {words.why}", label="violation")
         animation.add(
@@ -169,9 +172,16 @@ class Recorder(Stepper):
         return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
 
 
+def _server_note(world: World) -> str:
+    for name in world.modules.missing_handlers:
+        return f"The simulator calls `{name}`, which your server.py lacks, so it runs ours instead."
+    return ""
+
+
 def _patience_ms(world: World) -> int:
     """How long Next waits for something to happen."""
-    if _is_healthy(world):
+    is_sleeping = any(machine.disk.waits for machine in world.machines.values())
+    if _is_healthy(world) and not is_sleeping:
         return HEALTHY_TICKS * world.tick_ms
     return _timeout_ticks(world) * max(world.tick_ms, TICK_MS)
 

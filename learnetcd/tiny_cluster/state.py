@@ -1,4 +1,4 @@
-"""A member's state, copied out of its objects and off its disk.
+"""A member's state, copied out of its objects.
 
 It depends only on the Raft lab's interface, so any correct design can be shown. The timer and the
 count toward a majority are added if the class keeps them as the tiny edition does.
@@ -7,17 +7,13 @@ count toward a majority are added if the class keeps them as the tiny edition do
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from functools import lru_cache
+from enum import Enum
 from typing import Any
 
-from learnetcd.tiny import raft as ours
-from learnetcd.tiny.codec import decode
-from learnetcd.tiny.raft import Entry, HardState, Snapshot
-from learnetcd.tiny_cluster.disk import Disk
+from learnetcd.tiny.raft import Entry, Snapshot
 from learnetcd.tiny_cluster.guard import InterfaceError
 
 ROLES = ("follower", "candidate", "leader")
-WAL_NAME = "tiny.wal"
 
 
 @dataclass(frozen=True)
@@ -47,18 +43,21 @@ class Log:
         return position < 0 or entry in self.entries[position : position + 1]
 
 
+EMPTY_LOG = Log(Snapshot(0, 0, ""), ())
+
+
 @dataclass(frozen=True)
 class State:
     """One member. Two states are equal if nothing but a timer or a count has changed."""
 
     name: str
-    role: str
-    """One of `ROLES`, or "down". A member that is down has the term and the log on its disk."""
-    term: int
-    voted_for: str
-    log: Log
-    durable: Log
-    """The log that would survive a power failure."""
+    role: str = "down"
+    """One of `ROLES`, or "down". A member that is down has what it would recover."""
+    term: int = 0
+    voted_for: str = ""
+    log: Log = EMPTY_LOG
+    durable: Log = EMPTY_LOG
+    """The log that it would recover from what is durable."""
     leader: str = ""
     commit_index: int = 0
     applied_index: int = 0
@@ -74,51 +73,48 @@ class State:
         return self.role != "down"
 
 
-def state_on_disk(name: str, disk: Disk) -> State:
-    """The state of a member that is down."""
-    file = disk.files.get(WAL_NAME)
-    saved, log = _read_wal(file.data if file else b"")
-    return State(name, "down", saved.term, saved.voted_for, log, _durable_log(disk))
-
-
-def state_in_memory(name: str, member: Any, disk: Disk) -> State:  # noqa: ANN401 (a student's class)
-    """The state of a running member. This runs the student's code, which may raise anything."""
-    raft = member.raft
-    if raft.role not in ROLES:
-        raise InterfaceError(f"`role` is {raft.role!r}. Expected one of {', '.join(ROLES)}.")
-    if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
-        raise InterfaceError("`term` and `commit_index` must be integers.")
+def log_of(raft: Any) -> Log:  # noqa: ANN401 (a student's class)
+    """Copy a Raft's log."""
     snapshot = raft.log.snapshot
     entries = [
         Entry(int(entry.index), int(entry.term), str(entry.command))
         for entry in raft.log.after(snapshot.index)
     ]
-    log = Log(Snapshot(int(snapshot.index), int(snapshot.term), ""), tuple(entries))
+    return Log(Snapshot(int(snapshot.index), int(snapshot.term), ""), tuple(entries))
+
+
+def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # noqa: ANN401 (a student's class)
+    """The state of a running member. This runs the student's code, which may raise anything."""
+    raft = member.raft
+    role = raft.role.name.lower() if isinstance(raft.role, Enum) else raft.role
+    if role not in ROLES:
+        raise InterfaceError(f"`role` is {raft.role!r}. The simulator knows {', '.join(ROLES)}.")
+    if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
+        raise InterfaceError("`term` and `commit_index` must be integers.")
+    log = log_of(raft)
     vote = getattr(raft, "voted_for", None)
     if not isinstance(vote, str):
-        saved = state_on_disk(name, disk)
-        vote = saved.voted_for if saved.term == raft.term else ""
-    nodes = getattr(member.store, "nodes", {})
+        vote = saved.voted_for if saved and saved.term == raft.term else ""
     return State(
         name,
-        raft.role,
+        role,
         raft.term,
         vote,
         log,
-        _durable_log(disk),
+        saved.log if saved else log,
         leader=str(raft.leader or ""),
         commit_index=raft.commit_index,
-        applied_index=member.applied_index,
-        store={key.removeprefix("/"): str(node.value) for key, node in nodes.items()},
-        timer=_timer(raft),
-        supporters=_supporters(raft, snapshot.index + len(entries)),
+        applied_index=getattr(member, "applied_index", raft.commit_index),
+        store=_store(member.store),
+        timer=None if role == "leader" else _timer(raft),
+        supporters=_supporters(raft, log.last_index),
     )
 
 
 def _timer(raft: Any) -> tuple[int, int] | None:  # noqa: ANN401
     elapsed = getattr(raft, "election_elapsed", None)
     timeout = getattr(raft, "election_timeout", None)
-    if raft.role == "leader" or not isinstance(elapsed, int) or not isinstance(timeout, int):
+    if not isinstance(elapsed, int) or not isinstance(timeout, int):
         return None
     return (timeout - elapsed, timeout) if 0 <= elapsed < timeout else None
 
@@ -133,32 +129,10 @@ def _supporters(raft: Any, last_index: int) -> frozenset[str] | None:  # noqa: A
     return None
 
 
-def _durable_log(disk: Disk) -> Log:
-    file = disk.durable_files.get(WAL_NAME)
-    _, log = _read_wal(file.durable if file else b"")
-    return log
-
-
-@lru_cache(maxsize=16)
-def _read_wal(data: bytes) -> tuple[HardState, Log]:
-    saved = HardState(0, "")
-    log = ours.Log()
-    *lines, _torn = data.split(b"\n")
-    for line in lines:
-        match read_record(line):
-            case HardState() as record:
-                saved = record
-            case Entry() as record:
-                log.append(record)
-            case Snapshot(index, term):
-                log.compact(Snapshot(index, term, ""))
-    return saved, Log(log.snapshot, tuple(log.entries))
-
-
-@lru_cache(maxsize=1024)
-def read_record(line: bytes) -> object:
-    """The record in a line of the WAL, or None if it is not in the tiny edition's format."""
-    try:
-        return decode(line.partition(b" ")[2])
-    except ValueError:
-        return None
+def _store(store: object) -> dict[str, str]:
+    """The keys, if the class keeps them as the tiny edition does."""
+    nodes = getattr(store, "nodes", None)
+    if not isinstance(nodes, dict):
+        return {}
+    values = {key: getattr(node, "value", None) for key, node in nodes.items()}
+    return {str(k).removeprefix("/"): str(v) for k, v in values.items() if v is not None}

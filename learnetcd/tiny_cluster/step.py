@@ -56,9 +56,10 @@ class Step:
     finished: list[Request] = field(default_factory=list)
     is_syncing: bool = False
     """The member now waits for an fsync."""
-    was_unsynced: bool = False
+    risk: str = ""
+    """Why a power failure would have done harm before the step, if it would."""
     is_unsynced: bool = False
-    """Whether its files hold bytes that a power failure would lose, before and after the step."""
+    """Whether one would do harm after the step."""
 
     def by_member(self) -> list[Step]:
         """The same step, once about each member. A tick can change all of them."""
@@ -89,6 +90,8 @@ class Step:
         """What an fsync has made durable, if that is no entry."""
         if self.new.durable.snapshot != self.old.durable.snapshot:
             return "its snapshot"
+        if self.gate and self.gate.is_directory:
+            return "its directory"
         if self.is_syncing or self.new.durable != self.new.log:
             return "a file"
         return "its vote" if self.new.voted_for else "its term"

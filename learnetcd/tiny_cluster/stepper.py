@@ -46,7 +46,7 @@ class Stepper:
         for name, machine in world.machines.items():
             machine.calls = []
             machine.taken = step.taken[name] = []
-        step.was_unsynced = self._is_unsynced(step.name)
+        step.risk = self._risk(step.name)
         if cause:
             await cause()
         step.after = world.states
@@ -66,7 +66,7 @@ class Stepper:
             names = [*step.failures, *changed, *(packet.message.sender for packet in senders)]
             step.name = names[0] if names else step.name
         step.is_syncing = bool(world.gates(step.name, "fsync"))
-        step.is_unsynced = self._is_unsynced(step.name)
+        step.is_unsynced = bool(self._risk(step.name))
         return step
 
     def report(self, step: Step, *, is_skipped: bool = False) -> None:
@@ -98,7 +98,7 @@ class Stepper:
             case "message" if step.packet and not step.gate:
                 journal.arrive(self._id(step.packet), is_routine=step.packet.is_routine)
             case "request" if step.request:
-                journal.request(self._id(step.request), CLIENT, step.name, str(step.request))
+                journal.request(self._id(step.request), CLIENT, step.name, step.request.label)
             case "crash":
                 journal.stop(step.name)
             case "partition" | "heal":
@@ -123,9 +123,8 @@ class Stepper:
         assert isinstance(item, Packet)
         return frames.drawn(self.animation, item).id
 
-    def _is_unsynced(self, name: str) -> bool:
-        files = self.world.machines[name].disk.files.values() if name else ()
-        return any(file.data != file.durable for file in files)
+    def _risk(self, name: str) -> str:
+        return self.world.machines[name].disk.risk() if name else ""
 
 
 def _status(state: State) -> Status:

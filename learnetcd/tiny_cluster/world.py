@@ -6,7 +6,9 @@ Nothing happens by itself. Each coroutine causes one thing, and returns once eve
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import redirect_stdout
 from dataclasses import dataclass
+from io import StringIO
 from itertools import count
 from typing import Any
 
@@ -17,9 +19,10 @@ from learnetcd.errors import UserError
 from learnetcd.tiny.member import TICK_SECONDS
 from learnetcd.tiny_cluster.client import CONNECTION_LOST, Request, serve_message, serve_request
 from learnetcd.tiny_cluster.guard import Guard, InterfaceError
-from learnetcd.tiny_cluster.machine import NAMES, STAND_INS, Gate, Machine, current_machine
+from learnetcd.tiny_cluster.machine import NAMES, Gate, Machine, current_machine
+from learnetcd.tiny_cluster.modules import Modules
 from learnetcd.tiny_cluster.safety import Safety
-from learnetcd.tiny_cluster.sources import Modules, Sources
+from learnetcd.tiny_cluster.sources import Sources
 from learnetcd.tiny_cluster.state import State
 
 TICK_MS = round(1000 * TICK_SECONDS)
@@ -59,13 +62,14 @@ class World:
         self.seed = seed
         self.guard = guard
         self.nursery = nursery
-        self.modules = Modules(sources, STAND_INS)
+        self.modules = Modules(sources, seed)
         self.machines = {name: Machine(name, self) for name in NAMES}
         self.pending: list[Packet | Gate] = []
         """What can happen next, in the order in which it would."""
         self.sent: list[Packet] = []
         """The packets that were sent since this list was last replaced, including lost ones."""
         self.arriving: Packet | None = None
+        self.has_accepted_message = False
         self.lost: list[Packet] = []
         self.cut_links: set[frozenset[str]] = set()
         self.requests: list[Request] = []
@@ -110,9 +114,17 @@ class World:
 
     async def crash(self, name: str) -> None:
         """Cut a member's power."""
-        self.machines[name].stop()
-        self.machines[name].disk.lose_power()
-        await self._settle()
+        self.machines[name].stop(loses_power=True)
+        with redirect_stdout(StringIO()):  # a real `finally` would not run, so it prints nothing
+            await self._settle()
+
+    def close(self) -> None:
+        """End every task."""
+        for machine in self.machines.values():
+            machine.stop()
+        self.nursery.cancel_scope.cancel()
+        self._clock.autojump_threshold = 0  # for the workers that still sleep
+        self.modules.unload()
 
     async def tick(self, limit_ms: int = TICK_MS) -> None:
         """Let time pass until a task wakes up, but no longer than a limit."""
@@ -124,7 +136,7 @@ class World:
     async def hurry(self, name: str) -> None:
         """Give one member an extra tick, as if its clock were fast."""
         machine = self.machines[name]
-        machine.spawn(machine.member.inbox.send, self.modules.tick_class())
+        machine.spawn(machine.send_tick)
         await self._settle()
 
     async def advance(self, item: Packet | Gate) -> None:
@@ -173,6 +185,8 @@ class World:
 
     def send(self, message: Any) -> None:  # noqa: ANN401 (a student's code may pass anything)
         """Put a message on the network. If its receiver could not read it, stop its sender."""
+        if not current_machine.get().is_caller_alive:
+            return
         name = current_machine.get().name
         codec = self.modules.codec
         if not isinstance(message, self.modules.raft.Message):
@@ -197,7 +211,7 @@ class World:
 
     def trace(self, member: object, verb: str, subject: object) -> None:
         """Call the hooks. Their errors are not the member's, so they do not stop it."""
-        if not self.hooks or self.hook_error:
+        if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive:
             return
         with self.guard.watching(None):
             try:
@@ -211,6 +225,7 @@ class World:
         for item in list(self.pending):
             if isinstance(item, Gate) and item.name == name:
                 self.pending.remove(item)
+                item.opened.set()
             elif isinstance(item, Packet) and item.message.receiver == name:
                 self._lose(item)
         for request in self.requests:

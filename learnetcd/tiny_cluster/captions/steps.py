@@ -88,7 +88,7 @@ def _stop(step: Step) -> Words:
     names = [name for name, other in step.failures.items() if other == failure]
     verb = "stops" if len(names) == 1 else "stop"
     where = f" at {failure.location}" if failure.location else ""
-    problem = shorten(failure.problem, MAX_PROBLEM_LENGTH, placeholder=" …")
+    problem = shorten(failure.problem.partition("\n")[0], MAX_PROBLEM_LENGTH, placeholder=" …")
     caption = f"{listed(names)} {verb}{where}: {problem}"
     reasons = dict.fromkeys(map(str, step.failures.values()))
     return Words(caption, "\n".join(reasons), f"{step.name} stops")
@@ -112,7 +112,7 @@ def _idle(step: Step) -> Words:
 def _client(step: Step) -> Words:
     request = step.request
     assert request
-    text = f"{request.method.lower()} {short(str(request).partition(' ')[2])}"
+    text = short(request.label, max_words=3)
     if step.cause == "response":
         why = "The handler's task has woken up, and writes the response to the socket."
         if request.response.state == "unknown":
@@ -136,17 +136,19 @@ def _fsync(step: Step) -> Words:
     if effect := _effect(step):
         caption += f" It {effect}."
     why = "The write now survives a power failure, and the member's loop continues."
+    if step.is_unsynced:
+        why = "An fsync covers one file or one directory. Another change is not durable yet."
     return Words(caption, why)
 
 
 def _crash(step: Step) -> Words:
     label = f"{step.name} crashes"
-    if step.was_unsynced:
-        return Words(
-            f"{step.name} loses power, and with it what no fsync had made durable.",
-            "That data was only in the kernel's cache. A part of it may remain, as a torn write.",
-            label,
-        )
+    old = step.old
+    if lost := [entry for entry in old.log.entries if not step.new.log.holds(entry)]:
+        why = step.risk or "It had not saved that, or its recovery does not read it back."
+        return Words(f"{step.name} loses power, and with it {entries_text(lost)}.", why, label)
+    if step.risk:
+        return Words(f"{step.name} loses power before a write is durable.", step.risk, label)
     why = "Its memory is gone, and so are the messages on their way to it."
     return Words(f"{step.name} loses power. Only its disk survives.", why, label)
 
@@ -157,7 +159,7 @@ def _restart(step: Step) -> Words:
     entries = "1 entry" if count == 1 else f"{count or 'no'} entries"
     return Words(
         f"{step.name} restarts from its WAL, in term {new.term} and with {entries}.",
-        "Recovery drops a torn last line. The store is rebuilt as entries are committed again.",
+        "Recovery must drop a torn write. The store is rebuilt as entries are committed again.",
         f"{step.name} restarts",
     )
 

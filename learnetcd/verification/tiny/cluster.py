@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 import trio
 from trio.testing import MockClock
 
+from learnetcd.errors import UserError
 from learnetcd.tiny.member import Member
 from learnetcd.tiny.raft import Log, Message, Record
 from learnetcd.tiny.store import Event
@@ -48,10 +49,15 @@ class Step:
         return f"{self.time_s:7.3f} {self.name} {self.verb} {subject}".rstrip()
 
 
+class MissingWalAttributeError(UserError, AttributeError):
+    """A member uses more of its WAL than `recover`, `save` and `close`."""
+
+
 class Disk:
     """Stands in for `Wal`. A crash during `save` keeps only some of its records."""
 
     def __init__(self, edition: Edition, random: Random) -> None:
+        self.edition = edition
         self.types = edition.raft
         """The module that defines this edition's record classes."""
         self.random = random
@@ -74,6 +80,21 @@ class Disk:
         for record in records:
             await trio.sleep(self.random.uniform(0.001, 0.02))
             self._keep([record])
+
+    def close(self) -> None:
+        """There is no lock to release."""
+
+    def copy(self) -> Disk:
+        """A disk with the same records, which is out of the reach of a member that has crashed."""
+        disk = Disk(self.edition, self.random)
+        disk._keep(self.records)
+        return disk
+
+    def __getattr__(self, name: str) -> object:
+        raise MissingWalAttributeError(
+            f"This check replaces wal.py, and its stand-in lacks `Wal.{name}`. "
+            "Your code may be correct: step it with `learnetcd tui --tiny FOLDER`."
+        )
 
     def _keep(self, records: list[Any]) -> None:
         self.records += records
@@ -114,6 +135,7 @@ class Cluster:
         """Cut a member's power."""
         self._tasks.pop(name).cancel_scope.cancel()
         del self.members[name]
+        self.disks[name] = self.disks[name].copy()
         self.report(name, "crashes")
 
     def isolate(self, name: str) -> None:
@@ -158,16 +180,23 @@ class Cluster:
             observer(step)
 
     async def _run(self, name: str, task_status: trio.TaskStatus[None]) -> None:
+        disk = self.disks[name]
+
+        # After a crash, the member's tasks still unwind, but they must have no effect.
         def trace(member: Member, verb: str, subject: object) -> None:
-            self.members[name] = member  # it already traces while it is being constructed
-            self.report(name, verb, subject)
+            if disk is self.disks[name]:
+                self.members[name] = member  # it already traces while it is being constructed
+                self.report(name, verb, subject)
+
+        def send(message: Message) -> None:
+            if disk is self.disks[name]:
+                self._send(message)
 
         peers = [peer for peer in NAMES if peer != name]
         async with trio.open_nursery() as nursery:
             self._tasks[name] = nursery
-            disk = self.disks[name]
             random = self.random(name)
-            member = self.edition.member.Member(name, peers, disk, self._send, trace, random)
+            member = self.edition.member.Member(name, peers, disk, send, trace, random)
             trace(member, "starts", "")
             task_status.started()
             await member.run()

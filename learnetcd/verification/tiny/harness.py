@@ -66,8 +66,8 @@ def run(edition: Edition, seed: int) -> Run:
 
     # Small limits make rare cases common: split votes, partly replicated logs, and snapshots.
     with (
-        patch.multiple(edition.raft, ELECTION_TICKS=4, MAX_ENTRIES=1 + seed % 2),
-        patch.multiple(edition.member, SNAPSHOT_COUNT=10),
+        patch.multiple(edition.raft, create=True, ELECTION_TICKS=4, MAX_ENTRIES=1 + seed % 2),
+        patch.multiple(edition.member, create=True, SNAPSHOT_COUNT=10, TICK_SECONDS=0.1),
     ):
         try:
             simulate(edition, seed, scenario)

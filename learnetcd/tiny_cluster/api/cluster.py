@@ -23,11 +23,11 @@ from learnetcd.events import Event, InvariantViolated
 from learnetcd.simulator.language import limits
 from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Verb
-from learnetcd.tiny_cluster.alternatives import missing_attribute_error
+from learnetcd.tiny_cluster.api.alternatives import missing_attribute_error
+from learnetcd.tiny_cluster.api.handles import TinyMember, TinyMessage
+from learnetcd.tiny_cluster.api.hooks import TinyHooks
 from learnetcd.tiny_cluster.client import Response
 from learnetcd.tiny_cluster.events import parse_types
-from learnetcd.tiny_cluster.handles import TinyMember, TinyMessage
-from learnetcd.tiny_cluster.hooks import TinyHooks
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.run import TinyRun, title_of
@@ -75,6 +75,8 @@ class TinyCluster:
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
         self._hooks = TinyHooks(self._run)
         self._run.after_step = lambda: self._hooks.announce(self._events(self._run.number))
+        if self._run.moment.note:
+            print(self._run.moment.note, file=sys.stderr)
         self._report_failures()
 
     @property

@@ -9,13 +9,13 @@ from learnetcd.cluster.entry import Entry
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.message import Message
 from learnetcd.errors import UserError
-from learnetcd.tiny_cluster.alternatives import missing_attribute_error
+from learnetcd.tiny_cluster.api.alternatives import missing_attribute_error
 from learnetcd.tiny_cluster.events import decode_entry
 from learnetcd.tiny_cluster.moment import Command
 from learnetcd.tiny_cluster.state import State
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_cluster.cluster import TinyCluster
+    from learnetcd.tiny_cluster.api.cluster import TinyCluster
 
 
 class TinyMember:

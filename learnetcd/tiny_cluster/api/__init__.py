@@ -1,0 +1,4 @@
+"""What a program uses: `learnetcd.TinyCluster`.
+
+Modules, in reading order: `cluster`, `handles`, `hooks`, `alternatives`.
+"""

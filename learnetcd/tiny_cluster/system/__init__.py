@@ -1,0 +1,7 @@
+"""The operating system of a simulated member: its disk, its worker threads and its clock.
+
+It has the calls with which a WAL is ordinarily written. Any other call that would reach the real
+machine raises `Unsupported`, so that the simulator takes the blame instead of the student.
+
+Modules, in reading order: `unsupported`, `disk`, `calls`, `files`, `threads`, `stand_ins`.
+"""
