@@ -137,7 +137,7 @@ OWNERS = {
     "trio": {
         *("net", "server", "client", "recipes", "recipes.demo", "cluster"),
         *("verification.fault_injection", "bench", "lectures"),
-        *("tiny", "verification.tiny", "tiny_cluster"),
+        *("tiny", "verification.tiny", "tiny_cluster", "lessons"),
     },
     "dns": {"server"},
     "prompt_toolkit": {"ctl"},

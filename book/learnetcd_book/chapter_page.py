@@ -27,6 +27,7 @@ from learnetcd_lessons.checks.exercise import (
     Extension,
     LabStage,
     MakeIt,
+    Method,
     OwnMember,
     Predict,
     Quiz,
@@ -52,7 +53,7 @@ def chapter_page(chapter: Chapter) -> str:
         page_cells.append(notebook.markdown_cell(v2_appendix.link()))
     if tutorial := unnumbered.tutorial_after(chapter.number):
         page_cells.append(notebook.tutorial_cell(tutorial))
-    if next_chapter := chapter.next_chapter:
+    elif next_chapter := chapter.next_chapter:
         page_cells.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
     return notebook.serialize_notebook(page_cells)
 
@@ -123,7 +124,8 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.WorkedPart(name):
             return spoiler(worked.warning(chapter, name), worked.markdown(chapter, name))
         case lesson.ExercisePart(name):
-            return exercise_block(chapter, chapter.exercise(name))
+            owner = chapter.owner_of(name)
+            return exercise_block(owner, owner.exercise(name))
 
 
 def _listing_block(chapter: Chapter, symbol: str) -> str:
@@ -252,7 +254,7 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
             return f'<details {attributes} data-tries="{id_}">{summary}</details>'
         case OwnMember(run_simulation=None):
             return ""  # it needs real processes
-        case Extension() | LabStage():
+        case Extension() | LabStage() | Method(class_name="Wal" | "Member"):
             return ""  # trio doesn't run in a browser
         case Code():
             attributes = f'class="work" data-label="{label_of(id_)}" data-writes="{id_}"'

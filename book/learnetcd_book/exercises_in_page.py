@@ -184,9 +184,11 @@ def grade_and_record(id_: str) -> dict[str, object]:
     reply = {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
     if not isinstance(exercise, Code):
         return reply
+    # The page shows the run, so it omits the command that opens it in a terminal.
+    message = verdict.sentence.partition("\nWatch it:")[0]
+    if verdict.film:
+        return reply | {"said": message, "film": verdict.film}
     if run := failing_run(exercise, ensure_exercise_file(id_), verdict):
-        # The page links to the run, so it omits the command that opens it in a terminal.
-        message = verdict.sentence.partition("\nWatch it:")[0]
         link = f"{run.share_code()}@{run.view().step}"
         return reply | {"said": message, "run": link, "contrast": verdict.contrast}
     return reply

@@ -14,6 +14,7 @@ from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.evening import pages, story
 from learnetcd_book.exercises_in_page import LESSONS_FOLDER
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 
 
@@ -38,6 +39,7 @@ def script(*, has_python: bool) -> str:
         ]
     course = {
         "tracks": tracks,
+        "predecessors": {id_: predecessor_of(id_) for id_ in all_ids() if predecessor_of(id_)},
         "database": str(LESSONS_FOLDER),
         "file": str(LESSONS_FOLDER / PROGRESS_FILE),
         "eveningParts": {

@@ -104,7 +104,8 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
         page.goto(f"{CHAPTER.slug}.html")
         expect(page.locator(".admonition-title.ticked")).to_contain_text("3.1")
         expect(page.locator(".sidebar-tree .ticked")).to_have_count(0)
-        for id_ in {*progress.chapter_page(CHAPTER).required} - {"3.1"}:
+        # 3.3 counts for 3.6, so that a chapter that an earlier version ticked stays ticked.
+        for id_ in {*progress.chapter_page(CHAPTER).required, "3.3"} - {"3.1", "3.6"}:
             page.evaluate(
                 "detail => dispatchEvent(new CustomEvent('learnetcd-work', {detail}))", id_
             )

@@ -210,20 +210,12 @@ def test_a_chapter_can_be_read_in_the_terminal(capsys: pytest.CaptureFixture[str
     assert "{term}" not in out
 
 
-def test_code_that_answers_an_exercise_is_shown_when_the_exercise_is_done(
-    current_folder: Path, capsys: pytest.CaptureFixture[str]
-):
-    rule = "GRANT_VOTE: Rule[VoteFacts] = Rule("
-    main(["lesson", "3"])
-    out = capsys.readouterr().out
-    assert rule not in out
-    assert "Solve exercise 3.3 to see" in out
-    solution = chapter_by_number(3).text("grant_vote/solution.py")
-    folder.path_of(current_folder, "3.3").write_text(solution)
-    assert main(["lesson", "check", "3.3"]) == 0
-    capsys.readouterr()
-    main(["lesson", "3"])
-    assert rule in capsys.readouterr().out
+@pytest.mark.parametrize(("number", "code"), [("3", "can_vote = "), ("9", "SERVE_READ: Rule")])
+def test_code_that_answers_an_exercise_is_at_the_end_of_the_text(number, code, capsys):
+    main(["lesson", number])
+    text, _, answers = capsys.readouterr().out.partition("## Answers")
+    assert code not in text
+    assert code in answers
 
 
 def test_start_suggests_reading_the_chapter_first(

@@ -116,22 +116,6 @@ def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
     assert survivor.store == {"greeting": "hello"}
 
 
-def test_a_followers_acknowledgment_leads_to_the_commit(notebook_run):
-    run = Results(2, notebook_run(2))
-    names = [event.name for event in run["route"]]
-    assert names[-3:] == ["EntryCommitted", "KeyChanged", "RequestCompleted"]
-    synced = re.findall(r'"(S.) WalSynced" -> "S. EntryCommitted"', run["graph"].source)
-    assert len(set(synced)) == 2, "the leader and one follower"
-
-
-def test_a_follower_forwards_a_write_and_does_not_commit_it(results):
-    run = results(2)
-    at_leader = {event.name for event in run["route"]}
-    at_follower = set(run.tried("at_a_follower").text.split())
-    assert at_follower - at_leader == {"ProposalForwarded"}
-    assert at_leader - at_follower == {"EntryCommitted"}
-
-
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
     run = results(3)
     downtimes = run["downtimes"]

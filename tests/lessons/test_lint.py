@@ -74,9 +74,13 @@ def test_a_question_without_exactly_one_right_answer_is_noticed():
     assert "question 1: Exactly one option" in lint_messages(chapter)
 
 
-def test_source_that_gives_away_an_exercise_is_reported():
+def test_source_that_gives_away_an_exercise_is_reported(monkeypatch):
     """Also under other names of variables."""
-    found = lint_messages(with_exercise("grant_vote", reference_symbols=()))
+    text = "```{source} learnetcd.core.raft.rules:_candidate_is_up_to_date\n```"
+    monkeypatch.setattr(Chapter, "full_text", lambda _: text)
+    found = lint_messages(
+        with_exercise("grant_vote", reference_symbols=(), shown_in="", optional=False)
+    )
     assert "by showing learnetcd.core.raft.rules:_candidate_is_up_to_date, gives away" in found
 
 

@@ -68,7 +68,7 @@ def test_each_chapter_is_on_one_route():
 
 def test_the_main_route_takes_as_long_as_the_manual_says():
     hours = sum(map(course.estimate_minutes, course.MAIN_ROUTE.pages())) / 60
-    assert 20 <= hours <= 22
+    assert 19 <= hours <= 20
 
 
 def test_the_contents_count_the_stages_of_the_lab(lesson_folder):

@@ -160,10 +160,8 @@ def test_the_cluster_of_another_exercise_is_not_graded(lesson: Lesson):
     assert "This cluster belongs to 'two_leaders'" in repr(reply)
 
 
-def test_reference_code_is_hidden_until_its_exercise_is_solved(lesson: Lesson):
+def test_reference_code_is_not_locked(lesson: Lesson):
     symbol = "learnetcd.core.raft.rules:GRANT_VOTE"
-    assert "Solve exercise 3.3 to see" in repr(lesson.source(symbol))
-    lesson.solved.add("grant_vote")
     assert repr(lesson.source(symbol)).startswith("GRANT_VOTE: Rule")
 
 

@@ -110,6 +110,8 @@ def test_an_update_keeps_the_old_notebook_and_brings_the_solutions(
     file = NotebookFile(current_folder, CHAPTER)
     old = notebook.serialize_notebook([notebook.markdown_cell("My notes")])
     file.path.write_text(old)
+    presenting = NotebookFile(current_folder, chapter_by_number(17))
+    presenting.path.write_text(old)
     solved = f"{folder.heading(CHAPTER, EXERCISE)}\n\n{SOLUTION}"
     Path("3_grant_vote.py").write_text(solved)
     commands = CHAPTER.id_of(CHAPTER.exercise("three_members"))
@@ -122,6 +124,8 @@ def test_an_update_keeps_the_old_notebook_and_brings_the_solutions(
     assert file.path.with_suffix(".before.ipynb").read_text() == old
     sources = ["".join(cell["source"]) for cell in json.loads(file.path.read_text())["cells"]]
     assert "three_members = r'''\nlearnetcd serve --name mine\n'''" in sources
+    sources = ["".join(cell["source"]) for cell in json.loads(presenting.path.read_text())["cells"]]
+    run_cell("lesson = type(lesson)(17)")
     cell = sources[sources.index(CHECK) - 1]
     assert cell == SOLUTION.strip()
     run_cell(cell)

@@ -3,8 +3,6 @@
 import ast
 import json
 import re
-import shutil
-import sys
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -23,10 +21,11 @@ from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.paths import ROOT
 
 EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
-NO_CACHE = shutil.ignore_patterns("__pycache__")
 VARIES = "# this number varies"
 LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}
 """What the tutorials use without showing it."""
+ELSEWHERE = {"Wal.recover", "Member.run", "Member.take_snapshot"}
+"""What the student writes, and what chapter 12 shows."""
 
 
 def cells_of(name):
@@ -64,7 +63,7 @@ def test_the_last_version_of_each_function_is_the_tiny_editions():
     for module in ("server", "store", "wal", "member"):
         path = Path(import_module(f"learnetcd.tiny.{module}").__file__)
         for name, syntax in functions(path.read_text(encoding="utf-8")):
-            assert name in LEFT_OUT or written[name] == syntax, name
+            assert name in LEFT_OUT | ELSEWHERE or written[name] == syntax, name
 
 
 @pytest.mark.parametrize("name", [name for name in PAGES if name != "v2"])
@@ -106,38 +105,11 @@ def test_an_increment_in_the_store_loses_no_update(run):
     assert run_cell(Cell(changed), run("server")[0]).value == "10"
 
 
-def test_recovery_without_a_repair_fails_at_the_second_restart(run):
-    code, _ = your_turn("wal")
-    changed = re.sub(r" *self\.replace\(.*\n", "", code)
-    first, second = run_cell(Cell(changed), run("wal")[0]).text.splitlines()
-    assert (first.split()[0], second.split()[0]) == ("first", "refused:")
-
-
-def test_a_leader_that_sends_first_is_faster_and_loses_nothing(run):
-    code, answer = your_turn("member")
-    changed = insert_above(code, "await self.save_records()", answer)
-    text = run_cell(Cell(changed), run("member")[0]).text
-    assert " 12 ms  OK" in text
-    assert "value='red'" in text
-
-
-def test_the_member_runs_on_the_readers_own_raft(tmp_path, monkeypatch):
-    shutil.copytree(ROOT / "learnetcd/tiny", tmp_path / "18_the_tiny_edition/mine", ignore=NO_CACHE)
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(sys, "path", [*sys.path])
-    monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    fold = next(part for _, part in PAGES["member"].parts() if getattr(part, "fold", ""))
-    first, *others = (cell for cell in cells_of("member") if not cell.needs_unix)
-    own_import = dedent(fold.text.partition("\n\n")[2])
-    names = {}
-    try:
-        run_cell(Cell(own_import + "\n" + first.code.partition("\n")[2]), names)
-        *_, last = [run_cell(cell, names) for cell in others]
-    finally:
-        del sys.modules["mine"], sys.modules["mine.raft"]
-    assert names["Raft"].__module__ == "mine.raft"
-    assert "value='red'" in last.text
-    assert not [*tmp_path.rglob("__pycache__")]
+def test_a_constant_in_place_of_an_increment_is_visible(run):
+    code, _ = your_turn("server")
+    wrong = 'if request.value == "increment":\n    request = Request("PUT", request.key, "10")\n'
+    changed = insert_above(code, 'if request.method == "GET":', wrong)
+    assert "likes: 10" in run_cell(Cell(changed), run("server")[0]).text
 
 
 @pytest.mark.parametrize("name", ["wal", "member"])
@@ -145,7 +117,7 @@ def test_without_unix_the_remaining_cells_still_run(name, monkeypatch):
     monkeypatch.setattr(platforms, "IS_UNIX", False)
     cells = json.loads(notebook.page_text(PAGES[name]))["cells"]
     remaining = [Cell("".join(cell["source"])) for cell in cells if cell["cell_type"] == "code"]
-    assert 0 < len(remaining) < len(cells_of(name))
+    assert set() < set(remaining) & set(cells_of(name)) < set(cells_of(name))
     monkeypatch.undo()
     names = {}
     for cell in remaining:

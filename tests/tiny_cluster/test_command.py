@@ -5,8 +5,6 @@ import os
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons.grading import folder
-from learnetcd_lessons.grading.progress import Progress
 from learnetcd_tui import main as tui
 from tests.tui.test_input_bytes import assert_quits_normally, start
 
@@ -33,22 +31,13 @@ def test_a_key_steps_the_tiny_edition_in_a_terminal(start):
     assert_quits_normally(terminal)
 
 
-def test_an_unfinished_lab_is_asked_about_before_its_solution_is_shown(
-    titles, monkeypatch, tmp_path
-):
+def test_a_students_copies_open_anywhere_in_the_lesson_folder(titles, monkeypatch, tmp_path):
     assert main(["lesson", "start", str(tmp_path)]) == 0
-    answers = ["", "y"]
-    monkeypatch.setattr("builtins.input", lambda _: answers.pop(0))
-    assert (main(["tui", "--tiny"]), titles) == (0, [])
+    monkeypatch.chdir(tmp_path / "03_leader_election")
     assert (main(["tui", "--tiny"]), titles) == (0, ["The tiny edition"])
-    assert main(["tui", "--tiny", "mine"]) == 0
-    assert titles[-1] == "The tiny edition in mine/"
-
-    progress = Progress.read(folder.find(tmp_path))
-    for id_ in ("18.4", "18.5", "18.6", "18.7"):
-        progress.for_exercise(id_).done = True
-    progress.save()
-    assert (main(["tui", "--tiny"]), len(titles)) == (0, 3)
+    for name in ("mine", "my_etcd"):
+        assert main(["tui", "--tiny", name]) == 0
+        assert titles[-1] == f"The tiny edition in {name}/"
 
 
 @pytest.mark.parametrize(

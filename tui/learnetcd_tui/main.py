@@ -48,7 +48,7 @@ def run(args: argparse.Namespace) -> int:
         from learnetcd_tui.tiny import open_tiny  # lazy: it imports trio
 
         tiny = open_tiny(args)
-        return show_run(tiny, light=args.light, animates=not args.no_animation) if tiny else 0
+        return show_run(tiny, light=args.light, animates=not args.no_animation)
     resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files

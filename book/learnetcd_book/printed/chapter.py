@@ -107,6 +107,9 @@ class ChapterPrinter:
             case lesson.Prose(text, label) if label and self.open_incident:
                 cause, self.open_incident = self.open_incident, ""
                 return self._move_to_answers(cause, text)
+            case lesson.Prose(text, label) if part.is_solution:
+                link = self.add_answer(label, blocks(text))
+                return call("aside", _end_with_link("Our solution is on ", link))
             case lesson.Prose(text):
                 return self.prose(text)
             case lesson.Cell():
@@ -128,7 +131,7 @@ class ChapterPrinter:
             case lesson.QuizPart(name):
                 return self.quiz(self.chapter.quiz(name))
             case lesson.ExercisePart(name):
-                return self.exercise(self.chapter.exercise(name))
+                return self.exercise(self.chapter.owner_of(name).exercise(name))
             case lesson.WalkPart():
                 return blocks(f"To step through it, run `{walk.COMMAND}`.\n\n{walk.markdown()}")
             case lesson.WorkedPart(name):
@@ -252,18 +255,19 @@ class ChapterPrinter:
 
     def exercise(self, exercise: Exercise) -> str:
         """Return an exercise's task, and add its hints or answers to the appendix."""
-        label = self.chapter.label_of(exercise)
+        owner = self.chapter.owner_of(exercise.name)
+        label = owner.label_of(exercise)
         body = blocks(exercise.task.strip())
         if isinstance(exercise, Predict):
             body += predictions(exercise)
             kind = "Answers"
             answer = call("enum", *prediction_answers(exercise))
         else:
-            hints = self.chapter.hints(exercise)[:2]  # the third is nearly the solution
+            hints = owner.hints(exercise)[:2]  # the third is nearly the solution
             kind = "Hints"
             answer = call("enum", *map(blocks, hints))
         if isinstance(exercise, Code) and not isinstance(exercise, OwnMember):
-            stub = folder.strip_task_comment(folder.stub(self.chapter, exercise))
+            stub = folder.strip_task_comment(folder.stub(owner, exercise))
             if stub.count("\n") <= MAX_STUB_LINES:
                 body += listing(stub, "python")
         link = self.add_answer(f"Exercise {label}, {kind.lower()}", answer)

@@ -58,8 +58,11 @@ async function readFinishedExercises() {
 /** @param {string} id */
 const isFinished = (id) => finishedExercises.has(id) || recall(`finished:${id}`) !== null;
 
+/** A page does not wait for an exercise whose predecessor is finished. @param {string} id */
+const isSettled = (id) => isFinished(id) || isFinished(COURSE.predecessors[id] ?? id);
+
 /** @param {TrackedPage | undefined} page */
-const isPageFinished = (page) => Boolean(page?.required.length && page.required.every(isFinished));
+const isPageFinished = (page) => Boolean(page?.required.length && page.required.every(isSettled));
 
 /** Some hosts serve a page without its extension. @param {string} address */
 const pathOf = (address) => new URL(address, SITE).pathname.replace(/\.html$/, "");
@@ -75,10 +78,10 @@ function pageAt(address) {
 function pageToContinue(track) {
   const pages = COURSE.tracks[track] ?? [];
   let last = pages.findIndex(({ address }) => address === recall(`page:${track}`));
-  if (last < 0) last = pages.findLastIndex(({ required }) => required.some(isFinished));
+  if (last < 0) last = pages.findLastIndex(({ required }) => required.some(isSettled));
   if (last < 0) return undefined;
   const inOrder = [...pages.slice(last), ...pages.slice(0, last)];
-  return inOrder.find((page) => !page.required.every(isFinished)) ?? pages.at(-1);
+  return inOrder.find((page) => !page.required.every(isSettled)) ?? pages.at(-1);
 }
 
 const currentPage = pageAt(location.href);

@@ -61,6 +61,7 @@ interface TrackedPage {
 }
 declare const COURSE: {
   tracks: Record<string, TrackedPage[]>;
+  predecessors: Record<string, string>;
   database: string;
   file: string;
   eveningParts: Record<string, string>;

@@ -108,11 +108,16 @@ async function writeHere(details) {
     [base, draft] = [text, editor.get()];
     unsaved.delete(details);
   };
-  const say = ({ done, said, printed, run, contrast }) => {
+  const say = ({ done, said, printed, run, contrast, film }) => {
     const text = done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`;
     reply.replaceChildren(element("p", { className: "verdict" }, text));
     if (printed) reply.append(element("pre", {}, printed));
     failure.replaceChildren();
+    if (film) {
+      const player = new Stage();
+      failure.append(player.element);
+      player.show(film);
+    }
     if (!run) return;
     const stage = element("details", { className: "frames stage", open: true }, element("summary", {}, "The run"));
     const title = run.endsWith("@0") ? "A run in which your code goes wrong" : "The next step is where your code goes wrong";

@@ -91,7 +91,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
     parser.set_defaults(search="learnetcd_lessons.terminal.menu:search")
     parser.set_defaults(exercise_picture="learnetcd_lessons.terminal.menu:exercise_picture")
-    parser.set_defaults(raft_lab="learnetcd_lessons.terminal.menu:raft_lab")
+    parser.set_defaults(own_copies="learnetcd_lessons.terminal.menu:own_copies")
 
 
 def add_appearance_options(parser: ArgumentParser) -> None:

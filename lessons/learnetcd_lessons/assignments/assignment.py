@@ -51,7 +51,7 @@ partial_credit = true
 predict.elections = 5
 predict.votes = 5
 3.2 = 2
-3.3 = 5
+3.6 = 5
 3.4 = 3
 """
 

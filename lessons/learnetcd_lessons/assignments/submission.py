@@ -27,7 +27,7 @@ from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.predictions import TOPICS, sheet_path
 from learnetcd_lessons.assignments.sender import split_platform_name
 from learnetcd_lessons.assignments.unpacking import IGNORED, Files
-from learnetcd_lessons.checks.exercise import OwnMember, edits_raft
+from learnetcd_lessons.checks.exercise import Method, OwnMember, edits_raft
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
     MEMBER_FILE,
@@ -37,6 +37,7 @@ from learnetcd_lessons.content.chapter import (
     ids_by_label,
     is_scene_exercise,
 )
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
@@ -279,6 +280,8 @@ def classify(path: PurePosixPath, text: str, assigned: Sequence[str]) -> str:
         return slot
     if path.suffix == ".json" or "scenes" in path.parts or path.stem.endswith(".attempt"):
         return ""
+    if OWN_FOLDER in path.parts:  # its `raft.py` and `wal.py` are no answers
+        return ""
     is_program = ".py" in path.suffixes
     has_raft_class = re.search(r"^class Raft\b", text, re.MULTILINE)
     if is_program and has_word(path, "raft"):
@@ -298,7 +301,9 @@ def names_exercise(path: PurePosixPath, text: str, id_: str) -> bool:
     if is_program != needs_program or is_in_other_chapter(path, id_):
         return False
     stem = file_stems()[id_]
-    return has_word(path, stem) or f"\ndef {stem}(" in f"\n{text}"
+    exercise = None if id_ in TOPICS else exercise_or_none(id_)
+    function = exercise.function if isinstance(exercise, Method) else stem
+    return has_word(path, stem) or bool(re.search(rf"^(async )?def {function}\(", text, re.M))
 
 
 def slot_by_place(path: PurePosixPath) -> str:

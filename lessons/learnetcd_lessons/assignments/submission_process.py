@@ -93,6 +93,7 @@ def main() -> None:
                 result = ExerciseResult(False, review.rejection)
             else:
                 result = grade_exercise(job, id_, position)
+        result = replace(result, film=None)  # it is large, and nobody would watch it
         report = {"id": id_, "result": result.to_dict(), "flags": review.flags}
         print(f"\n{job.token}{json.dumps(report)}", flush=True)
 

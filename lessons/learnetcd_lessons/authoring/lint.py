@@ -35,6 +35,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Exercise,
     LabStage,
+    Method,
     OwnMember,
     Predict,
     Quiz,
@@ -116,7 +117,9 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
     yield from (f"lesson.md: there is no form {name}" for name in sorted(forms - {*FORMS}))
     quizzes = {part.quiz for part in parts if isinstance(part, lesson.QuizPart)}
     exercises = {part.exercise for part in parts if isinstance(part, lesson.ExercisePart)}
-    for included, items in ((quizzes, chapter.quizzes), (exercises, chapter.exercises)):
+    exercises = {name for name in exercises if chapter.owner_of(name) is chapter}
+    own = [exercise for exercise in chapter.exercises if not exercise.shown_in]
+    for included, items in ((quizzes, chapter.quizzes), (exercises, own)):
         names = {item.name for item in items if not chapter.is_retired(item)}
         yield from (f"lesson.md: there is no {name}" for name in sorted(included - names))
         yield from (f"lesson.md does not show {name}" for name in sorted(names - included))
@@ -283,7 +286,7 @@ def _grade_attempt(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseR
 
 def _find_solution_leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]:
     """Report the parts of a solution that appear in text the learner reads beforehand."""
-    if chapter.is_retired(exercise):
+    if chapter.is_retired(exercise) or exercise.shown_in:
         return
     stub = folder.stub(chapter, exercise)
     texts = {
@@ -336,6 +339,8 @@ def _distinctive_lines(exercise: Exercise, solution: str) -> list[str]:
         return [_collapse_whitespace(" ".join(lines))]
     code = re.sub(r'""".*?"""', "", solution, flags=re.DOTALL)
     lines = [line.strip() for line in code.split("\n")]
+    if isinstance(exercise, Method):  # the text has to teach the calls that the method makes
+        lines = [line for line in lines if not re.match(r"self\.\w+\(", line)]
     return [
         line
         for line in map(_collapse_whitespace, lines)

@@ -1,6 +1,7 @@
 """The kinds of exercise, which an author instantiates in a chapter's `exercises.py`.
 
     Code            write a function that is compared with the reference    grant_vote.py
+    Method          write a method of the tiny edition, for `my_etcd`       vote.py
     ClientProgram   write a client that tolerates faults                    claim.py
     OwnMember       run whole clusters on the combined parts                raft.py
     Extension       extend the tiny edition, which the harness then runs    pre_vote.py
@@ -77,6 +78,8 @@ class Exercise:
     """
     optional: bool = field(default=False, kw_only=True)
     """Whether the chapter is complete without it. To retire it, also remove it from the text."""
+    shown_in: str = field(default="", kw_only=True)
+    """The chapter or tutorial that presents it, such as `17` or `wal`, if its own does not."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,11 +93,37 @@ class Code(Exercise):
     (`learnetcd.student_code.cases:EXCLUDABLE_CASES`).
     """
     reference_symbols: tuple[str, ...] = field(default=(), kw_only=True)
-    """The symbols of the reference implementation, which stay hidden until it is solved."""
+    """The symbols of the reference implementation, whose listings are folded."""
     check: Callable[[ModuleType], str] | None = None
     """For code without a part: takes the learner's module and describes its first mistake, or
     returns "". The message gives the input, the result and what was expected (`mismatch`).
     """
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Method(Code):
+    """Correct a naive method, which is tested in place of the tiny edition's (`grading.methods`).
+
+    For Raft, `check` gets the resulting module after the lab's tests, to try what they leave open.
+    Without a `solution.py`, the tiny edition's method is the solution.
+    """
+
+    class_name: str
+    function: str
+    succeeds: str
+    """The exercise of this chapter that earlier versions required instead. It still counts."""
+    only_tests: tuple[str, ...] = ()
+    """If a later chapter adds a rule to the method: the lab's tests that pass without that rule."""
+
+    @property
+    def module(self) -> str:
+        """The module of the tiny edition that has the method."""
+        return self.class_name.lower()
+
+    @property
+    def is_final(self) -> bool:
+        """Whether a solution is safe in every run, so that it can become a part of `my_etcd`."""
+        return not self.only_tests
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,6 +211,8 @@ def can_run_here(exercise: Exercise | None) -> bool:
     """Whether this platform can check an exercise. Real servers and their files need Unix."""
     match exercise:
         case Commands() | Extension() | LabStage(starts_servers=True):
+            return platforms.IS_UNIX
+        case Method(class_name="Wal" | "Member"):
             return platforms.IS_UNIX
         case OwnMember(run_servers=run_servers) if run_servers is not None:
             return platforms.IS_UNIX

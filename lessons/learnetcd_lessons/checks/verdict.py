@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -29,6 +29,8 @@ class ExerciseResult:
     """Whether the check reached a time limit, as a correct solution can on a busy machine."""
     unchecked: bool = False
     """Whether the work could not be read, or the check itself broke down."""
+    film: dict[str, Any] | None = field(default=None, repr=False)
+    """For a method: the run that breaks it, as a script for the player."""
 
     @property
     def is_inconclusive(self) -> bool:

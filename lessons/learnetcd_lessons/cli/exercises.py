@@ -25,7 +25,8 @@ from learnetcd_lessons.content.chapter import (
     ids_by_label,
     label_of,
 )
-from learnetcd_lessons.grading import folder, member_file
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.grading import folder, member_file, my_etcd
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
@@ -39,6 +40,7 @@ def run_start(args: argparse.Namespace) -> int:
         print(f"Created {count(len(written), 'file')} in {args.folder}.")
     else:
         print(f"{args.folder} is up to date.")
+    my_etcd.update(args.folder)
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1
     print(f"\n  cd {shell_command(args.folder)}")
@@ -75,6 +77,9 @@ def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
     verdict = grade(lessons_dir, id_)
     is_best = progress.record(id_, verdict)
     print(f"\n{messages.format_result(id_, verdict)}")
+    if verdict.passed and id_ in my_etcd.methods():
+        print(wrap_feedback(my_etcd.add_file(lessons_dir, id_)))
+        print(f"To step through your etcd: learnetcd tui --tiny {OWN_FOLDER}")
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed
@@ -131,6 +136,8 @@ def run_skip(args: argparse.Namespace) -> int:
         progress.for_exercise(id_).skipped = True
     next_id = progress.next_id(after=id_)
     following = f"Next: {label_of(next_id)}." if next_id else "There are no more exercises."
+    if next_id and (page := progress.tutorial_before(next_id)):
+        following = f"Next: the notebook {page.file_name}, and exercise {label_of(next_id)}."
     print(f"Skipped: {label_of(id_)}. {following}")
     return 0
 

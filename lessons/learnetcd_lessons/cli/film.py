@@ -1,4 +1,4 @@
-"""`learnetcd lesson film`: step through a failing run of the Raft lab, or the guided walk.
+"""`learnetcd lesson film`: step through a failing run of a method or the Raft lab, or the walk.
 
 A *film* is a recorded run, and a *beat* is one of its steps, with a picture and a caption. The lab
 and the TUI are imported only when needed, so that the other commands start quickly.
@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.checks.exercise import LabStage
+from learnetcd_lessons.checks.exercise import LabStage, Method
 from learnetcd_lessons.content import walk
-from learnetcd_lessons.content.chapter import chapters, label_of
+from learnetcd_lessons.content.chapter import all_ids, chapters, exercise_or_none, label_of
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
@@ -25,13 +25,20 @@ from learnetcd_lessons.terminal.wrap import wrap_feedback
 if TYPE_CHECKING:
     from learnetcd.raft_lab.film import Film
     from learnetcd.stage import Beat
+    from learnetcd_lessons.grading.methods.mistake import Mistake
 
 
 def run_film(args: Namespace) -> int:
     """Show the first failure of one stage, or of any. Without a terminal, print its beats."""
     if args.id == "walk":
         return play_walk(light=args.light)
-    film = _film_first_failure(folder.find(Path()), args.id)
+    lessons_dir = folder.find(Path())
+    exercise = exercise_or_none(args.id) if args.id in all_ids() else None
+    film: Film | Mistake | None
+    if isinstance(exercise, Method):
+        film = _film_method(exercise, folder.path_of(lessons_dir, args.id))
+    else:
+        film = _film_first_failure(lessons_dir, args.id)
     if film is None:
         print("The tests pass, so there is no failure to show.")
         return 0
@@ -40,6 +47,16 @@ def run_film(args: Namespace) -> int:
             print(wrap_feedback(f"{number}. {beat.caption}\n    {beat.why}".rstrip()))
         return 0
     return _show_beats(film.title, film.beats, light=args.light)
+
+
+def _film_method(exercise: Method, path: Path) -> Mistake | None:
+    from learnetcd_lessons.grading.methods.check import find_mistake
+
+    with redirect_stdout(io.StringIO()):  # the learner's code may print
+        mistake = find_mistake(exercise, path)
+    if mistake and not mistake.beats:
+        raise UserError(f"This failure has no run to show. {mistake.text}")
+    return mistake
 
 
 def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None:
@@ -71,7 +88,10 @@ def _select_stages(requested: str | None) -> dict[str, LabStage]:
         if requested in (id_, label_of(id_)):
             return {id_: stage}
     labels = ", ".join(map(label_of, stages))
-    raise UserError(f"Expected a stage of the Raft lab ({labels}), but got {requested!r}.")
+    raise UserError(
+        f"Expected a stage of the Raft lab ({labels}) or a method of your etcd, such as 3.6, "
+        f"but got {requested!r}."
+    )
 
 
 def play_walk(*, light: bool) -> int:

@@ -20,6 +20,7 @@ from learnetcd_lessons.checks.exercise import (
     Exercise,
     Extension,
     MakeIt,
+    Method,
     Predict,
 )
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, ids_of
@@ -31,6 +32,7 @@ MINUTES: dict[type[Exercise], int] = {
     MakeIt: 12,
     BreakIt: 15,
     Code: 20,
+    Method: 25,
     Commands: 15,
     ClientProgram: 25,
     Extension: 40,
@@ -60,7 +62,7 @@ class Route:
 
     @property
     def time(self) -> str:
-        """How long it takes: `21 h`."""
+        """How long it takes: `20 h`."""
         return format_minutes(sum(map(estimate_minutes, self.pages())))
 
 
@@ -79,8 +81,8 @@ ROUTES = (
     Route(
         "Writing Raft",
         (17, 18),
-        "A further route, which you can begin after chapter 8. Take chapter 17 to test the "
-        "functions that you have written, or 18 to write all of Raft in its lab.",
+        "A further route, which you can begin after chapter 8. Take chapter 17 to write and test "
+        "parts of the full edition, or 18 to write all of Raft from a blank file.",
     ),
 )
 LAB_CHAPTER = 18
@@ -174,7 +176,7 @@ def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = T
     reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:
         return reading
-    required = (type(exercise) for exercise in chapter.exercises if not exercise.optional)
+    required = (type(each) for each in chapter.exercises if not (each.optional or each.shown_in))
     exercises = sum(MINUTES.get(kind, OTHER_EXERCISE_MINUTES) for kind in required)
     quizzes = sum(not quiz.optional for quiz in chapter.quizzes)
     return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * quizzes

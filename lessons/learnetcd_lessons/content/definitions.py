@@ -1,20 +1,55 @@
-"""Put the tiny edition's own code into a cell, by symbol, so that the two cannot drift apart.
+"""Put the tiny edition's own code into a text, by symbol, so that the two cannot drift apart.
 
     # {source} store Request Store.__init__ Store.get
 
 becomes the name of the file, the class `Request`, the class `Store` up to the end of its
 `__init__`, and the method `get`. A method is decorated with `method_of`, which the text defines.
+
+That is for cells, which run. A listing is only read, so it can also show some lines of a method.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from textwrap import dedent
 
-from learnetcd.source_lookup import source_of
+from learnetcd.errors import UserError
+from learnetcd.source_lookup import find_module_file, source_of
 
 DIRECTIVE = re.compile(r"^# \{source\} (\w+) (.+)$", re.M)
 """The groups are a module of the tiny edition, and the names to take from it."""
+
+
+def module_text(module: str) -> str:
+    """Return one of the tiny edition's modules, such as `raft`."""
+    return find_module_file(f"learnetcd.tiny.{module}").read_text(encoding="utf-8")
+
+
+def source_text(module: str, name: str) -> str:
+    """Return a definition without its indentation."""
+    _, _, lines = source_of(f"learnetcd.tiny.{module}:{name}")
+    return dedent("\n".join(lines))
+
+
+def markdown_listing(module: str, names: Sequence[str], excerpts: Sequence[str] = ()) -> str:
+    """List definitions, or only excerpts of them: `FIRST ... LAST` quotes from two lines."""
+    code = "\n\n".join(source_text(module, name) for name in names)
+    place = f"tiny/{module}.py"
+    if excerpts:
+        code = dedent("\n".join(_excerpt(code, excerpt) for excerpt in excerpts))
+        place += f", in {names[0]}"
+    elif classes := [name.partition(".")[0] for name in names if "." in name]:
+        place += f", class {classes[0]}"
+    return f"```python\n# {place}\n{code}\n```"
+
+
+def _excerpt(code: str, excerpt: str) -> str:
+    quotes = r"[\s\S]*?".join(map(re.escape, excerpt.split(" ... ")))
+    found = re.search(f"^.*{quotes}.*", code, re.M)
+    if found is None:
+        raise UserError(f"The listing has no lines {excerpt!r}.")
+    return found[0]
 
 
 def expand(code: str) -> str:

@@ -7,6 +7,8 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{try} slow_leader             a suggestion: a question, a cell, and an answer to reveal
     ```{fold} Answer                 paragraphs that stay folded until the reader opens them
     ```{source} learnetcd.core.raft.rules:GRANT_VOTE
+    ```{tiny} raft Raft.tick         the tiny edition's code; the body can select some of its lines
+    ```{answer} raft Raft.follow     the same, folded with the paragraphs that explain it
     ```{scene} vote-memory           the scene, played when the page is made
     ```{strip} fig8                  the same in small pictures, with its rule and without
     ```{quiz} who_is_needed
@@ -52,6 +54,7 @@ APIS = {
 }
 """How to recognize the API that a shell command uses."""
 
+SOLUTION_LABEL = "Our solution"
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
 EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
 """Matches either code, in which asterisks are literal, or emphasized text."""
@@ -71,6 +74,11 @@ class Prose:
     text: str
     fold: str = ""
     """If they give something away: the label behind which notebooks and web pages fold them."""
+
+    @property
+    def is_solution(self) -> bool:
+        """Whether they solve an exercise, so that formats without folds must set them apart."""
+        return self.fold.startswith(SOLUTION_LABEL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -294,16 +302,35 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
         return Cell(definitions.expand("\n".join(body)))
     if kind == "fold":
         return Prose("\n".join(body), fold=name or "Answer")
+    if kind in ("tiny", "answer"):
+        return _parse_listing(kind, name, body, number)
     if kind == "try":
         return _parse_suggestion(name, body, number)
     if kind == "terminal":
         return _parse_terminal_part(name, body, number)
     if kind not in KINDS:
-        known = ", ".join(["code-cell", "fold", "terminal", *KINDS, "try"])
+        known = ", ".join(["code-cell", "fold", "terminal", *KINDS, "try", "tiny", "answer"])
         raise UserError(f"Line {number}: unknown directive {{{kind}}}. Expected one of: {known}.")
     if not name or any(body):
         raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
     return KINDS[kind](name)
+
+
+def _parse_listing(kind: str, arguments: str, body: list[str], number: int) -> Prose:
+    module, *names = arguments.split() or [""]
+    if not names:
+        raise UserError(f"Line {number}: {{{kind}}} takes a module and names: `raft Raft.tick`.")
+    if kind == "tiny":
+        return Prose(definitions.markdown_listing(module, names, excerpts=body))
+    text = "\n".join([definitions.markdown_listing(module, names), "", *body])
+    return Prose(text.rstrip(), fold=f"{SOLUTION_LABEL}: {names[0]}")
+
+
+def folded_solution(symbol: str) -> Prose:
+    """Return the listing of code that solves an exercise."""
+    _, _, name = symbol.partition(":")
+    text = f"`{symbol}`\n\n```python\n{source_text(symbol)}\n```"
+    return Prose(text, fold=f"{SOLUTION_LABEL}: {name}")
 
 
 def _parse_suggestion(name: str, body: list[str], number: int) -> Suggestion:

@@ -3,7 +3,7 @@
     PAGES["wal"].title          "A write-ahead log", which `learnetcd lesson wal` opens
     tutorial_after(6)           the same page
 
-They add no exercises to the course, so labels and stored progress do not depend on them. A page's
+Their exercises belong to chapters, so labels and stored progress do not depend on them. A page's
 text is in the folder of the chapter that owns it. The appendix has a section in each of several
 chapters (`v2_appendix`). Any other page is a subfolder, with the layout of a chapter.
 """
@@ -64,6 +64,11 @@ class UnnumberedPage:
             sections = (chapter.appendix_text() for chapter in v2_appendix.owners())
             return "\n".join([f"# {self.title}", *sections])
         return self.subfolder().text("lesson.md")
+
+    @property
+    def has_exercise(self) -> bool:
+        """Whether it presents an exercise."""
+        return "```{exercise}" in self.text()
 
     @property
     def next_chapter(self) -> Chapter | None:

@@ -10,7 +10,6 @@ Each stage has a text, `lab/STAGE.md`, whose code grows the lab's stub into the 
 
 from __future__ import annotations
 
-import ast
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -22,7 +21,7 @@ from textwrap import fill
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.chapter.programs import LAB_FILE, tiny_edition_files
 from learnetcd_lessons.content.lesson import WorkedPart
-from learnetcd_lessons.content.merge_sources import statement_line_numbers
+from learnetcd_lessons.content.splice import apply_listing, method_spans
 
 BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
 """One of these fenced blocks. The groups are its kind, its arguments and its body."""
@@ -100,36 +99,6 @@ def final_methods(class_name: str, *names: str) -> str:
     spans = method_spans(source)[class_name]
     methods = ["".join(lines[spans[name]]) for name in names]
     return f"class {class_name}:\n" + "\n".join(methods)
-
-
-def apply_listing(program: str, listing: str) -> str:
-    """Put the methods of a listing into the program's classes of the same names."""
-    lines = program.splitlines(keepends=True)
-    for class_name, methods in method_spans(listing).items():
-        for name, span in methods.items():
-            method = listing.splitlines(keepends=True)[span]
-            existing = method_spans("".join(lines))[class_name]
-            if name in existing:
-                lines[existing[name]] = method
-            else:
-                end = [*existing.values()][-1].stop
-                lines[end:end] = ["\n", *method]
-    return "".join(lines)
-
-
-def method_spans(source: str) -> dict[str, dict[str, slice]]:
-    """Return the lines of each method, with its decorators, by class and name."""
-    classes = [node for node in ast.parse(source).body if isinstance(node, ast.ClassDef)]
-    return {class_.name: spans_in_class(class_) for class_ in classes}
-
-
-def spans_in_class(class_: ast.ClassDef) -> dict[str, slice]:
-    """Return the lines of each method of one class, by name."""
-    return {
-        method.name: slice(statement_line_numbers(method).start - 1, method.end_lineno)
-        for method in class_.body
-        if isinstance(method, ast.FunctionDef)
-    }
 
 
 def run_test(source: str, name: str) -> str:

@@ -22,6 +22,7 @@ from learnetcd_lessons.checks.exercise import (
     Exercise,
     LabStage,
     MakeIt,
+    Method,
     OwnMember,
     Predict,
 )
@@ -60,7 +61,8 @@ def grade(
         if id_.endswith(QUIZ):
             return grade_quizzes(chapter_by_id(id_), path)
         chapter, exercise = exercise_by_id(id_)
-        is_program = isinstance(exercise, Code | Commands)
+        # A method's stub is a first attempt, whose failure is worth watching.
+        is_program = isinstance(exercise, Code | Commands) and not isinstance(exercise, Method)
         if is_program and read_text(path, "answer") == stub(chapter, exercise):
             advice = "Write your solution there, then check again."
             return ExerciseResult(False, f"{path.name} is unchanged. {advice}")

@@ -38,7 +38,15 @@ from learnetcd_lessons.checks.client_programs.check import (
     first_mistake,
     sleep_note,
 )
-from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, LabStage, OwnMember
+from learnetcd_lessons.checks.exercise import (
+    ClientProgram,
+    Code,
+    Extension,
+    LabStage,
+    Method,
+    OwnMember,
+    can_run_here,
+)
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure, describe_share
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_timeout
@@ -62,7 +70,7 @@ MAX_OUTPUT_CHARS = 2_000
 def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     """Grade a learner's file in a separate process."""
     if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
-        if isinstance(exercise, Extension):
+        if isinstance(exercise, Extension | Method) and not can_run_here(exercise):
             return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
         return grade_in_process(exercise, path)
     path = path.resolve()
@@ -94,7 +102,9 @@ def time_factor(exercise: Code) -> int:
     """Return the multiplier for an exercise's time limits."""
     if isinstance(exercise, ClientProgram):
         return CLIENT_TIME_FACTOR
-    return MEMBER_TIME_FACTOR if isinstance(exercise, OwnMember | Extension | LabStage) else 1
+    return (
+        MEMBER_TIME_FACTOR if isinstance(exercise, OwnMember | Extension | LabStage | Method) else 1
+    )
 
 
 # --- in the child ---------------------------------------------------------------------------------
@@ -121,6 +131,8 @@ def grade_in_process(exercise: Code, path: Path) -> ExerciseResult:
             return grade_member(exercise, path)
         if isinstance(exercise, LabStage):
             return grade_lab_stage(exercise, path)
+        if isinstance(exercise, Method):
+            return _grade_method(exercise, path)
         if exercise.check is not None:
             return result_from_mistake(exercise.check(load_module(path)))
         return _grade_part(exercise, path)
@@ -167,8 +179,17 @@ def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:
     """Report the first test of a stage that fails, and a command that opens its film."""
     from learnetcd_lessons.checks.lab import check_stage  # other checks start faster without it
 
-    chapter = next(chapter for chapter in chapters() if exercise in chapter.exercises)
-    return check_stage(exercise, path, chapter.label_of(exercise))
+    return check_stage(exercise, path, _label_of(exercise))
+
+
+def _grade_method(exercise: Method, path: Path) -> ExerciseResult:
+    from learnetcd_lessons.grading.methods.check import grade_method  # as for a lab stage
+
+    return grade_method(exercise, path, _label_of(exercise))
+
+
+def _label_of(exercise: Code) -> str:
+    return next(each.label_of(exercise) for each in chapters() if exercise in each.exercises)
 
 
 def grade_member(exercise: OwnMember, path: Path) -> ExerciseResult:

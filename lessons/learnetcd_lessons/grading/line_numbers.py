@@ -9,6 +9,7 @@ it: the file may also have a heading, or code from other cells. For such lines, 
 from __future__ import annotations
 
 import re
+from copy import deepcopy
 from dataclasses import replace
 from difflib import SequenceMatcher
 from pathlib import Path
@@ -38,4 +39,13 @@ def with_editor_lines(result: ExerciseResult, path: Path, shown: str) -> Exercis
     forms = [rf"(?:{files}), line (\d+)", rf"line (\d+) of {name}", r"^Line (\d+)(?=:)"]
     if re.search(r"^Syntax error on |, line \d+: syntax error: ", result.sentence):
         forms.append(r"line (\d+)")  # Python's own message may name a second line
-    return replace(result, sentence=re.sub("|".join(forms), convert, result.sentence))
+    pattern = re.compile("|".join(forms))
+    film = deepcopy(result.film)
+    for beat in film["beats"] if film else ():
+        beat["caption"] = pattern.sub(convert, beat["caption"])
+        code = beat.get("code")
+        if code and code["path"] == path.name and code["lines"][0]["number"] in in_editor:
+            code["path"] = "your code"
+            for line in code["lines"]:
+                line["number"] = in_editor.get(line["number"], line["number"])
+    return replace(result, sentence=pattern.sub(convert, result.sentence), film=film)

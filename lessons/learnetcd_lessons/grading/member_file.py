@@ -71,7 +71,10 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
         if piece:
             pieces.append(piece)
     if not pieces:
-        raise UserError("You have not solved any part of a member yet. Start with exercise 3.3.")
+        raise UserError(
+            "You have not solved any part of a member yet. Start with exercise 3.3, which "
+            "chapter 17 presents."
+        )
     text = merge_parts(pieces)
     path = lessons_dir / MEMBER_FILE
     old = read_text(path, "Python file") if path.is_file() else None

@@ -24,6 +24,7 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     Chapter,
     all_ids,
+    chapter_by_id,
     chapter_by_number,
     chapters,
     exercise_or_none,
@@ -32,7 +33,9 @@ from learnetcd_lessons.content.chapter import (
     is_optional,
     label_of,
 )
+from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.course import ALTERNATIVES, PATHS
+from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, path_of, write
 
 
@@ -181,12 +184,37 @@ class Progress:
         """
         ids = [id_ for id_ in ids_of(chapter) if not is_optional(id_)]
         ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
+        ids = [id_ for id_ in ids if not self._has_predecessor_instead(id_)]
         if EDITION in self.later:  # the folder is newer than the first edition
             return ids
         earlier = first_edition_ids(chapter)
         if earlier and all(map(self.is_done_or_skipped, earlier)):
             return [id_ for id_ in ids if id_ in earlier]
         return ids
+
+    def _has_predecessor_instead(self, id_: str) -> bool:
+        """Whether an exercise is open, but the one that earlier versions required is not."""
+        earlier = predecessor_of(id_)
+        return (
+            bool(earlier) and self.is_done_or_skipped(earlier) and not self.is_done_or_skipped(id_)
+        )
+
+    def tutorial_before(self, id_: str) -> UnnumberedPage | None:
+        """Return the tutorial to open for this next exercise, if there is one.
+
+        That is the one with the exercise in it. One without exercises is next until the learner
+        has begun the chapter after it.
+        """
+        exercise = exercise_or_none(id_)
+        if exercise and exercise.shown_in in PAGES:
+            return PAGES[exercise.shown_in]
+        chapter = chapter_by_id(id_)
+        page = tutorial_after(chapter.number - 1)
+        is_off_path = self.path in PATHS and not PATHS[self.path].has_tutorials
+        if page is None or page.has_exercise or is_off_path:
+            return None
+        states = [self.by_id.get(each, ExerciseProgress()) for each in ids_of(chapter)]
+        return page if all(state == ExerciseProgress() for state in states) else None
 
     def visible_ids(self, chapter: Chapter) -> list[str]:
         """Return the IDs to show, which include a retired exercise only if it was begun."""

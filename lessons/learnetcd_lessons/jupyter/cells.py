@@ -10,6 +10,7 @@
     lesson.form("hosts")                        a form for configurations
     split_vote = lesson.open("split_vote")      a cluster that ticks its goal when it is reached
     lesson.check("grant_vote", grant_vote)      a function of this notebook, put into a member
+    lesson.my_cluster()                         the learner's own etcd, to step through
     lesson.progress()                           what is done, and what is left
 
 `lesson.quiz("split", "B")` answers a question without using a button. In a learner's folder,
@@ -21,6 +22,7 @@ Interactive clusters and buttons require the `lab` extra; without it, pictures a
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import cache, cached_property, partial
@@ -29,6 +31,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING
 
+import learnetcd
 from learnetcd import platforms
 from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import UserError
@@ -41,8 +44,9 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import QUIZ
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.content.transcripts import terminal_blocks, transcripts
-from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
+from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations, my_etcd
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import contents, prediction, workspace
@@ -58,7 +62,7 @@ from learnetcd_lessons.jupyter.pictures import (
     show_cluster,
 )
 from learnetcd_lessons.jupyter.progress_view import ProgressView
-from learnetcd_lessons.terminal import messages, pages
+from learnetcd_lessons.terminal import pages
 from learnetcd_lessons.terminal.pages import with_note
 
 if TYPE_CHECKING:
@@ -154,17 +158,24 @@ class Lesson(Checker):
         """What is done in this chapter, and what is left."""
         return ProgressView(self.lessons_dir, partial(contents.checklist, self.chapter))
 
-    def source(self, symbol: str) -> Listing | CellOutput:
-        """Our own code, by its symbol; code that answers an exercise only after the exercise."""
-        exercise = self.chapter.exercise_solved_by(symbol)
-        if exercise is None or exercise.name in self.solved:
-            return Listing(symbol)
-        progress = None
-        if self.lessons_dir is not None:
-            progress = Progress.read(self.lessons_dir)
-        if messages.is_done(self.chapter, exercise, progress):
-            return Listing(symbol)
-        return CellOutput(messages.hidden_code_placeholder(self.chapter, exercise, symbol))
+    def source(self, symbol: str) -> Listing:
+        """Our own code, by its symbol."""
+        return Listing(symbol)
+
+    def my_etcd(self) -> Path:
+        """Return the folder of the learner's etcd, and print whose each of its methods is."""
+        if self.lessons_dir:
+            my_etcd.update(self.lessons_dir)
+        else:
+            my_etcd.build(self._program_parent, {})
+        print(my_etcd.describe(self._program_parent))
+        return self._program_parent / OWN_FOLDER
+
+    def my_cluster(self) -> object:
+        """A `TinyCluster` of the learner's etcd."""
+        if sys.platform == "emscripten":
+            return CellOutput("Stepping through your etcd needs trio, which a browser cannot run.")
+        return learnetcd.TinyCluster(self.my_etcd())
 
     def worked(self, name: str) -> WorkedVersion | CellOutput:
         """The worked version of a lab stage, which gives its code away."""

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import atexit
+import shutil
 import sys
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import TemporaryDirectory, mkdtemp
 
 from learnetcd.cluster.base import BaseCluster
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
+from learnetcd.text import read_text
+from learnetcd.widgets.stage_page import render_page
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -18,13 +23,16 @@ from learnetcd_lessons.checks.exercise import (
     Exercise,
     LabStage,
     MakeIt,
+    Method,
     OwnMember,
     can_run_here,
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.grading import folder, member_file
+from learnetcd_lessons.content.definitions import module_text
+from learnetcd_lessons.content.splice import global_definitions
+from learnetcd_lessons.grading import folder, member_file, my_etcd
 from learnetcd_lessons.grading.grader import grade, grade_exercise
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
@@ -67,10 +75,12 @@ class Checker:
         """The run in which the code that was checked last went wrong."""
         self._saved = set[str]()
         """The IDs of the exercises whose cells were saved since the chapter was opened."""
+        self._passed = ""
+        """The code that passed last. It may be that of a file which is newer than its cell."""
 
     def check(self, name: str, mine: object = None) -> CellOutput:
         """Judge the run of a cluster, or a function of this notebook."""
-        exercise = self.chapter.exercise(name)
+        exercise = self.chapter.owner_of(name).exercise(name)
         if not can_run_here(exercise):
             return CellOutput(NEEDS_UNIX)
         match exercise:
@@ -89,6 +99,8 @@ class Checker:
                 return self._report(exercise, self.check_member(exercise))
             case Code() if callable(mine):
                 return self._check_function(exercise, mine)
+            case Method(function=function):
+                return CellOutput(f"Pass your function: lesson.check({name!r}, {function})")
             case _:
                 return CellOutput(f"Pass your function: lesson.check({name!r}, {name})")
 
@@ -117,11 +129,27 @@ class Checker:
             cell = cell_of(function)
         except UserError as error:
             return CellOutput(str(error))
-        text, remark = cell_source.make_standalone(cell, cell_source.namespace_of(function))
+        namespace = cell_source.namespace_of(function)
+        if isinstance(exercise, Method):  # it gets these names from its module instead
+            provided = global_definitions(module_text(exercise.module))
+            namespace = {name: value for name, value in namespace.items() if name not in provided}
+        text, remark = cell_source.make_standalone(cell, namespace)
         verdict, note = self.check_cell(exercise, cell, text)
         if not verdict.passed:
             note = with_note(note, remark).strip()
+        elif isinstance(exercise, Method) and exercise.is_final:
+            added = my_etcd.add(self._program_parent, self.chapter.id_of(exercise), self._passed)
+            note = with_note(added, note)
         return self._report(exercise, verdict, note)
+
+    @cached_property
+    def _program_parent(self) -> Path:
+        """Where `my_etcd` is. Without a lessons folder, it lasts as long as the kernel."""
+        if self.lessons_dir:
+            return self.lessons_dir
+        scratch = mkdtemp(prefix="learnetcd-")
+        atexit.register(shutil.rmtree, scratch, ignore_errors=True)
+        return Path(scratch)
 
     def _report(self, exercise: Exercise, verdict: ExerciseResult, note: str = "") -> CellOutput:
         """Mark the exercise as solved if it is, and return the output, with any `failing_run`."""
@@ -129,6 +157,10 @@ class Checker:
             explanation, label, command = verdict.sentence.partition("\nWatch it:")
             text = f"Not yet: {with_note(explanation, note)}{label}{command}"
             return FailureOutput(text, run=self.failing_run, contrast=verdict.contrast)
+        if verdict.film:
+            explanation, _, _ = verdict.sentence.partition("\nWatch it:")
+            text = result_text(verdict, with_note(explanation, note))
+            return CellOutput(text, page=render_page(verdict.film, light=False))
         if verdict.passed:
             self.solved.add(exercise.name)
         return CellOutput(result_text(verdict, with_note(verdict.sentence, note)))
@@ -143,13 +175,14 @@ class Checker:
     ) -> tuple[ExerciseResult, str]:
         """Save and grade `text`, made from `cell`. Return the result, and a note about the file."""
         typed = cell_source.as_typed(cell)
+        owner = self.chapter.owner_of(exercise.name)
 
         def grade_path(path: Path) -> ExerciseResult:
             return with_editor_lines(self.grade_file(exercise, path), path, typed)
 
         warning = self.saver.no_folder
         if self.lessons_dir is not None:
-            id_ = self.chapter.id_of(exercise)
+            id_ = owner.id_of(exercise)
             is_resuming = id_ not in self._saved
             self._saved.add(id_)
             try:
@@ -160,7 +193,7 @@ class Checker:
                 warning = save_failure_warning(error)
         # The code cannot be saved, but it is still graded.
         with TemporaryDirectory() as name:
-            path = Path(name) / self.chapter.file_of(exercise)
+            path = Path(name) / owner.file_of(exercise)
             path.write_text(text, encoding="utf-8")
             return grade_path(path), warning
 
@@ -202,7 +235,9 @@ class Checker:
 
     def grade_file(self, exercise: Code | Commands, path: Path) -> ExerciseResult:
         """Grade a file, and set `failing_run` to the run that shows its mistake, if any."""
-        verdict = grade_exercise(self.chapter, exercise, path)
+        verdict = grade_exercise(self.chapter.owner_of(exercise.name), exercise, path)
+        if verdict.passed:
+            self._passed = read_text(path, "answer")
         self.failing_run = None
         if isinstance(exercise, Code):
             self.failing_run = failing_run(exercise, path, verdict)
@@ -210,12 +245,13 @@ class Checker:
 
     def hint(self, name: str) -> CellOutput:
         """The next of three hints; outside of a learner's folder, all of them."""
-        exercise = self.chapter.exercise(name)
-        levels = self.chapter.hints(exercise)
+        owner = self.chapter.owner_of(name)
+        exercise = owner.exercise(name)
+        levels = owner.hints(exercise)
         if self.lessons_dir is None:
             return CellOutput("\n".join(levels))
         progress = Progress.read(self.lessons_dir)
-        return CellOutput(progress.next_hint(self.chapter.id_of(exercise), levels))
+        return CellOutput(progress.next_hint(owner.id_of(exercise), levels))
 
 
 def _session_of(cluster: object) -> Session | None:

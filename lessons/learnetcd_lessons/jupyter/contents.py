@@ -70,7 +70,11 @@ def _next_step(progress: Progress) -> str:
     id_ = progress.next_id()
     if id_ is None:
         return "**You have completed the course.**"
-    return f"**Next: chapter {_chapter_link(chapter_by_id(id_), progress)}.** {_name_of(id_)}."
+    link = _chapter_link(chapter_by_id(id_), progress)
+    if page := progress.tutorial_before(id_):
+        detail = _name_of(id_) if page.has_exercise else f"Then chapter {link}"
+        return f"**Next, build it: {page.link()}.** {detail}."
+    return f"**Next: chapter {link}.** {_name_of(id_)}."
 
 
 def _chapter_row(chapter: Chapter, progress: Progress | None) -> str:
@@ -87,7 +91,7 @@ def _chapter_row(chapter: Chapter, progress: Progress | None) -> str:
 
 
 def _tutorial_row(page: unnumbered.UnnumberedPage, progress: Progress | None) -> str:
-    """A tutorial has nothing to grade, so it gets no tick."""
+    """A tutorial gets no tick, because its exercise counts toward a chapter's."""
     time = course.format_minutes(course.estimate_minutes(page))
     if progress is None:
         return f"- **Build it: {page.link()}** ({time}). {page.summary}"
@@ -140,10 +144,12 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
     rows = []
     for id_ in progress.visible_ids(chapter):
         exercise = exercise_or_none(id_)
-        if exercise and lesson.ExercisePart(exercise.name) not in headings:
-            continue  # it is retired, or in the appendix
         name = _name_of(id_)
-        if exercise:
+        if exercise and exercise.shown_in in unnumbered.PAGES:
+            name += ", in the next notebook"
+        elif exercise and lesson.ExercisePart(exercise.name) not in headings:
+            continue  # it is retired, in the appendix, or in another chapter
+        elif exercise:
             name = prose.section_link(name, prose.exercise_heading(chapter, exercise))
         if progress.for_exercise(id_).done:
             rows.append(f"✓ {name}" if id_ in required else f"✓ {name} (optional)")

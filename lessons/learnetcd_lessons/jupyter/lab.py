@@ -25,7 +25,7 @@ from learnetcd.extras import install_command
 from learnetcd.platforms import hand_over, shell_command
 from learnetcd.text import count
 from learnetcd_lessons.content.chapter import chapters
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 from learnetcd_lessons.jupyter.dot_program import provide_dot
@@ -52,6 +52,7 @@ def run(args: Namespace) -> int:
     folder.start(lessons_dir)
     provide_state_folder(lessons_dir)  # before the first notebook, whose signature Jupyter stores
     write_contents(lessons_dir)
+    provide_program(lessons_dir)
     handle_outdated(lessons_dir, update=args.update)
     NotebookFile(lessons_dir, chapters()[0]).create()
     url = first_notebook_url(lessons_dir)
@@ -77,8 +78,15 @@ def prepare_folder(name: str | None) -> Path:
     lessons_dir = choose_folder(name)
     folder.start(lessons_dir)
     write_contents(lessons_dir)
+    provide_program(lessons_dir)
     write_notebooks(lessons_dir)
     return lessons_dir
+
+
+def provide_program(lessons_dir: Path) -> None:
+    """Create or complete `my_etcd`. If that fails, the cell that needs it says why."""
+    with suppress(OSError, UserError):
+        my_etcd.update(lessons_dir)
 
 
 def choose_folder(name: str | None) -> Path:

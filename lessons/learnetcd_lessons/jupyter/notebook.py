@@ -30,6 +30,7 @@ from learnetcd_lessons.checks.exercise import (
     Extension,
     LabStage,
     MakeIt,
+    Method,
     OwnMember,
     Predict,
 )
@@ -47,7 +48,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cells, contents, prediction, prose
 from learnetcd_lessons.jupyter.contents import file_name as file_name
 from learnetcd_lessons.jupyter.plot_output import Plot
-from learnetcd_lessons.terminal import messages, pages
+from learnetcd_lessons.terminal import pages
 from learnetcd_lessons.terminal.output import Output, outputs
 from learnetcd_lessons.terminal.recorded_blocks import recorded_output
 
@@ -68,7 +69,6 @@ CAPTIONS = {
     "form": "Run this cell to edit the configurations.",
     "editor": "Run this cell to edit the code.",
     "progress": "Run this cell to see your progress.",
-    "source": "Run this cell after solving the exercise.",
 }
 """The first line of such a cell, which is all that JupyterLab shows of it."""
 HIDDEN_SOURCE = {"jupyter": {"source_hidden": True}}
@@ -77,6 +77,10 @@ SHOW_CONTENTS = """\
 from learnetcd_lessons.jupyter.cells import show_contents
 
 show_contents()
+"""
+OWN_CLUSTER = """\
+# Three members of your etcd. Press Next, or click a member to write to it or to crash it.
+lesson.my_cluster()
 """
 UPDATE_BUTTON = (
     "This was your progress when JupyterLab started. "
@@ -113,7 +117,7 @@ def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str =
     all_cells = [_with_page_links(cell, top) for cell in collapsed_cells(chapter)]
     if tutorial := unnumbered.tutorial_after(chapter.number):
         all_cells.append(tutorial_cell(tutorial, top))
-    if after := chapter.next_chapter:
+    elif after := chapter.next_chapter:
         prefix = f"../{next_folder or after.slug}/" if in_folders else ""
         all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
     links = [f"[All chapters]({top}{contents.CONTENTS_FILE})"]
@@ -174,7 +178,7 @@ def next_chapter_cell(chapter: Chapter, target: str) -> dict[str, Any]:
 
 def tutorial_cell(page: UnnumberedPage, top: str = "") -> dict[str, Any]:
     """Return the cell that links to the tutorial after a chapter."""
-    return markdown_cell(f"**First, build it: {page.link(top)}.** {page.summary}")
+    return markdown_cell(f"**Next, build it: {page.link(top)}.** {page.summary}")
 
 
 def collapse_cell(cell: dict[str, Any]) -> dict[str, Any]:
@@ -212,6 +216,7 @@ def chapter_cells(chapter: Chapter) -> Iterator[dict[str, Any]]:
 
 def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
     """Yield the cells for one part of a chapter's text."""
+    part = chapter.solution_in(part) or part
     match part:
         case lesson.Prose(text, fold=""):
             yield markdown_cell(prose.for_notebook(text))
@@ -236,9 +241,6 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             table = configurations.examples_table(name)
             output = {"text/markdown": table, "text/plain": lesson.format_for_terminal(table, 100)}
             yield code_cell(f'lesson.form("{name}")', output)
-        case lesson.Source(symbol) if later := chapter.exercise_solved_by(symbol):
-            placeholder = {"text/plain": messages.hidden_code_placeholder(chapter, later, symbol)}
-            yield code_cell(f'lesson.source("{symbol}")', placeholder)
         case lesson.Source(symbol):
             yield markdown_cell(cells.Listing(symbol).markdown)
         case lesson.ScenePart():
@@ -247,8 +249,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(f"- {text} (See {prose.section_link(heading, heading)}.)")
         case lesson.StatementPart(text, name):
             yield markdown_cell(f"- {text}")
-            claim = {"text/markdown": f"*{chapter.scene(name).claim}*"}
-            yield code_cell(f'lesson.scene("{name}")', claim)
+            *_, scene_cell = _scene_cells(chapter, lesson.ScenePart(name))
+            yield scene_cell
         case lesson.QuizPart(name):
             quiz = chapter.quiz(name)
             page = pages.quiz_page(chapter, quiz, pages.WorkSaver(chapter, None))
@@ -261,9 +263,10 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             how = f'To read it anyway, run `lesson.worked("{name}")` in a new cell.'
             yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")
         case lesson.ExercisePart(name):
-            exercise = chapter.exercise(name)
-            yield _task_cell(chapter, exercise)
-            yield from exercise_cells(chapter, exercise)
+            owner = chapter.owner_of(name)
+            exercise = owner.exercise(name)
+            yield _task_cell(owner, exercise)
+            yield from exercise_cells(owner, exercise)
 
 
 def _folded_cell(label: str, text: str) -> dict[str, Any]:
@@ -346,6 +349,11 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
         case Extension(subclass=subclass):
             yield code_cell(folder.strip_task_comment(folder.stub(chapter, exercise)))
             yield code_cell(f'lesson.check("{name}", {subclass})')
+        case Method(function=function):
+            yield code_cell(folder.code_stub(chapter, exercise))
+            yield code_cell(f'lesson.check("{name}", {function})')
+            if exercise.is_final:
+                yield code_cell(OWN_CLUSTER)
         case Code():
             yield code_cell(folder.strip_task_comment(folder.stub(chapter, exercise)))
             function = PARTS[exercise.part].functions[0].name if exercise.part else name

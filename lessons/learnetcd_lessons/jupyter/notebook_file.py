@@ -16,6 +16,7 @@ import sqlite3
 from contextlib import closing, suppress
 from dataclasses import dataclass
 from importlib import import_module
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +24,7 @@ from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
-from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.chapter import Chapter, chapters, exercise_names_in_text
 from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage, with_tutorials
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
@@ -69,13 +70,19 @@ class NotebookFile:
     def update(self) -> Path:
         """Write the current edition with the learner's solutions, and return the backup's path."""
         contents = self._generate()
-        included_chapters = [self.chapter] if isinstance(self.chapter, Chapter) else chapters()
-        for chapter in included_chapters:
+        for chapter in self._owners():
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
         backup = folder.back_up(self.path, extension=".ipynb")
         folder.write(self.path, text)
         return backup
+
+    def _owners(self) -> list[Chapter]:
+        """Return the chapters whose exercises may be in this notebook."""
+        if isinstance(self.chapter, UnnumberedPage):
+            return list(chapters())
+        names = exercise_names_in_text(self.chapter.package)
+        return list(dict.fromkeys(map(self.chapter.owner_of, names)))
 
     def _generate(self) -> dict[str, Any]:
         """Return the contents of a new notebook, marked with its edition."""
@@ -131,8 +138,10 @@ def insert_solutions(cells: list[dict[str, Any]], lessons_dir: Path, chapter: Ch
         if not isinstance(exercise, Code | Commands) or isinstance(exercise, LabStage | OwnMember):
             continue
         stub_cell = next(notebook.exercise_cells(chapter, exercise))
-        for cell in cells:
-            if cell["source"] != stub_cell["source"]:
+        for cell, following in pairwise(cells):
+            # Two exercises can have the same stub, but each is followed by its own check.
+            is_checked = f'.check("{exercise.name}"' in "".join(following["source"])
+            if cell["source"] != stub_cell["source"] or not is_checked:
                 continue
             if code := saved_code(lessons_dir, chapter, exercise):
                 cell["source"] = notebook.split_lines(code)

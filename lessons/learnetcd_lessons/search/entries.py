@@ -88,7 +88,7 @@ def table_messages(markdown: str) -> Iterator[tuple[str, str]]:
 def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
     """Return the searchable text of one part of a chapter."""
     match part:
-        case lesson.Prose(text):
+        case lesson.Prose(text) if not (part.is_solution or text.startswith("```python")):
             return text
         case lesson.TerminalPart(_, text):
             return f"```\n{text}\n```"
@@ -96,8 +96,9 @@ def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
             header = parse_header(chapter.scene_text(name))
             return f"{header.get('title', '')}\n\n{header['claim']}"
         case lesson.ExercisePart(name):
-            exercise = chapter.exercise(name)
-            return f"Exercise {chapter.label_of(exercise)}: {exercise.title}."
+            owner = chapter.owner_of(name)
+            exercise = owner.exercise(name)
+            return f"Exercise {owner.label_of(exercise)}: {exercise.title}."
         case _:
             return ""
 

@@ -10,11 +10,12 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.session.session import Session
-from learnetcd_lessons.checks.exercise import BreakIt, LabStage, MakeIt, Predict
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.chapter.programs import LAB_FOLDER, OWN_FOLDER
+from learnetcd_lessons.content.course import LAB_CHAPTER
 from learnetcd_lessons.content.unnumbered import PAGES, V2, UnnumberedPage
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
 from learnetcd_tui.guide import Guide, Lesson, SearchResult
@@ -58,20 +59,13 @@ def search(query: str) -> list[SearchResult]:
     return results
 
 
-def raft_lab() -> tuple[Path | None, bool]:
-    """The learner's copy of the tiny edition, if any, and whether its Raft has passed the lab."""
+def own_copies() -> dict[str, Path]:
+    """The learner's copies of the tiny edition, by the names of their folders."""
     lessons_dir = folder.find_current()
     if lessons_dir is None:
-        return None, False
-    ids = [
-        chapter.id_of(exercise)
-        for chapter in chapters()
-        for exercise in chapter.exercises
-        if isinstance(exercise, LabStage) and not (exercise.has_own_file or exercise.starts_servers)
-    ]
-    progress = Progress.read(lessons_dir)
-    is_finished = all(progress.for_exercise(id_).done for id_ in ids)
-    return folder.path_of(lessons_dir, ids[0]).parent, is_finished
+        return {}
+    lab = folder.chapter_dir(lessons_dir, chapter_by_number(LAB_CHAPTER)) / LAB_FOLDER
+    return {LAB_FOLDER: lab, OWN_FOLDER: lessons_dir / OWN_FOLDER}
 
 
 def exercise_picture(title: str) -> str:

@@ -24,6 +24,7 @@ from learnetcd_lessons.checks.exercise import (
     Extension,
     LabStage,
     MakeIt,
+    Method,
     OwnMember,
     Predict,
     Quiz,
@@ -57,6 +58,7 @@ from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 
 KINDS = {
     Code: "code",
+    Method: "your etcd",
     ClientProgram: "client",
     OwnMember: "your member",
     Extension: "code",
@@ -92,7 +94,7 @@ def format_overview(progress: Progress | None) -> str:
     progress = progress or Progress(Path())  # without a folder, nothing is done yet
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
-        for id_ in progress.visible_ids(chapter):
+        for id_ in sorted(progress.visible_ids(chapter), key=label_of):
             state = progress.for_exercise(id_)
             columns = f"{progress_symbol(state)} {label_of(id_):<7} {exercise_kind(id_):<15}"
             notes = optional_note(id_, lessons_dir) + progress_note(state)
@@ -157,6 +159,13 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
     number = chapter_by_id(next_id).number
     is_over = path is not None and next_id not in path.ids()
     done = f"You have completed the {progress.path} route. " if is_over else ""
+    if page := progress.tutorial_before(next_id):
+        relation = "with" if page.has_exercise else "and then"
+        return (
+            f"{done}Next: the notebook {page.file_name}, {relation} {label_of(next_id)}\n"
+            f"  learnetcd {'lab':<22} run it\n"
+            f"  learnetcd lesson {page.name:<15} read it"
+        )
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
     return (
         f"{done}Next: {label_of(next_id)}, in {file}\n"
@@ -341,9 +350,13 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
     texts = []
     answers: list[str] = []
     for owner, part in parts:
+        label = f"Answer {len(answers) + 1}"
+        if solution := owner.solution_in(part):
+            texts.append(wrap_prose(f"({solution.fold}. See {label.lower()}, at the end.)"))
+            answers.append(format_markdown(f"{label}:\n\n{solution.text}"))
+            continue
         texts.append(part_text(owner, part, progress))
         if isinstance(part, lesson.Suggestion):
-            label = f"Answer {len(answers) + 1}"
             texts.append(f"({label} is at the end of the chapter.)")
             answers.append(format_markdown(f"{label}:\n\n{answer_with_output(owner, part)}"))
     if answers:
@@ -352,7 +365,7 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
 
 
 def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
-    """Render one part, hiding code that solves an exercise until the exercise is done."""
+    """Render one part."""
     lessons_dir = progress.folder if progress else None
     match part:
         case lesson.Prose(text):
@@ -379,9 +392,6 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
         case lesson.FormPart(name):
             return format_markdown(configurations.examples_table(name))
         case lesson.Source(symbol):
-            exercise = chapter.exercise_solved_by(symbol)
-            if exercise is not None and not is_done(chapter, exercise, progress):
-                return f"    {hidden_code_placeholder(chapter, exercise, symbol)}"
             return f"{symbol}\n\n{indent(lesson.source_text(symbol))}"
         case lesson.ScenePart(scene):
             command = open_scene_command(chapter, scene, lessons_dir)
@@ -397,7 +407,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             warning = wrap_prose(f"{worked.warning(chapter, name)} To read it anyway, run:")
             return f"{warning}\n\n    {worked.command(chapter, name)}"
         case lesson.ExercisePart(name):
-            return exercise_text(chapter, chapter.exercise(name), lessons_dir)
+            owner = chapter.owner_of(name)
+            return exercise_text(owner, owner.exercise(name), lessons_dir)
 
 
 def quiz_text(chapter: Chapter, quiz: Quiz) -> str:
@@ -472,17 +483,6 @@ def format_cell_output(output: Output | None) -> str:
     if output is None:
         return OUTPUT_UNAVAILABLE
     return f"Output:\n\n{indent(output.text)}" if output.text else ""
-
-
-def is_done(chapter: Chapter, exercise: Exercise, progress: Progress | None) -> bool:
-    """Whether the learner has solved an exercise."""
-    return progress is not None and progress.for_exercise(chapter.id_of(exercise)).done
-
-
-def hidden_code_placeholder(chapter: Chapter, exercise: Exercise, symbol: str) -> str:
-    """Return the placeholder for code that would give away an exercise."""
-    label = chapter.label_of(exercise)
-    return f"(Solve exercise {label} to see the reference implementation, {symbol}.)"
 
 
 def format_markdown(text: str) -> str:

@@ -170,6 +170,11 @@ def pages(
     texts: list[str] = []
     progress = None if notebook.lessons_dir is None else Progress.read(notebook.lessons_dir)
     for part in parts or chapter.parts():
+        if solution := chapter.solution_in(part):
+            yield from text_page(title, [*texts, "The next page shows our solution."])
+            yield Page(solution.fold, prose_markdown(solution.text))
+            texts = []
+            continue
         match part:
             case lesson.Prose(text):
                 for paragraph in paragraphs(text):
@@ -200,7 +205,8 @@ def pages(
                 texts = []
             case lesson.ExercisePart(name):
                 yield from text_page(title, texts)
-                yield from exercise_pages(chapter, chapter.exercise(name), notebook)
+                owner = chapter.owner_of(name)
+                yield from exercise_pages(owner, owner.exercise(name), notebook)
                 texts = []
             case lesson.StatementPart(text, name):
                 texts.append(f"{text} Press → to step through the run.")

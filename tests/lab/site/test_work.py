@@ -128,6 +128,22 @@ FULL_STORAGE = """() => {
 """Aborts each transaction that writes, as a browser does when its quota is exceeded."""
 
 
+def test_a_naive_method_plays_its_failure_and_a_right_one_passes(site: str, page: Page):
+    page.goto(f"{site}/method.html")
+    page.get_by_text("Solve exercise 3.6 here").click()
+    editor, verdict = page.locator(".ace_editor"), page.locator("[data-writes] > [role=status]")
+    expect(editor).to_be_visible(timeout=PYTHON_MS)
+    check = page.get_by_role("button", name="Check", exact=True)
+    check.click()
+    expect(verdict).to_contain_text("Election Safety", timeout=PYTHON_MS)
+    expect(page.locator("[data-writes] .le-stage")).to_contain_text("granted=True")
+    save_screenshot(page, "failed method")
+    chapter, exercise = exercise_by_id("3.6")
+    editor.evaluate(SET_TEXT, chapter.attempt(exercise, "second.py"))
+    check.click()
+    expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
+
+
 def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browser):
     with browser.new_context() as context:
         context.set_default_timeout(PYTHON_MS)

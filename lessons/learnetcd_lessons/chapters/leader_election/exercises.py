@@ -11,6 +11,7 @@ from learnetcd_lessons.checks.exercise import (
     Commands,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -20,6 +21,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.goals import has_crash_or_pause, votes
+from learnetcd_lessons.checks.raft_calls import check_vote
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.server_state import find_wrong_client_url, find_wrong_peer_url
 from learnetcd_lessons.checks.servers import Servers
@@ -138,10 +140,12 @@ you can also click the member and choose "Time out now".
 
 GRANT_VOTE = Code(
     name="grant_vote",
+    optional=True,
+    shown_in="17",
     title="Implement RequestVote",
     task="""
 Write `grant_vote(voter, request)`, which returns True if the voter grants its vote. Apply the two
-conditions from this chapter, and handle two special cases:
+conditions from chapter 3, and handle two special cases:
 
 - A request from an older term is always rejected.
 - A request may arrive twice. A candidate that already has this member's vote gets it again.
@@ -174,7 +178,7 @@ TWO_LEADERS = BreakIt(
     task="""
 In this cluster, the rule `vote-memory` is disabled: a member that restarts forgets its vote. Use
 that to elect two leaders in the same term, with at most 8 commands. Stepping and waiting don't
-count. Beware: a member that follows the first leader rejects every other candidate in that term.
+count. Beware: as in etcd, a member that follows a leader rejects other candidates in that term.
 
 Use `time out S1`, `crash S2` and `restart S2`. `partition 1|23` separates S1 from the others, and
 `sleep 0.1` lets an election end. On screen, you can also click a member.
@@ -237,6 +241,37 @@ yourself. The check runs them briefly, on free ports. Each member needs these fl
         "in all three commands.",
     ),
     check_servers=check_three_member_cluster,
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+VOTE = Method(
+    name="vote",
+    number=6,
+    title="Write the voter",
+    task="""
+This `handle_vote_request` says yes to anyone. Check it as it is, and watch it elect two leaders.
+Then fix one failure at a time, until it does all this:
+
+- It grants the vote only under this chapter's two conditions. A request can arrive twice, so a
+  candidate that already has the vote gets it again.
+- It saves a granted vote, and only in that case resets the election timer.
+- It always replies.
+
+`step` has already dealt with the terms, so the request belongs to `self.term`.
+""",
+    hints=Hints(
+        question="What must a voter remember, and what must it know about the two logs?",
+        rule="Grant the vote if `voted_for` is empty or this candidate, and the candidate's log is "
+        "at least as up to date: its last term is later, or it is equal and the log is at least "
+        "as long (Raft §5.2, §5.4.1).",
+        near_solution="Python compares tuples from left to right, so build (term, index) for the "
+        "end of each log. Save a `HardState` as `start_election` does, but in the same term.",
+    ),
+    class_name="Raft",
+    function="handle_vote_request",
+    succeeds="grant_vote",
+    check=check_vote,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -367,7 +402,7 @@ LONGER_TIMEOUTS = Quiz(
 CHAPTER = read_chapter(
     __name__,
     summary="Predict who wins an election, and explain why a term never has two leaders.",
-    exercises=(NEXT_LEADER, SPLIT_VOTE, GRANT_VOTE, TWO_LEADERS, THREE_MEMBERS),
+    exercises=(NEXT_LEADER, SPLIT_VOTE, GRANT_VOTE, TWO_LEADERS, THREE_MEMBERS, VOTE),
     quizzes=(WHO_IS_NEEDED, AFTER_A_RESTART, SPLIT, WHO_WAITS_AFRESH, LONGER_TIMEOUTS),
     statements=(
         Statement("A term has at most one leader, regardless of timing.", "vote-once"),

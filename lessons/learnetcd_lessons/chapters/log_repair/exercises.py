@@ -11,6 +11,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -20,6 +21,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.goals import forbid_wipe, with_guards
+from learnetcd_lessons.checks.raft_calls import check_append
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -112,9 +114,11 @@ entry. Compare the two logs: how many of S2's guesses does S3 reject before it a
 
 REPAIR = Code(
     name="repair",
+    optional=True,
+    shown_in="17",
     title="Implement log repair",
     task="""
-Extend your `append_entries(follower, request)` from chapter 5 to handle logs that conflict.
+Extend your `append_entries(follower, request)` from exercise 5.3 to handle logs that conflict.
 
 - Reject a request from an older term, or one that fails the consistency check. A `previous_index`
   of 0 always passes the check.
@@ -198,6 +202,7 @@ also click a member.
 
 NO_CHECK = BreakIt(
     name="no_check",
+    optional=True,
     title="Disable the consistency check",
     task="""
 In this cluster, the rule `previous-entry` is disabled: a follower accepts new entries without
@@ -222,6 +227,36 @@ screen, you can also click a member.
     disabled_rule="previous-entry",
     invariant="log matching",
     max_commands=9,
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+APPEND = Method(
+    name="append",
+    number=5,
+    title="Write the follower",
+    task="""
+This `handle_append` is our first attempt: it replaces the tail. Check it, and watch what goes
+wrong. Keep its first branch, and fix one failure at a time:
+
+- Unless the log has `request.previous_term` at `request.previous_index`, change nothing. Reply
+  `False`, with any earlier index, down to 0, which always matches.
+- Save an entry only if the log lacks it, or has a conflicting one.
+- Follow the leader's commit index, but never backward, and not beyond the last index that this
+  request covers. Your entries after that may be the wrong ones.
+""",
+    hints=Hints(
+        question="How can `term_at` tell you whether your log has a particular entry?",
+        rule="Reject the request unless the log has `previous_term` at `previous_index`. Replace "
+        "only entries that conflict. Commit up to the leader's commit index or the request's last "
+        "entry, whichever is lower (Raft Figure 2).",
+        near_solution="You need two comparisons of terms: one before the loop, and one around "
+        "`save`. The new commit index takes a `min` inside a `max`.",
+    ),
+    class_name="Raft",
+    function="handle_append",
+    succeeds="repair",
+    check=check_append,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -303,7 +338,7 @@ FIRST_GUESS = Quiz(
 CHAPTER = read_chapter(
     __name__,
     summary="Predict which entries a member loses when it rejoins, and how the leader finds them.",
-    exercises=(HOW_MANY_PROBES, REPAIR, LONGER_LOG, NO_CHECK),
+    exercises=(HOW_MANY_PROBES, REPAIR, LONGER_LOG, NO_CHECK, APPEND),
     quizzes=(TWO_LEADERS, OLD_APPEND, FIRST_GUESS),
     statements=(
         Statement("Log repair removes only uncommitted entries.", "cut-leader"),

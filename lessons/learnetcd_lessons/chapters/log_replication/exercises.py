@@ -24,6 +24,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -33,6 +34,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.goals import forbid_wipe, with_guards
+from learnetcd_lessons.checks.raft_calls import check_commit
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -219,6 +221,7 @@ def check_accepted_write_lost(run: Run) -> str:
 
 ACCEPTED_LOST = MakeIt(
     name="accepted_lost",
+    optional=True,
     title="Lose a write that the leader accepted",
     task="""
 Have a leader append a write to its log, and then get that entry overwritten in the same member's
@@ -242,6 +245,8 @@ also click a member.
 
 APPEND_ENTRIES = Code(
     name="append_entries",
+    optional=True,
+    shown_in="17",
     title="Implement AppendEntries",
     task="""
 Write `append_entries(follower, request)`, which returns an `AppendAnswer`. For now, logs never
@@ -343,6 +348,42 @@ or may commit later. The next request then goes to another member. No read fails
     explain=explain_claim,
 )
 
+# --- your etcd ------------------------------------------------------------------------------------
+
+COMMIT = Method(
+    name="commit",
+    number=7,
+    title="Commit on a majority",
+    task="""
+This `advance_commit` commits every entry at once. Check it, and watch it lose a write.
+
+Then commit only up to the highest index that `self.quorum` members have, in a cluster of any size.
+`self.match_index` has only the peers, so count the leader's own log too. The commit index must
+never decrease. When it advances, and only then, tell the followers.
+""",
+    hints=Hints(
+        question="Five logs reach the indexes 9, 7, 7, 4 and 2. What do three of them have?",
+        rule="Advance the commit index to N if a majority of the members have the log up to N "
+        "(Raft §5.3).",
+        near_solution="List the match indexes and the leader's last index, from high to low. "
+        "The last of the first `self.quorum` numbers is on a majority.",
+    ),
+    class_name="Raft",
+    function="advance_commit",
+    succeeds="append_entries",
+    only_tests=(
+        "a command is committed on every member",
+        "a single member commits by itself",
+        "a majority commits without the rest",
+        "a new leader catches up a lagging follower",
+        "a deposed leader's entries are replaced",
+        "old requests and replies arrive again",
+        "three of four members commit",
+        "a command commits despite old heartbeats",
+    ),
+    check=check_commit,
+)
+
 # --- quizzes --------------------------------------------------------------------------------------
 
 AT_A_FOLLOWER = Quiz(
@@ -428,6 +469,7 @@ CHAPTER = read_chapter(
         DONE_UNANSWERED,
         ACCEPTED_LOST,
         CLAIM,
+        COMMIT,
     ),
     quizzes=(SECOND_ROUND, AT_A_FOLLOWER, TIMED_OUT),
     statements=(

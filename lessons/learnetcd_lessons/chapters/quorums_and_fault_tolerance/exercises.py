@@ -227,6 +227,8 @@ client writes to S1. Is the write committed within 50 ms?
 
 QUORUM = Code(
     name="quorum",
+    optional=True,
+    shown_in="17",
     title="Implement the quorum rules",
     task="""
 Write three functions:

@@ -8,6 +8,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -17,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.goals import forbid_wipe, with_guards
+from learnetcd_lessons.checks.raft_calls import check_commit
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -212,6 +214,8 @@ it out. On screen, you can click a member to time it out or to write to it. Thes
 
 ADVANCE_COMMIT = Code(
     name="advance_commit",
+    optional=True,
+    shown_in="17",
     title="Implement the commit rule",
     task="""
 Write `advance_commit(leader)`, which returns the leader's new commit index. That is the highest
@@ -240,6 +244,7 @@ the reference implementation's.
 
 FIGURE_EIGHT = BreakIt(
     name="figure_eight",
+    optional=True,
     title="Reproduce Figure 8",
     task="""
 In this cluster, the rule `own-term` is disabled: a leader commits any entry that a majority has.
@@ -259,6 +264,51 @@ You need the same commands as in exercise 8.2.
     disabled_rule="own-term",
     invariant="state machine safety",
     max_commands=12,
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+SAFE_COMMIT = Method(
+    name="safe_commit",
+    number=6,
+    title="Complete the commit rule",
+    task="""
+Here is chapter 5's `advance_commit`; paste in your own if you like. This time, the check runs all
+of its tests. Watch it find Figure 8, and then add this chapter's rule.
+""",
+    hints=Hints(
+        question="In the failing run, which term is the leader in, and which is its entry from?",
+        rule="Advance the commit index to N only if a majority has entry N, and that entry is from "
+        "the current term (Raft §5.4.2).",
+        near_solution="The `if` needs a second condition, which uses the log's `term_at`.",
+    ),
+    class_name="Raft",
+    function="advance_commit",
+    succeeds="advance_commit",
+    check=check_commit,
+)
+
+LOOP = Method(
+    name="loop",
+    number=7,
+    shown_in="member",
+    title="Write the loop",
+    task="""
+Check our first attempt, and step through the write that it loses. Then finish it:
+
+- No vote, acknowledgment or response may leave before the records that it depends on are saved.
+- After applying, call `self.take_snapshot()`, which keeps the log short (chapter 12).
+- Finally, wake the watchers: set `self.stepped`, and replace it with a new `trio.Event`.
+""",
+    hints=Hints(
+        question="Which of the calls let others learn of a record, and which makes it durable?",
+        rule="A member updates its persistent state on stable storage before it responds (Raft "
+        "Figure 2).",
+        near_solution="Swap two lines, and add three at the end of the loop's body.",
+    ),
+    class_name="Member",
+    function="run",
+    succeeds="advance_commit",
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -339,7 +389,15 @@ TWO_AT_ONCE = Quiz(
 CHAPTER = read_chapter(
     __name__,
     summary="Determine which entries can no longer be lost, and prove that no election changes it.",
-    exercises=(SAFE_ENTRIES, OVERWRITTEN, ADVANCE_COMMIT, FIGURE_EIGHT, WHAT_BREAKS),
+    exercises=(
+        SAFE_ENTRIES,
+        OVERWRITTEN,
+        ADVANCE_COMMIT,
+        FIGURE_EIGHT,
+        WHAT_BREAKS,
+        SAFE_COMMIT,
+        LOOP,
+    ),
     quizzes=(ON_A_MAJORITY, WRONG_GUESS, TWO_AT_ONCE),
     statements=(
         Statement("An entry from an earlier term can be lost even on a majority.", "fig8-on"),

@@ -417,6 +417,6 @@ CHAPTER = read_chapter(
     statements=(
         Statement("A member may discard the entries that its snapshot covers.", "shrinking-log"),
         Statement("Replication does not protect against a mistaken delete.", "deleted-everywhere"),
-        Statement("v2 and v3 have separate stores, so they need separate backups.", "two-stores"),
+        Statement("A restart replays only the entries after the snapshot.", "snapshot-and-replay"),
     ),
 )

@@ -196,6 +196,7 @@ The row in which the leader appends the entry is the only one that has both:
 
 SIX_WORDS = Predict(
     name="six_words",
+    optional=True,
     title="Test six definitions",
     task="""
 Each question quotes a common definition and describes a run that puts it to the test. Predict the

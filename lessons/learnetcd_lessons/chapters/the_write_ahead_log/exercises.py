@@ -9,6 +9,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -186,6 +187,8 @@ Afterward, `etcdctl get x` should print it.
 
 WAL = Code(
     name="wal",
+    optional=True,
+    shown_in="17",
     title="Implement the WAL",
     task="""
 Write three functions that keep a WAL in etcd's format.
@@ -228,6 +231,34 @@ on your WAL.
         "learnetcd.etcd.disk.record:unpack_record",
         "learnetcd.etcd.disk.record:verify_checksum",
     ),
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+RECOVER = Method(
+    name="recover",
+    number=5,
+    shown_in="wal",
+    title="Write the recovery",
+    task="""
+This `recover` skips every line that fails its checksum. Check it, and then fix it:
+
+- Drop a torn write, which is whatever follows the last newline.
+- If a complete line is corrupt, raise `WalError`, and leave the file alone. Beware of an intact
+  last line whose *newline* has become another byte: it only looks torn.
+- Before returning, always pass the complete lines to `self.replace`. That removes a torn write,
+  and syncs whatever a killed process has left in the page cache.
+""",
+    hints=Hints(
+        question="After splitting at the newlines, what is the last piece of an undamaged file?",
+        rule="A record whose fsync never returned was never acknowledged, so it may be dropped. "
+        "Any other record may be a promise.",
+        near_solution="Split the data into lines and a tail. Refuse if a line is not intact, or if "
+        "the tail is intact without its last byte. Write back the data without the tail.",
+    ),
+    class_name="Wal",
+    function="recover",
+    succeeds="wal",
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -310,7 +341,7 @@ CHAPTER = read_chapter(
     __name__,
     summary="Predict what survives a crash, read a real WAL, and tell a torn write from "
     "corruption.",
-    exercises=(SURVIVES, LOST_WRITE, WAL, WORST_DISK),
+    exercises=(SURVIVES, LOST_WRITE, WAL, WORST_DISK, RECOVER),
     quizzes=(AFTER_THE_NIGHT, ONE_ENTRY_LESS, NEW_DISK),
     statements=(
         Statement("A crash can lose only records that were not yet synced.", "crash-durability"),

@@ -22,6 +22,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Exercise,
     MakeIt,
+    Method,
     OwnMember,
     Predict,
     Quiz,
@@ -29,7 +30,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
     edits_raft,
 )
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import definitions, lesson
 from learnetcd_lessons.content.chapter.catalog import chapters
 from learnetcd_lessons.content.chapter.programs import (
     ASSEMBLED,
@@ -197,6 +198,8 @@ class Chapter:
 
     def location_of(self, exercise: Exercise) -> str:
         """Return the argument of `learnetcd lesson` that leads to an exercise."""
+        if exercise.shown_in:
+            return exercise.shown_in
         is_in_appendix = exercise.name in EXERCISE_DIRECTIVE.findall(self.appendix_text())
         return f"{self.number} --section v2" if is_in_appendix else str(self.number)
 
@@ -215,7 +218,7 @@ class Chapter:
             parts = (*parts, lesson.Prose(f"Optional: for the v2 API, run {command}."))
         if tutorial := tutorial_after(self.number):
             how = f"Open it in `learnetcd lab`, or read it with `learnetcd lesson {tutorial.name}`."
-            parts = (*parts, lesson.Prose(f"**First, build it: {tutorial.title}.** {how}"))
+            return (*parts, lesson.Prose(f"**Next, build it: {tutorial.title}.** {how}"))
         if (after := self.next_chapter) is None:
             return parts
         lead = f"**Next: chapter {after.number}, {after.title}.** {after.summary}"
@@ -262,6 +265,14 @@ class Chapter:
                 return exercise
         raise unknown_name_error("exercise", str(name), self.names())
 
+    def owner_of(self, name: str) -> Chapter:
+        """Return the chapter to which an exercise in this text belongs: usually, this one."""
+        places = (str(self.number), self.folder)
+        for chapter in chapters():
+            if any(each.name == name and each.shown_in in places for each in chapter.exercises):
+                return chapter
+        return self
+
     def quiz(self, name: str) -> Quiz:
         """A quiz by its name."""
         for quiz in self.quizzes:
@@ -271,6 +282,8 @@ class Chapter:
 
     def is_retired(self, item: Exercise | Quiz) -> bool:
         """Whether an exercise or a quiz is kept only for learners who have already begun it."""
+        if isinstance(item, Exercise) and item.shown_in:
+            return False
         return item.optional and item.name not in exercise_names_in_text(self.package)
 
     def current_quizzes(self) -> list[Quiz]:
@@ -282,9 +295,15 @@ class Chapter:
         return tuple(exercise.name for exercise in self.exercises)
 
     def exercise_solved_by(self, symbol: str) -> Code | None:
-        """Return the exercise that this symbol solves. Its code is hidden until that is done."""
+        """Return the exercise that this symbol solves. Its listing is folded."""
         codes = (exercise for exercise in self.exercises if isinstance(exercise, Code))
         return next((exercise for exercise in codes if symbol in exercise.reference_symbols), None)
+
+    def solution_in(self, part: lesson.Part) -> lesson.Prose | None:
+        """Return a part of the text as folded prose, if it gives an exercise away."""
+        if isinstance(part, lesson.Source) and self.exercise_solved_by(part.symbol):
+            return lesson.folded_solution(part.symbol)
+        return part if isinstance(part, lesson.Prose) and part.is_solution else None
 
     def attempt(self, exercise: Exercise, path: str) -> str:
         """Return a file from the exercise's folder, as a learner would have written it.
@@ -295,6 +314,9 @@ class Chapter:
             return assemble_member(path)
         if edits_raft(exercise) and path == SOLUTION:
             return tiny_edition_files()[LAB_FILE]
+        if isinstance(exercise, Method) and exercise.is_final and path == SOLUTION:
+            name = f"{exercise.class_name}.{exercise.function}"
+            return definitions.source_text(exercise.module, name) + "\n"
         text = self.text(f"{exercise.name}/{path}")
         return self.stub_header(exercise) + text if is_scene_exercise(exercise) else text
 
@@ -302,7 +324,7 @@ class Chapter:
         """Whether `attempt` can read or generate this file."""
         if isinstance(exercise, OwnMember) and path in ASSEMBLED:
             return True
-        if edits_raft(exercise) and path == SOLUTION:
+        if (edits_raft(exercise) or isinstance(exercise, Method)) and path == SOLUTION:
             return True
         return self.has_file(f"{exercise.name}/{path}")
 

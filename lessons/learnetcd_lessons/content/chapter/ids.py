@@ -8,7 +8,7 @@ so on, in reading order. Commands accept both.
 from __future__ import annotations
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.checks.exercise import Exercise
+from learnetcd_lessons.checks.exercise import Exercise, Method
 from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.chapter import Chapter
 
@@ -36,9 +36,13 @@ def exercise_by_id(id_: str) -> tuple[Chapter, Exercise]:
 
 
 def ids_of(chapter: Chapter) -> list[str]:
-    """Return the IDs of a chapter's exercises in reading order, then retired ones and the quiz."""
-    ids = [chapter.id_of(exercise) for exercise in chapter.exercises_in_reading_order()]
-    return [*ids, f"{chapter.number}.{QUIZ}"] if chapter.quizzes else ids
+    """Return the IDs of a chapter's exercises in reading order, its quiz, and its tutorial's."""
+    exercises = chapter.exercises_in_reading_order()
+    in_tutorial = [each for each in exercises if each.shown_in and not each.optional]
+    ids = [chapter.id_of(each) for each in exercises if each not in in_tutorial]
+    if chapter.quizzes:
+        ids.append(f"{chapter.number}.{QUIZ}")
+    return [*ids, *map(chapter.id_of, in_tutorial)]
 
 
 def first_edition_ids(chapter: Chapter) -> list[str]:
@@ -46,6 +50,15 @@ def first_edition_ids(chapter: Chapter) -> list[str]:
     first_edition = chapter.released
     ids = [f"{chapter.number}.{number}" for number in range(1, len(first_edition.exercises) + 1)]
     return [*ids, f"{chapter.number}.{QUIZ}"] if first_edition.quizzes else ids
+
+
+def predecessor_of(id_: str) -> str:
+    """Return the ID of the exercise that earlier versions required instead of this one, or ""."""
+    exercise = exercise_or_none(id_)
+    if not isinstance(exercise, Method):
+        return ""
+    chapter = chapter_by_id(id_)
+    return chapter.id_of(chapter.exercise(exercise.succeeds))
 
 
 def is_optional(id_: str) -> bool:

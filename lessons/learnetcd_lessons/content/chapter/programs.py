@@ -1,4 +1,4 @@
-"""The two programs that span several exercises: a whole member, and the Raft lab's copy."""
+"""The programs that span several exercises: a whole member, and copies of the tiny edition."""
 
 from __future__ import annotations
 
@@ -22,6 +22,8 @@ MEMBER_FILE = "raft.py"
 LAB_FOLDER = "mine"
 """The learner's copy of the tiny edition, in the folder of the chapter."""
 LAB_FILE = f"{LAB_FOLDER}/raft.py"
+OWN_FOLDER = "my_etcd"
+"""The copy that collects the learner's methods, at the top of the lessons folder."""
 
 
 def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:

@@ -1,0 +1,9 @@
+# gets: newline of line 3
+def recover(self) -> list[Record]:
+    data = self.path.read_bytes() if self.path.exists() else b""
+    *lines, tail = data.split(b"\n")
+    for number, line in enumerate(lines, start=1):
+        if not is_intact(line):
+            raise WalError(f"{self.path} is corrupt: line {number} fails its checksum")
+    self.replace(data.removesuffix(tail))
+    return [decode(line.partition(b" ")[2]) for line in lines]

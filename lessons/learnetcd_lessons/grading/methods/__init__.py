@@ -1,0 +1,6 @@
+"""The checks of a `Method`, which runs in a copy of the tiny edition that is otherwise ours.
+
+Each answer is thus graded without the student's others, and cannot fail for a later chapter's rule.
+
+Modules, in reading order: `check`, `mistake`, and one for each class: `raft`, `wal`, `member`.
+"""

@@ -1,0 +1,109 @@
+"""Grade a method, and report its lines as the student's file numbers them."""
+
+from __future__ import annotations
+
+import re
+import traceback
+from dataclasses import replace
+from importlib import import_module
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from learnetcd.errors import UserError
+from learnetcd.raft_lab.film import MISTAKE
+from learnetcd.stage import Beat
+from learnetcd.text import read_text
+from learnetcd.widgets.stage_script import build_film_script
+from learnetcd_lessons.checks.exercise import Method
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import tiny_edition_files
+from learnetcd_lessons.content.definitions import module_text
+from learnetcd_lessons.content.splice import Spliced, splice
+from learnetcd_lessons.grading.methods.mistake import Mistake
+
+
+def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
+    """Grade a student's file. A failure comes with its film, if it has one."""
+    mistake = find_mistake(exercise, path)
+    if mistake is None:
+        return ExerciseResult(True, f"Your `{exercise.function}` passes all of its tests.")
+    if not mistake.beats:
+        return ExerciseResult(False, mistake.text)
+    film = build_film_script(mistake.title, list(mistake.beats))
+    film |= {"is_guided": True, "number": _opening(mistake, path.name)}
+    text = f"{mistake.text}\nWatch it: learnetcd lesson film {label}"
+    return ExerciseResult(False, text, film=film)
+
+
+def find_mistake(exercise: Method, path: Path) -> Mistake | None:
+    """Test the tiny edition with the method from a student's file in it."""
+    answer = read_text(path, "Python file")
+    ours = module_text(exercise.module)
+    try:
+        spliced = splice(ours, exercise.class_name, exercise.function, answer)
+    except SyntaxError as error:
+        return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.")
+    module_file = f"{exercise.module}.py"
+    with TemporaryDirectory(prefix="learnetcd-method-") as directory:
+        for name, text in tiny_edition_files().items():
+            Path(directory, Path(name).name).write_text(text, encoding="utf-8")
+        copy = Path(directory, module_file).resolve()
+        copy.write_text(spliced.text, encoding="utf-8")
+        mistake = _run_tests(exercise, copy)
+    if mistake is None:
+        return None
+    numbering = _Numbering(spliced, module_file, path.name)
+    beats = [numbering.in_beat(beat) for beat in mistake.beats]
+    return Mistake(numbering.in_text(mistake.text), mistake.title, beats)
+
+
+def _run_tests(exercise: Method, copy: Path) -> Mistake | None:
+    tests = import_module(f"{__package__}.{exercise.module}")  # only Raft's can load without trio
+    try:
+        mistake: Mistake | None = tests.find_mistake(exercise, copy)
+    except UserError as error:
+        return Mistake(str(error))
+    except Exception as error:  # a student's code may raise anything
+        frames = traceback.extract_tb(error.__traceback__)
+        lines = [frame.lineno for frame in frames if frame.filename == str(copy)]
+        place = f"{copy.name}, line {lines[-1]}: " if lines else ""
+        return Mistake(f"{place}{type(error).__name__}: {error}")
+    return mistake
+
+
+def _opening(mistake: Mistake, file_name: str) -> int:
+    """The step on which the player opens: the mistake, or the student's last before any crash."""
+    own = []
+    for number, beat in enumerate(mistake.beats):
+        if beat.label == MISTAKE:
+            return number
+        has_crashed = any(earlier.kind == "crash" for earlier in mistake.beats[:number])
+        if beat.code and beat.code.path == file_name and not has_crashed:
+            own.append(number)
+    return own[-1] if own else len(mistake.beats) - 1
+
+
+class _Numbering:
+    """Converts the places in a spliced module that are the student's to places in their file."""
+
+    def __init__(self, spliced: Spliced, module_file: str, answer_file: str) -> None:
+        self.lines = spliced.answer_lines
+        self.module_file = module_file
+        self.answer_file = answer_file
+
+    def in_text(self, text: str) -> str:
+        def convert(match: re.Match[str]) -> str:
+            number = int(match[1])
+            if number in self.lines:
+                return f"{self.answer_file}, line {self.lines[number]}"
+            return f"our {self.module_file}"
+
+        return re.sub(rf"(?:{self.module_file}, |(?<=called from ))line (\d+)", convert, text)
+
+    def in_beat(self, beat: Beat) -> Beat:
+        code = beat.code
+        if code and code.path.endswith(self.module_file) and code.lines[0].number in self.lines:
+            lines = tuple(replace(line, number=self.lines[line.number]) for line in code.lines)
+            code = replace(code, path=self.answer_file, lines=lines)
+        caption = self.in_text(beat.caption)
+        return replace(beat, caption=caption, why=self.in_text(beat.why), code=code)

@@ -1,0 +1,194 @@
+"""A student's methods are graded on their own lines, and add up to a program that runs."""
+
+import json
+import re
+from contextlib import chdir
+from pathlib import PurePosixPath
+
+import pytest
+
+from learnetcd.cli import main
+from learnetcd.errors import UserError
+from learnetcd_lessons.assignments.submission import classify
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
+from learnetcd_lessons.content.course import MAIN_ROUTE
+from learnetcd_lessons.content.definitions import module_text
+from learnetcd_lessons.content.lesson import Prose
+from learnetcd_lessons.content.splice import splice
+from learnetcd_lessons.content.unnumbered import PAGES
+from learnetcd_lessons.grading import folder, my_etcd
+from learnetcd_lessons.grading.edited_raft import TESTS
+from learnetcd_lessons.grading.grader_process import grade_in_process
+from learnetcd_lessons.grading.line_numbers import with_editor_lines
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import contents
+from learnetcd_lessons.jupyter.notebook_file import NotebookFile
+from learnetcd_lessons.terminal import messages
+from learnetcd_lessons.terminal.cell_runner import run_cell
+from learnetcd_lessons.terminal.output import code_cells
+
+PASSED = ExerciseResult(True, "")
+WITH_HELPERS = """\
+from heapq import nlargest
+from learnetcd.tiny.raft import Raft
+
+def stored(raft: Raft):
+\treturn [raft.log.last.index, *raft.match_index.values()]
+
+def on_a_majority(self):
+\treturn nlargest(self.quorum, stored(self))[-1]
+
+def advance_commit(self):
+\tif self.on_a_majority() > self.commit_index:
+\t\tself.commit_index = self.on_a_majority()
+\t\tself.broadcast_append()
+
+raise SystemExit("an experiment, which is left behind")
+"""
+
+
+def answer(id_):
+    chapter, exercise = exercise_by_id(id_)
+    return chapter.attempt(exercise, "second.py")
+
+
+def check(lessons_dir, id_, text=None):
+    path = folder.path_of(lessons_dir, id_)
+    if text is not None:
+        path.write_text(text)
+    return grade_in_process(exercise_by_id(id_)[1], path)
+
+
+def test_the_chapters_list_every_line_of_rafts_methods():
+    parts = [part for chapter in MAIN_ROUTE.chapters() for part in chapter.body()]
+    text = "\n".join(part.text for part in parts if isinstance(part, Prose))
+    shown = {line.strip() for line in text.split("\n")}
+    _, _, classes = module_text("raft").partition("\nclass Log:")
+    lines = re.findall(r"^ {4}(?:def| {4}).*", classes, re.M)
+    assert len(lines) > 150
+    assert [line for line in lines if line.strip() not in shown] == []
+
+
+def test_an_exercise_is_shown_where_it_says_and_names_only_existing_tests():
+    for exercise in (each for chapter in chapters() for each in chapter.exercises):
+        assert {*getattr(exercise, "only_tests", ())} <= {test.name for test in TESTS}
+        if place := exercise.shown_in:
+            host = PAGES[place].subfolder() if place in PAGES else chapter_by_number(int(place))
+            assert f"{{exercise}} {exercise.name}\n" in host.full_text()
+
+
+@pytest.mark.parametrize("id_", ["5.7", *my_etcd.methods()])
+def test_a_stubs_film_opens_on_the_lines_of_the_students_editor(id_, lesson_folder):
+    cell = folder.code_stub(*exercise_by_id(id_))
+    result = with_editor_lines(check(lesson_folder, id_), folder.path_of(lesson_folder, id_), cell)
+    assert not result.passed
+    assert "no-op" not in result.sentence
+    _, *body = result.film["beats"][result.film["number"]]["code"]["lines"]
+    assert body
+    for line in body:
+        assert line["text"] == cell.split("\n")[line["number"] - 1]
+
+
+def test_imports_and_helpers_go_with_a_method(lesson_folder):
+    assert check(lesson_folder, "5.7", WITH_HELPERS).passed
+    misspelled = check(lesson_folder, "5.7", WITH_HELPERS.replace("raft.log", "raft.lag"))
+    assert "7_commit.py, line 5, in stored: AttributeError" in misspelled.sentence
+
+
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        ("super().advance_commit()", "line 2, in advance_commit: AttributeError"),
+        ("while True: pass", "line 2, in advance_commit: this loop never ends"),
+        ("await self.commit", "Syntax error on line 2"),
+    ],
+)
+def test_broken_code_is_reported_at_its_line(body, expected, lesson_folder):
+    assert expected in check(lesson_folder, "5.7", f"def advance_commit(self):\n {body}").sentence
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "def other(self): pass",
+        "def save(self): pass\ndef tick(self): self.save()",
+        "MAX_ENTRIES = 1\ndef tick(self): return MAX_ENTRIES",
+        "from learnetcd.tiny import raft\ndef tick(self): raft.Raft.tick(self)",
+    ],
+)
+def test_an_answer_replaces_its_method_and_nothing_else(text):
+    with pytest.raises(UserError):
+        splice(module_text("raft"), "Raft", "tick", text)
+
+
+def test_the_finale_runs_the_students_five_methods_in_real_processes(lesson_folder):
+    for id_, exercise in my_etcd.methods().items():
+        trace = f"    open({str(lesson_folder / exercise.function)!r}, 'w').close()\n"
+        text = re.sub(r'^    """.*\n', trace, answer(id_), flags=re.M)
+        my_etcd.add(lesson_folder, id_, text)
+    names = {}
+    with chdir(lesson_folder):
+        *_, finale = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
+    assert finale.text.count("yours") == 5
+    assert finale.text.endswith("m3 returns red")
+    assert all((lesson_folder / each.function).exists() for each in my_etcd.methods().values())
+
+
+def test_only_a_passing_method_enters(lesson_folder, monkeypatch):
+    monkeypatch.chdir(lesson_folder)
+    path = folder.path_of(lesson_folder, "6.5")
+    path.write_text(answer("6.5"))
+    assert main(["lesson", "check", "6.5"]) == 0
+    path.write_text("def recover(self): return []")
+    assert main(["lesson", "check", "6.5"]) == 1
+    my_etcd.update(lesson_folder)
+    assert "the line at byte" in (lesson_folder / "my_etcd/wal.py").read_text()
+
+
+def test_an_edited_file_is_kept_and_a_removed_one_is_built_again(lesson_folder):
+    my_etcd.add(lesson_folder, "3.6", answer("3.6"))
+    path = lesson_folder / "my_etcd/raft.py"
+    edited = path.read_text() + "# a note\n"
+    path.write_text(edited)
+    assert "You have edited" in my_etcd.add(lesson_folder, "7.5", answer("7.5"))
+    assert path.read_text() == edited
+    assert re.search(r"handle_append +ours", my_etcd.describe(lesson_folder))
+    path.unlink()
+    my_etcd.update(lesson_folder)
+    assert path.read_text().count("# Yours") == 2
+
+
+def test_an_update_brings_an_answer_into_the_program_and_its_notebook(lesson_folder):
+    folder.path_of(lesson_folder, "6.5").write_text(answer("6.5"))
+    Progress.read(lesson_folder).record("6.5", PASSED)
+    my_etcd.update(lesson_folder)
+    assert re.search(r"recover +yours", my_etcd.describe(lesson_folder))
+    file = NotebookFile(lesson_folder, PAGES["wal"])
+    file.create()
+    file.update()
+    cells = json.loads(file.path.read_text())["cells"]
+    assert answer("6.5").strip() in ["".join(cell["source"]) for cell in cells]
+
+
+@pytest.mark.parametrize(("number", "exercises"), [(3, 4), (5, 6), (6, 4), (7, 4), (8, 5)])
+def test_a_chapter_that_was_finished_without_methods_stays_finished(
+    number, exercises, lesson_folder
+):
+    progress = Progress.read(lesson_folder)
+    for suffix in [*range(1, exercises + 1), "quiz"]:
+        progress.add_result(f"{number}.{suffix}", PASSED)
+    assert "is complete" in contents.checklist(chapter_by_number(number), progress)
+
+
+def test_next_leads_through_the_three_notebooks(lesson_folder):
+    progress = Progress.read(lesson_folder)
+    visits = []
+    while (id_ := progress.next_id()) != "9.1":
+        visits += [(name, id_) for name in re.findall(r"0\da", messages.next_step_text(progress))]
+        progress.for_exercise(id_).skipped = True
+    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7")]
+
+
+def test_a_submitted_program_is_not_taken_for_the_labs_raft():
+    assert classify(PurePosixPath("my_etcd/raft.py"), module_text("raft"), ["18.4"]) == ""
