@@ -42,8 +42,18 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
     return listing(name, event.source, reason="")
 
 
+def code_of_call(timeline: Timeline, step: int, member: int, symbol: str) -> CodeView:
+    """A member's first call of a function in a step, which need not have emitted an event."""
+    name = member_name(member)
+    if compiled.is_enabled():
+        return listing(name, symbol, COMPILED)
+    for call, _ in _replay(timeline, step, member, None, symbol):
+        return view_of(call, name)
+    return listing(name, symbol, reason="")
+
+
 def _replay(
-    timeline: Timeline, step: int, member: int, kind: type[TraceEvent], symbol: str
+    timeline: Timeline, step: int, member: int, kind: type[TraceEvent] | None, symbol: str
 ) -> list[tuple[Call, ast.AST]]:
     """Replay a step, and return its calls of `symbol`, each with the last statement that it ran.
 

@@ -37,8 +37,10 @@ def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> Non
 
 
 def follow_move(controller: Controller, before: Frame, after: Frame) -> None:
-    """Deselect a member that is still down after a move, and a message that has left its link."""
+    """Deselect a member that is still down after a move, a message that has left, and any row."""
     selected = controller.selected
+    if selected and selected.kind == "row":
+        controller.deselect()
     running = [member.id for member in (*before.members, *after.members) if member.up]
     if selected and selected.member and selected.member not in running:
         controller.deselect()

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from learnetcd.session.views import PacketView
+from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, Mark, Note
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +30,22 @@ class Target:
     """The `event_id` of a sentence in the narration."""
     copy: int = 0
     """Which duplicate of a message it is; 0 for the original."""
+
+    @staticmethod
+    def of_mark(mark: Mark) -> Target:
+        """The target for a mark in the sequence diagram, with the member that acts in its step."""
+        match mark:
+            case Arrow() if mark.ending in UNDER_WAY:
+                return Target("flight", name=mark.id)
+            case (
+                Arrow(ending="bends", sender=int(member))
+                | Arrow(receiver=int(member))
+                | Arrow(sender=int(member))
+                | Note(party=int(member))
+            ):
+                return Target("row", member, mark.step, name=mark.id)
+            case _:
+                return Target("row", index=mark.step, name=mark.id)
 
     @staticmethod
     def from_json(fields: Mapping[str, Any]) -> Target:

@@ -43,7 +43,9 @@ class Subject:
 
     @cached_property
     def beat(self) -> Beat:
-        """The beat that the pages describe."""
+        """The beat that the pages describe: that of the selected row, or else the current one."""
+        if step := self.selected_index("row"):
+            return self.run.beat_at(step)
         return self.view.beat
 
     @cached_property

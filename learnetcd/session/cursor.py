@@ -60,6 +60,8 @@ class Cursor:
         """The world before the last move. Views highlight what differs from it."""
         self.ran_to: Position | None = None
         """Where the last `advance` ended, so that one undo reverts consecutive free runs."""
+        self.is_single_stepping = False
+        """Whether the last move went forward or back by at most one message."""
         self.listener: StepListener | None = None
         self.saved = self.branch_lengths()
         """The branches and their lengths when the session was last opened or saved."""
@@ -100,6 +102,7 @@ class Cursor:
 
     def go_to(self, position: Position) -> None:
         """Go to a position, and mark what changed since the stop before it."""
+        self.is_single_stepping = False
         self.history_index = position.history
         timeline = self.timeline
         if timeline.branch != position.branch:
@@ -165,8 +168,15 @@ class Cursor:
             self.before = before
             self.history.record_stop(step_size)
 
+    def mark_single_step(self, start: int) -> None:
+        """Note that the move from the step `start` to here delivered at most one message."""
+        steps = range(start + 1, self.timeline.step + 1)
+        self.history.stops(self.timeline.branch).single_steps.update(dict.fromkeys(steps, steps))
+        self.is_single_stepping = True
+
     def push_undo(self, start: Position) -> None:
         """Record that a move began at `start`."""
+        self.is_single_stepping = False
         self.undo_stack.append(start)
         del self.undo_stack[:-MAX_UNDOS]
         self.redo_stack.clear()

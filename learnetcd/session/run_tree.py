@@ -65,6 +65,8 @@ class BranchStops:
 
     by_step: dict[int, StepSize] = field(default_factory=lambda: {0: StepSize.CHANGE})
     free_runs: list[FreeRun] = field(default_factory=list)
+    single_steps: dict[int, range] = field(default_factory=dict)
+    """For each step that the user took one message at a time, all steps of that move."""
 
     def up_to(self, step: int) -> BranchStops:
         """The stops inherited by a branch that diverges at this step."""
@@ -72,7 +74,8 @@ class BranchStops:
         free_runs = [
             FreeRun(first, min(last, step)) for first, last in self.free_runs if first <= step
         ]
-        return BranchStops(shared, free_runs)
+        single_steps = {at: move for at, move in self.single_steps.items() if at <= step}
+        return BranchStops(shared, free_runs, single_steps)
 
 
 @fast_dataclass(frozen=True, slots=True)

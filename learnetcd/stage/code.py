@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 
 from learnetcd.code_view import CodeView
-from learnetcd.code_view.replay import code_of_event, listing
-from learnetcd.core.tracing import TraceEvent, storage, v3
+from learnetcd.code_view.replay import code_of_call, code_of_event, listing
+from learnetcd.core.raft import messages
+from learnetcd.core.tracing import TraceEvent, elections, storage, v3
 from learnetcd.session.explain.causes import HOUSEKEEPING
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
 from learnetcd.simulator.timeline import Timeline
+from learnetcd.stage.captions.single_step import leading_step
 from learnetcd.stage.model import Beat
 from learnetcd.stage.steps import KINDS, RANKS, Step
 
@@ -25,9 +27,28 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
 }
 """In a picture other than Raft's, these events come first."""
 
+HANDLERS: dict[type[messages.Message], str] = {
+    messages.RequestVoteReply: "election:count_vote",
+    messages.RequestPreVoteReply: "election:count_vote",
+    messages.AppendEntriesReply: "replication:handle_append_response",
+    messages.Heartbeat: "election:follow",
+    messages.HeartbeatReply: "replication:handle_heartbeat_response",
+    messages.ForwardReadReply: "reads:handle_read_response",
+    messages.ForwardTransfer: "transfer:transfer",
+    messages.TimeoutNow: "transfer:handle_timeout_now",
+}
+"""In `learnetcd.core.raft`, the functions that decide about a message that deserves no beat."""
 
-def code_of_beat(timeline: Timeline, beat: Beat, steps: Iterable[Step]) -> CodeView:
+
+def code_of_beat(timeline: Timeline, beat: Beat, steps: Sequence[Step]) -> CodeView:
     """Return the code behind a beat's most important event, with the lines that ran."""
+    if beat.kind in ("routine", "heartbeat") and steps:
+        step = leading_step(steps)
+        if step.packet and (handler := _handler_of(step)):
+            symbol = f"learnetcd.core.raft.{handler}"
+            return code_of_call(timeline, step.number, step.packet.receiver, symbol)
+        if beat.kind == "routine":
+            steps = [step]
 
     def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
         """A sort key. Each element is a reason to pass over an event, the strongest first."""
@@ -57,8 +78,20 @@ def code_of_beat(timeline: Timeline, beat: Beat, steps: Iterable[Step]) -> CodeV
     return code_of_event(timeline, step.number, member, event)
 
 
+def _handler_of(step: Step) -> str:
+    """The function that has handled a step's packet, unless a trace event leads to a better one."""
+    if step.packet is None or step.is_lost:
+        return ""
+    if step.has(elections.OldTermIgnored) or step.has(elections.TermRaised):
+        return ""
+    message = step.packet.message
+    if isinstance(message, messages.Heartbeat) and message.read_round:
+        return ""
+    return HANDLERS.get(type(message), "")
+
+
 def code_of_sentence(session: ReadableSession, sentence: Narration) -> CodeView:
-    """Return the code behind a sentence of the trace, as listed in the Inspect view."""
+    """Return the code behind a sentence of the trace."""
     if not isinstance(session, Session):
         return listing("", sentence.source, "This ran in another process, so no line is marked.")
     with session.lock:

@@ -22,6 +22,9 @@ if TYPE_CHECKING:
 Party = int | str
 """The ID of a member, or the name of a client."""
 
+Phase = Literal["sent", "duplicated", "held", "arrived", "lost"]
+"""The network's copy of a message starts as "duplicated", and not as "sent"."""
+
 ChangeKind = Literal[
     # A process.
     "crashed",
@@ -72,8 +75,7 @@ class Transit(NamedTuple):
     """The message's, as in a frame. All its transits have the same."""
     step: int
     at_ms: int
-    phase: Literal["sent", "duplicated", "held", "arrived", "lost"]
-    """The network's copy of a message starts as "duplicated", and not as "sent"."""
+    phase: Phase
     kind: MessageKind
     sender: Party
     receiver: Party
@@ -85,6 +87,13 @@ class Transit(NamedTuple):
     is_routine: bool = False
     """It is a heartbeat or the reply to one, and the user has not singled it out. If that holds
     for all transits of a message, and nothing else depends on it, the diagram folds it."""
+    repeats: int = 1
+    """How many such messages it stands for, once the diagram has condensed a wait."""
+
+    @property
+    def link(self) -> tuple[Party, Party]:
+        """Its sender and its receiver."""
+        return self.sender, self.receiver
 
 
 class Change(NamedTuple):

@@ -10,7 +10,7 @@ groups the same parts, so the learner can switch pictures without moving in the 
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 
@@ -62,6 +62,8 @@ REMEMBERED_BEATS = 30
 
 MAX_TYPED_REQUESTS = 20
 
+CACHED_SINGLE_STEPS = 8
+
 
 class Outline:
     """The beats of the current branch of one history, from the world `origin` on."""
@@ -86,6 +88,7 @@ class Outline:
         self._branch = history.timeline.branch
         self._length = -1  # unlike any real length, so that the first update reads the branch
         self._passages: dict[tuple[object, ...], Passage] = {}
+        self._single_steps: dict[tuple[object, ...], Passage] = {}
 
     # -- parts ----------------------------------------------------------------------------------
 
@@ -286,6 +289,37 @@ class Outline:
             parts = parts[-1:]
         return self._build_lazy_beat(picture, parts, None, passages[:-1])
 
+    def single_step(self, picture: str, passages: Sequence[Passage], steps: range) -> Passage:
+        """The passage of one message or timer, whichever of these passages its steps belong to."""
+        start = bisect_left(self.parts, steps[0], key=lambda part: part.last)
+        end = bisect_left(self.parts, steps[-1], key=lambda part: part.last)
+        parts = self.parts[start : end + 1]
+        key = (picture, steps, *parts)
+        if key not in self._single_steps:
+            if len(self._single_steps) >= CACHED_SINGLE_STEPS:
+                self._single_steps.clear()
+            earlier = passages[: bisect_left(passages, steps[0], key=lambda passage: passage.last)]
+            if picture != RAFT and earlier[-1].last < steps[0] - 1:
+                begun = passages[: len(earlier) + 1]
+                earlier = [*earlier, self.partial_beat(picture, begun, steps[0] - 1)]
+            self._single_steps[key] = self._build_lazy_beat(
+                picture, [self._excerpt(parts, steps)], None, earlier, is_single_step=True
+            )
+        return self._single_steps[key]
+
+    def _excerpt(self, parts: Sequence[BeatPart], steps: range) -> BeatPart:
+        """Some steps of consecutive parts, as a part of their own."""
+        world_at = self.history.timeline.world_at
+        before = parts[0].span.before
+        memory = parts[0].memory
+        if skipped := parts[0].span.steps[: steps[0] - 1 - before.step]:
+            beginning = Span(before, skipped, world_at(steps[0] - 1))
+            before = beginning.after
+            memory = memory.after(beginning)
+        after = parts[-1].span.after if parts[-1].last == steps[-1] else world_at(steps[-1])
+        taken = (step for part in parts for step in part.span.steps if step.number in steps)
+        return BeatPart(Span(before, tuple(taken), after), memory)
+
     def ends_beat(self, picture: str, span: Span) -> bool:
         """Whether a span ends a computed beat of a picture. A wait does, since time has passed."""
         kinds = {step.cause.kind for step in span.steps if step.cause}
@@ -349,6 +383,8 @@ class Outline:
         parts: list[BeatPart],
         caption: Caption | None,
         earlier: Sequence[Passage],
+        *,
+        is_single_step: bool = False,
     ) -> Passage:
         before = world = self.origin
         memory = memory_after = Memory()
@@ -390,6 +426,7 @@ class Outline:
             previous,
             caption,
             is_free_play=is_free_play,
+            is_single_step=is_single_step,
             gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
             shows_terms=self.storyboard.shows_terms,
         )

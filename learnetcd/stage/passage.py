@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
+from itertools import chain
 
 from learnetcd.simulator.language.storyboard import Caption, Labels
 from learnetcd.stage.beats import (
@@ -20,6 +21,7 @@ from learnetcd.stage.beats import (
 from learnetcd.stage.board import Board
 from learnetcd.stage.captions import BeatText, beat_text, opening_text
 from learnetcd.stage.captions.endings import ending_caption, is_uneventful
+from learnetcd.stage.captions.single_step import step_text, with_arrival
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.captions.written import named_event
 from learnetcd.stage.frames import frame_from_world
@@ -29,6 +31,7 @@ from learnetcd.stage.model import Beat, Client, Frame, map_frames
 from learnetcd.stage.nouns import link_words, names_on_board
 from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.reports.span import occurrences_in
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd.stage.subjects import focus_beat
@@ -78,6 +81,7 @@ class Passage:
         caption: Caption | None,
         *,
         is_free_play: bool = False,
+        is_single_step: bool = False,
         gives_advice: bool = True,
         shows_terms: bool = True,
     ) -> None:
@@ -91,6 +95,7 @@ class Passage:
         self._picture = picture
         self._caption = caption
         self._is_free_play = is_free_play
+        self._is_single_step = is_single_step
         self._gives_advice = gives_advice
         self._previous = previous if picture else None
         self._shows_terms = shows_terms
@@ -103,6 +108,8 @@ class Passage:
     @cached_property
     def text(self) -> BeatText:
         """The caption: the author's, or else the picture's, or else Raft's."""
+        if self._is_single_step:
+            return self._single_step_text()
         events = self._raft_texts()
         if self._caption:
             text = self._written_text(self._caption, events)
@@ -149,6 +156,17 @@ class Passage:
         listed = [element for noun in nouns for element in noun.elements]
         return replace(beat, subjects=with_context(board, listed) or beat.subjects)
 
+    def _single_step_text(self) -> BeatText:
+        """What the step's message has done: in the picture's words, if it changes the picture."""
+        situation = self.situation
+        span = self.parts[0].span
+        text = step_text(span, situation.client_names)
+        if self._picture and text.topic not in ALARMS:
+            progress = self._picture.progress
+            if progress(span.before, situation.member) != progress(span.after, situation.member):
+                text = self._picture_text(text) or text
+        return with_arrival(text, span)
+
     def _raft_texts(self) -> list[BeatText]:
         """The text of each part."""
         if not self.parts:
@@ -184,6 +202,8 @@ class Passage:
             return build_still_beat(frame_from_world(situation.world), self.text)
         text = self._ending() or self.text
         beat = build_beat(self.parts, text, has_board=self.board is not None)
+        reports = (occurrences_in(part.span, situation.client_names) for part in self.parts)
+        beat = replace(beat, occurrences=tuple(chain.from_iterable(reports)))
         if situation.typed_since:
             beat = map_frames(beat, self._without_earlier_responses)
         return beat
@@ -194,7 +214,7 @@ class Passage:
         It is not part of `text`, which every known beat needs, because it takes a look ahead.
         """
         rounds = self.parts[-1].memory_after.idle_rounds
-        if not self._is_free_play or rounds < 2:
+        if self._is_single_step or not self._is_free_play or rounds < 2:
             return None
         if self.situation.world.clients.states:  # no look ahead can tell what a program will do
             return None

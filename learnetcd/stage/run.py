@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal, Protocol
@@ -48,6 +49,13 @@ class Beats(Protocol):
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
         """The known beats with the numbers `first` to `last`."""
 
+    def beat_at(self, step: int) -> Beat:
+        """The shortest beat that has a step, which explains a row of the diagram."""
+        stops = self.view().stops
+        number = min(bisect_left(stops, step, key=lambda stop: stop.step), len(stops) - 1)
+        (beat,) = self.beats(number, number)
+        return beat
+
     def code(self, beat: Beat) -> CodeView:
         """The lines that ran in a beat."""
 
@@ -71,7 +79,7 @@ class Run(Beats, Protocol):
         """The lines that describe a member's store, disk or tasks; none if they are unknown."""
 
 
-class Film:
+class Film(Run):
     """A run without actions: its beats are fixed."""
 
     def __init__(self, title: str, beats: Sequence[Beat]) -> None:

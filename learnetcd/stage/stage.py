@@ -48,7 +48,6 @@ from learnetcd.stage.incident import incident_view
 from learnetcd.stage.live_board import with_progress
 from learnetcd.stage.model import (
     Beat,
-    Client,
     Frame,
     Layer,
     PictureSwitch,
@@ -65,7 +64,7 @@ from learnetcd.stage.spans import MAX_SKIPPED_STEPS, awaits_expiry, next_decisio
 MAX_PARTS = 30
 """How many of Raft's beats one press of Next can play in another picture, with no expiry ahead."""
 
-CACHED_BEATS = 32
+CACHED_BEATS = 128
 
 RECENT_STEPS = 20
 """How far back the caption of attached servers looks for an event."""
@@ -119,7 +118,10 @@ class Stage:
             if picture in (RAFT, LOGS) and (table := table_runs.table_of(session.history.timeline)):
                 stops = tuple(replace(stop, label=table.with_names(stop.label)) for stop in stops)
             number = bisect_left([stop.step for stop in stops], step)
-            if stops[number].step == step:
+            single_steps = session.history.stops(session.history.timeline.branch).single_steps
+            if (move := single_steps.get(step)) and _shows_move(session, move, stops, number):
+                beat = outline.single_step(source_of_beats(picture), passages, move).beat
+            elif stops[number].step == step:
                 beat = passages[number].beat
             else:  # another view stopped in the middle of this beat
                 begun = passages[: number + 1]
@@ -138,6 +140,7 @@ class Stage:
                 switch=_build_picture_switch(picture, outline),
                 has_left_scene=outline.has_left_scene(step),
                 rules=rules_of(outline.origin.setup),
+                single_steps=frozenset(single_steps),
             )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
@@ -153,6 +156,18 @@ class Stage:
                 last = len(passages) - 1
             wanted = passages[max(0, first) : max(0, last + 1)]
             return tuple(self._present(passage.beat, picture, session) for passage in wanted)
+
+    def beat_at(self, step: int) -> Beat:
+        """A beat of one step alone, which explains a row of the diagram. The session stays put."""
+        session = self.session
+        if not isinstance(session, Session):
+            return self.view().beat
+        with session.lock:
+            outline = self._update(session)
+            if not outline.origin.step < step <= outline.end.step:
+                return self.view().beat
+            passage = outline.single_step(RAFT, (), range(step, step + 1))
+            return self._present(passage.beat, RAFT, session)
 
     def code(self, beat: Beat) -> CodeView:
         """The function that mattered in one of this stage's beats, with the lines that ran."""
@@ -289,7 +304,8 @@ class Stage:
             waiting = [client for client in waiting if client.id not in background.waiting]
         admitted = session.history.timeline.world.clients
         queued = [client for client in waiting if client.id not in admitted]
-        clients = _queued_clients(queued, beat.after)
+        ids = {member.name: member.id for member in beat.after.members}
+        clients = [client_from_view(request, ids.get(request.receiver, 0)) for request in queued]
         if clients:
             visible = latest_clients([*beat.after.clients, *clients])
             beat = replace(beat, after=replace(beat.after, clients=visible), subjects=())
@@ -321,18 +337,17 @@ class Stage:
         return min(self._opening or history.setup_steps, history.timeline.length)
 
 
+def _shows_move(session: Session, move: range, stops: Sequence[Stop], number: int) -> bool:
+    """Whether to show a single step that ended here, and not the beat with this number."""
+    step = session.history.timeline.step
+    if move[-1] != step or move[0] <= stops[0].step:
+        return False
+    ends_longer_beat = stops[number].step == step and stops[number - 1].step + 1 < move[0]
+    return session.is_single_stepping or not ends_longer_beat
+
+
 def _without_hidden_rules(beat: Beat, session: Session) -> Beat:
     return map_frames(beat, without_rule_marks) if session.history.origin.hides_rules else beat
-
-
-def _queued_clients(requests: list[ClientView], frame: Frame) -> list[Client]:
-    """The cards of real requests that no member has admitted yet."""
-    ids = {member.name: member.id for member in frame.members}
-    clients = []
-    for request in requests:
-        _, _, member = request.text.rpartition(" → ")
-        clients.append(client_from_view(request, ids.get(member, 0)))
-    return clients
 
 
 def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decision]:

@@ -6,13 +6,15 @@ beat has a `Cause`. If several things happen in one step, the first in `KINDS` i
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterator
+from dataclasses import replace
 
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal, Heartbeat, HeartbeatReply
 from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.core.tracing import replication as log
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import decisions, load, world_queries
+from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.network import Packet
@@ -103,6 +105,8 @@ WRITE_KINDS = frozenset({"append", "stored", "ack", "commit", "commit-learned", 
 
 RECENT_REQUESTS = 50
 
+_FREQUENT = (decisions.Deliver, decisions.Drop, decisions.FireTimer, decisions.Sync)
+
 
 @fast_dataclass(frozen=True, slots=True)
 class Cause:
@@ -128,10 +132,16 @@ class Step:
     """The message that arrived or was lost."""
     sent: tuple[Packet, ...]
     sentence: str
-    """What Inspect says about an action."""
+    """A description of the decision, if it came from outside the cluster."""
     cause: Cause | None
     changes_member: bool
     """Whether it changed the role, the term or the last entry of its member."""
+    stops_member: bool
+    is_lost: bool
+    """Whether its packet did not reach the receiver."""
+    is_manual_drop: bool
+    client_updates: tuple[tuple[ClientRecord, ClientRecord], ...]
+    """The requests that got a response or an event, or have ended: each before and after."""
 
     def has(self, kind: type[TraceEvent]) -> bool:
         """Whether an event of this class happened."""
@@ -144,7 +154,7 @@ class Tracer:
     def __init__(self, world: World, *, shows_disks: bool) -> None:
         """Start from a copy of `world`. With `shows_disks`, a disk sync deserves a beat."""
         self._events: list[tuple[int, TraceEvent]] = []
-        self._open_requests: tuple[int, ...] = ()
+        self._open_requests: dict[int, ClientRecord] = {}
         """The requests that were open before the latest step."""
         self._shows_disks = shows_disks
         self.world = world.fork(tracer=lambda member, event: self._events.append((member, event)))
@@ -153,13 +163,16 @@ class Tracer:
         """Execute one decision."""
         world = self.world
         self._events = []
-        self._open_requests = world.clients.open_ids()
+        self._open_requests = {id_: world.clients[id_] for id_ in world.clients.open_ids()}
         packet = None
         if isinstance(decision, decisions.Deliver | decisions.Drop):
             packet = world.network.packets.get(decision.key)
         is_drop = isinstance(decision, decisions.Drop)
         is_manual = is_drop and not world_queries.is_automatic(world, decision)
-        sentence = intervention_sentence(world, decision) if type(decision) in ACTIONS else ""
+        is_lost = packet is not None and (is_drop or not _can_arrive(world, packet))
+        sentence = ""
+        if not isinstance(decision, _FREQUENT):
+            sentence = intervention_sentence(world, decision)
         earlier_violations = len(world_queries.violations(world))
         member = world_queries.member_of(decision)
         earlier_state = _role_term_and_log(world, member)
@@ -172,10 +185,31 @@ class Tracer:
             subject = (packet.sender, type(packet.message).__name__)
             cause = Cause("lost", packet.sender, subject=subject)
         sent = tuple(in_flight for in_flight in world.packets() if in_flight.sent_in == world.step)
-        events = tuple(self._events)
         return Step(
-            world.step, world.now, decision, events, packet, sent, sentence, cause, has_changed
+            number=world.step,
+            at_ms=world.now,
+            decision=decision,
+            events=tuple(self._events),
+            packet=packet,
+            sent=sent,
+            sentence=sentence,
+            cause=cause,
+            changes_member=has_changed,
+            stops_member=earlier_state is not None and not world.alive(member),
+            is_lost=is_lost,
+            is_manual_drop=is_manual,
+            client_updates=tuple(self._client_updates(decision)),
         )
+
+    def _client_updates(self, decision: Decision) -> Iterator[tuple[ClientRecord, ClientRecord]]:
+        requests = self.world.clients
+        for request_id, old in self._open_requests.items():
+            if (new := requests[request_id]) is not old:
+                yield old, new
+        if isinstance(decision, decisions.Submit):
+            new = requests[decision.request_id]
+            if new.answer is not None:
+                yield replace(new, answer=None, notices=(), watches=False), new
 
     def _is_notable_loss(self, packet: Packet) -> bool:
         """Whether the loss of a message is news.
@@ -285,6 +319,10 @@ def _role_term_and_log(world: World, member: int) -> Hashable:
         return None
     raft = world.member(member).raft
     return raft.role.name, raft.term, raft.log.last_index, raft.log.last_term
+
+
+def _can_arrive(world: World, packet: Packet) -> bool:
+    return world.alive(packet.receiver) and not world.network.blocked(packet)
 
 
 def _has_quorum(world: World, member: int) -> bool:

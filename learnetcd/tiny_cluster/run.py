@@ -17,7 +17,7 @@ from learnetcd.code_view import CodeView
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
-from learnetcd.stage.run import Action, Topic
+from learnetcd.stage.run import Action, Run, Topic
 from learnetcd.tiny_cluster.guard import Place
 from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
 from learnetcd.tiny_cluster.machine import NAMES
@@ -49,7 +49,7 @@ def title_of(folder: str | Path | None, replacement: type | None = None) -> str:
     return TITLE if folder is None else f"{TITLE} in {Path(folder).resolve().name}/"
 
 
-class TinyRun:
+class TinyRun(Run):
     """The moments of a run, and the current one."""
 
     def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:

@@ -214,4 +214,4 @@ def test_a_step_that_is_only_an_fsync_says_so():
         controller.do("effect")
         captions.append(controller.stage.view().beat.caption)
     assert [caption for caption in captions if "nothing changes" in caption] == []
-    assert "S2's disk finishes syncing, so what it wrote now survives a crash." in captions
+    assert "S2's fsync puts x=1 on disk, so it acknowledges it." in captions

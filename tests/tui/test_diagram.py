@@ -1,6 +1,6 @@
 """The sequence diagram, the logs and the meters, drawn without Textual.
 
-`tests/stage/claims/frames.py` compares the rows with a replay of generated runs.
+`tests/stage/claims/diagram.py` compares the rows with the hooks of generated runs.
 """
 
 import re
@@ -76,7 +76,7 @@ def test_only_the_captions_evidence_is_filled():
 def test_rows_fade_with_their_age():
     spans = [span for line in lines_of(played(5), (80, 30)) for span in line.spans]
     styles = {span.text.strip(): span.style for span in spans}
-    assert [styles["times out"], styles["★ elected"]] == ["faint", "past"]
+    assert [styles["times out: term 1"], styles["★ elected"]] == ["faint", "past"]
 
 
 def test_a_card_keeps_its_colors_whatever_the_caption_is_about():
@@ -166,6 +166,30 @@ def test_every_message_under_way_can_be_selected_and_is_then_visible(members):
         (span,) = (span for line in lines for span in line.spans if span.style == "focus")
         seen.add(span.target.name)
     assert seen == {message.id for message in messages}
+
+
+def test_every_row_can_be_selected_and_is_then_visible():
+    stage = played(7, "put S2 x=1", "crash S2", 4, "cut 1|23", 2)
+    player = Player(stage)
+    selected = []
+    player.select_neighbor(-1)
+    while player.selected.kind != "member":
+        spans = [span for line in draw_picture(player.state(), *ROOM) for span in line.spans]
+        selected.append("".join(span.text for span in spans if is_selection(span, player.selected)))
+        player.select_neighbor(-1)
+    assert all(selected)
+    assert selected[-1] == "▸times out: term 1◂"
+    assert {"▸✕ crashed◂", "▸partition: S1 | S2 S3◂"} <= set(selected)
+
+
+def is_selection(span, target):
+    return span.style.endswith("focus") and span.target == target
+
+
+def test_the_history_fills_a_tall_screen_and_scrolls_to_its_start():
+    stage = played(7, *["put S2 x=1", 4] * 6)
+    assert all(row.strip(" │┃") for row in rows_of(stage, (200, 50))[:40])
+    assert "times out" in rows_of(stage, scrolled=1000)[CARD_ROWS]
 
 
 def test_three_clients_have_lanes_of_their_own():

@@ -5,7 +5,7 @@ import gc
 from learnetcd.controller.keys import KEYS
 from learnetcd.garbage_collection import TUI_THRESHOLD
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
-from learnetcd_tui.stage.diagram import drawing
+from learnetcd_tui.stage.diagram.row import draw_row
 from tests.tui.screen_helpers import ELECTION, new_app
 from tests.tui.terminal_user import use
 from tests.waiting import eventually
@@ -13,13 +13,13 @@ from tests.waiting import eventually
 
 def test_finished_rows_are_not_drawn_again():
     async def scenario(user):
-        await user.type(*ELECTION, "P", "enter")
+        await user.type(*ELECTION, "P", "enter", "up")
         before = list(user.app.main_screen.picture.lines)
-        misses = drawing._draw_row.cache_info().misses
+        misses = draw_row.cache_info().misses
         await user.type("up")
         after = user.app.main_screen.picture.lines
         assert sum(old != new for old, new in zip(before, after, strict=True)) == 1
-        assert drawing._draw_row.cache_info().misses <= misses + 1
+        assert draw_row.cache_info().misses <= misses + 1
 
     use(new_app(), scenario)
 

@@ -34,6 +34,13 @@ class Drawing(Widget):
 
         target: Target
 
+    @dataclass
+    class Scrolled(Message):
+        """The user turned the wheel over a picture."""
+
+        notches: int
+        """Positive for upward."""
+
     def __init__(self, *, id: str | None = None) -> None:
         super().__init__(id=id)
         self.lines: list[Line] = []
@@ -76,6 +83,14 @@ class Drawing(Widget):
             return
         if target := self.lines[offset.y].target_at(offset.x):
             self.post_message(self.Clicked(target))
+
+    def on_mouse_scroll_up(self) -> None:
+        """Report the wheel."""
+        self.post_message(self.Scrolled(+1))
+
+    def on_mouse_scroll_down(self) -> None:
+        """Report the wheel."""
+        self.post_message(self.Scrolled(-1))
 
 
 class TextView(ScrollableContainer):

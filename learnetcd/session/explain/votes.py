@@ -69,7 +69,10 @@ def _explain_leader(world: World, raft: Raft, election: Line) -> Explanation:
     if truth.leader and truth.has_later_term(truth.leader, raft.id):
         news = f"{member_name(truth.leader)} leads term {world_queries.term(world, truth.leader)}"
     elif truth.is_deposed(raft.id):
-        news = "its majority has moved on to a later term"
+        if not truth.has_quorum:
+            stalled = ("-", "no side has a majority, so nothing new can commit", "Raft §5.3")
+            return Explanation(title, (election, stalled), finding="stale")
+        news = "too many voters are in a later term for it to have a majority"
     elif world.setup.others_outside or world_queries.reaches_a_quorum(world, raft.id):
         return Explanation(title, (election,))
     else:

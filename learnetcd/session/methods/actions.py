@@ -162,4 +162,7 @@ class ActionMethods(SessionState):
         """Deliver a message next, ahead of all others. A held message is released first."""
         deliver = decisions.Deliver(*packet.link, packet.number, packet.copy_number)
         release = [decisions.Release(*deliver.key)] if packet.held else []
-        self._perform(*release, deliver, member=deliver.receiver)
+        with self.lock:
+            start = self._timeline.step
+            self._perform(*release, deliver, member=deliver.receiver)
+            self._cursor.mark_single_step(start)

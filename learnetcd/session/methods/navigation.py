@@ -30,9 +30,17 @@ class NavigationMethods(SessionState):
     @locked
     def forward(self, grain: StepSize = StepSize.MESSAGE) -> None:
         """Advance by one step of the given size."""
+        start = self._timeline.step
         with self._stepper.move(grain):
             self._cursor.later_ms = 0
             self._stepper.execute_all(self._stepper.plan_step(grain))
+        if grain <= StepSize.MESSAGE:
+            self._cursor.mark_single_step(start)
+
+    @property
+    def is_single_stepping(self) -> bool:
+        """Whether the last move went forward or back by at most one message."""
+        return self._cursor.is_single_stepping
 
     @locked
     def next_change(self) -> RunOutcome:
@@ -93,6 +101,7 @@ class NavigationMethods(SessionState):
     def back(self, grain: StepSize = StepSize.MESSAGE) -> None:
         """Go back to the previous stop of that grain."""
         self.seek(self.history.stop_before(self._timeline.step, grain))
+        self._cursor.is_single_stepping = grain <= StepSize.MESSAGE
 
     @locked
     def seek(self, step: int) -> None:

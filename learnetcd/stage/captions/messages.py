@@ -2,71 +2,58 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from itertools import takewhile
 
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import AppendEntries, ForwardProposal
-from learnetcd.core.tracing import member_name, replication, storage
+from learnetcd.core.tracing import member_name, replication
 from learnetcd.core.tracing.elections import ElectionNotStarted
 from learnetcd.labels import Label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
+from learnetcd.stage.captions.arrivals import Arrival, has_election_timer, message_noun
+from learnetcd.stage.captions.details import detail_caption
 from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
-from learnetcd.stage.captions.replication import sync_caption
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
-from learnetcd.stage.reasons import NO_REASON, Reason, elections, faults, leases
+from learnetcd.stage.reasons import Reason, elections, faults, leases
 from learnetcd.stage.sentence import Noun
 from learnetcd.stage.spans import Span, awaits_expiry
 
 LONG_COUNTDOWN_MS = 5_000
 """A wait of this length for an expiry is about that expiry, and not about the heartbeats."""
 
-MESSAGE_NOUNS = {
-    "vote-request": "vote request",
-    "ballot": "vote",
-    "crossed-ballot": "rejection",
-    "ack": "acknowledgment",
-    "reject": "rejection",
-    "heartbeat": "heartbeat",
-    "snapshot": "snapshot",
-}
-
 
 def idle_caption(span: Span) -> Caption:
     """The caption of a beat without a cause."""
-    if command := _refused_campaign(span) or _timers_set(span):
+    if command := command_caption(span):
         return command
     if span.after.now - span.before.now >= LONG_COUNTDOWN_MS and awaits_expiry(span.after):
         return Caption("Time passes, and nothing has expired yet.", leases.countdown(span.after))
     if heartbeats := _describe_heartbeats(span):
         return heartbeats
-    arrivals = [step.packet for step in span.steps if step.packet]
-    drops = [step for step in span.steps if isinstance(step.decision, decisions.Drop)]
-    if lost := [step.packet for step in drops if step.packet]:
+    if lost := [step.packet for step in span.steps if step.packet and step.is_lost]:
         links = tuple(f"link-{min(packet.link)}-{max(packet.link)}" for packet in lost)
         receivers = CaptionSubject(*(packet.receiver for packet in lost))
         template = "The {messages} to {receivers} are lost."
         reason = faults.LOST.given(*sorted({_describe_loss(packet, span.after) for packet in lost}))
         return say(template, reason, messages=Noun("messages", "plain", links), receivers=receivers)
-    if arrivals:
-        messages = messages_noun("messages", arrivals)
-        return say("The last {messages} arrive and change nothing.", NO_REASON, messages=messages)
-    events = (event for step in span.steps for event in step.events)
-    if synced := [member for member, event in events if isinstance(event, storage.LogSynced)]:
-        return sync_caption(CaptionSubject(synced[-1]), span.after)
-    reason = elections.LEADERLESS
-    if world_queries.has_leader(span.after):
-        reason = leases.countdown(span.after)
-    return Caption("Time passes, and nothing changes.", reason)
+    if arrivals := [step for step in span.steps if step.packet]:
+        return Arrival(arrivals[-1], span.after).caption()
+    eventful = [step for step in span.steps if step.events] or span.steps
+    return detail_caption(eventful[-1], span)
 
 
-def loss_caption(span: Span) -> Caption:
-    """The caption of a beat in which one member's messages are lost."""
-    world = span.after
-    lost = [step.packet for step in span.causes if step.packet]
+def command_caption(span: Span) -> Caption | None:
+    """The caption of a command that only concerns election timers; None for any other span."""
+    return _refused_campaign(span) or _timers_set(span)
+
+
+def loss_caption(lost: Sequence[Packet], world: World) -> Caption:
+    """The caption for the loss of one member's messages."""
     # A leader also sends entries that a follower has, but the loss of a new one matters more.
     main = max(lost, key=lambda packet: len(_new_entries(packet, world)))
     words = _describe_message(main, world)
@@ -162,7 +149,7 @@ def _heartbeat_caption(
             world, unheard[0], leader
         )
         reason = faults.UNANSWERED.given(facts)
-    elif voters := [member for member in receivers if _has_election_timer(world, member)]:
+    elif voters := [member for member in receivers if has_election_timer(world, member)]:
         template = "{heartbeats} from {leader} reset the election {timers} of {who}."
         who = CaptionSubject(*voters)
     else:
@@ -173,16 +160,12 @@ def _heartbeat_caption(
     return say(template, reason, heartbeats=heartbeats, leader=sender, timers=timers, who=who)
 
 
-def _has_election_timer(world: World, member: int) -> bool:
-    return world.alive(member) and world.member(member).raft.configuration.is_voter(member)
-
-
 def _describe_message(packet: Packet, world: World) -> str:
     message = message_from_packet(packet, world.now, world)
     if message.kind == "request":
         return Label("copy of ", message.label)
     if message.kind != "entry":
-        return MESSAGE_NOUNS.get(message.kind, "message")
+        return message_noun(packet.message)
     match _new_entries(packet, world):
         case []:
             return "AppendEntries"

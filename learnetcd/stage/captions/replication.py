@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.core.raft.messages import HeartbeatReply
 from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage, v3
 from learnetcd.core.tracing.membership import ChangeRefused
 from learnetcd.labels import lease_label
@@ -21,6 +22,7 @@ from learnetcd.stage.captions.phrases import (
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import disks, leases, membership, safety
 from learnetcd.stage.reasons import replication as reasons
+from learnetcd.stage.sentence import Noun
 from learnetcd.stage.spans import Span
 from learnetcd.text import count
 
@@ -164,12 +166,22 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: Wo
     return say(template, reasons.uncommitted(world, leader, index), who=who, entry=entry)
 
 
-def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Caption:
+def committed_entries(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Noun:
+    """The entries that a leader is the first to commit."""
+    holders = _holders(span.after, who.members[0], event.last)
+    return entries_noun(span.after, holders, _first_committed(event, span), event.last)
+
+
+def _first_committed(event: replication.EntryCommitted, span: Span) -> int:
     # A new leader's first commit also covers entries that its predecessors have committed.
     first_new = GroundTruth(span.before).commit_index + 1
-    first = min(max(event.first, first_new), event.last)
+    return min(max(event.first, first_new), event.last)
+
+
+def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Caption:
+    first = _first_committed(event, span)
     holders = _holders(span.after, who.members[0], event.last)
-    entries = entries_noun(span.after, holders, first, event.last)
+    entries = committed_entries(event, who, span)
     them = pronoun(first, event.last)
     if unsound := reasons.unsound_commit(span.after, event.verdict.facts):
         saved = sum(disks.is_saved(span.after, holder, event.last) for holder in holders)
@@ -200,7 +212,28 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
         )
     template = "A majority has {entries} on disk, so {who} commits {them}."
     reason = bypass or reasons.COMMIT.given(reasons.describe_count(event.verdict.facts))
-    return say(template, reason, who=who, entries=entries, them=them, label="committed")
+    sender = _repeats_acknowledgment(span)
+    if sender:
+        template = "After a heartbeat, {sender} acknowledges {entries} again, so {who} commits."
+        reason = reason.given(reasons.describe_second_request(who.members[0], sender))
+    return say(
+        template,
+        reason,
+        who=who,
+        sender=CaptionSubject(sender),
+        entries=entries,
+        them=them,
+        label="committed",
+    )
+
+
+def _repeats_acknowledgment(span: Span) -> int:
+    """The sender of the deciding acknowledgment, if a heartbeat has prompted it; otherwise 0."""
+    arrivals = {step.number: step.packet for step in span.steps}
+    acknowledgment = span.causes[0].packet
+    append = acknowledgment and arrivals.get(acknowledgment.sent_in)
+    reply = append and arrivals.get(append.sent_in)
+    return reply.sender if reply and isinstance(reply.message, HeartbeatReply) else 0
 
 
 def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:

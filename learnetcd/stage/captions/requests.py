@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.tracing import (
     TraceEvent,
@@ -86,6 +88,8 @@ def response_caption(
     match event:
         case clients.RequestTimedOut():
             template = _timeout_template(record, span.after)
+        case clients.RequestAnswered() if notified_watchers(span.causes[:1]) and not record.notices:
+            template = "{member} applies {request}, notifies the watcher, and responds: {response}."
         case clients.RequestAnswered():
             template = _response_template(record, response)
         case _ if response:
@@ -104,6 +108,12 @@ def response_caption(
         request=_request_noun(record, client, span.after),
         response=response,
     )
+
+
+def notified_watchers(steps: Iterable[Step]) -> list[ClientRecord]:
+    """The watches that receive an event in some steps."""
+    updates = (update for step in steps for update in step.client_updates)
+    return [new for old, new in updates if len(new.notices) > len(old.notices)]
 
 
 def _response_template(record: ClientRecord, response: str) -> str:

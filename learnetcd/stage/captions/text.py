@@ -125,7 +125,7 @@ def _caption(
     if stalled := lost_quorum_caption(span):
         return stalled
     if cause.kind == "lost":
-        return loss_caption(span)
+        return loss_caption([step.packet for step in span.causes if step.packet], world)
     request_id = getattr(cause.event or step.decision, "request_id", 0)  # 0 without a client
     anonymous = "the client" if cause.event else "A client"  # an action's caption starts with it
     client = Actor(client_names.get(request_id, anonymous), (f"client-{request_id}",))

@@ -63,13 +63,13 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
 
 
 def client_records(world: World) -> list[ClientRecord]:
-    """The latest requests, without those that build a table's logs or announce real members."""
-    latest = world.clients.latest(_RECENT_REQUESTS)
-    return [
-        record
-        for record in latest
-        if record.client != history.CLIENT and not isinstance(record.request, ClusterRequest)
-    ]
+    """The latest requests of clients."""
+    return list(filter(is_drawn, world.clients.latest(_RECENT_REQUESTS)))
+
+
+def is_drawn(record: ClientRecord) -> bool:
+    """Whether a request is a client's, and does not build a table's logs or announce a member."""
+    return record.client != history.CLIENT and not isinstance(record.request, ClusterRequest)
 
 
 def client_from_record(record: ClientRecord) -> Client:

@@ -57,7 +57,7 @@ def message_from_packet(packet: Packet, now: int, world: World | None = None) ->
         kind=message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
-        label=_label(packet.message, world),
+        label=message_label(packet.message, world),
         detail=message_text(packet.message),
         term=term,
         position=_position(packet, now),
@@ -87,7 +87,8 @@ def message_kind(message: raft.Message) -> MessageKind:
             return MESSAGE_KINDS.get(type(message), "other")
 
 
-def _label(message: raft.Message, world: World | None) -> str:
+def message_label(message: raft.Message, world: World | None) -> str:
+    """The text on a message."""
     match message:
         case raft.RequestVoteReply() | raft.RequestPreVoteReply():
             return member_name(message.sender)

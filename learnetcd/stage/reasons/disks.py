@@ -106,16 +106,22 @@ def torn_write(world: World, member: int) -> Reason:
 
 def describe_unsynced_loss(before: World, after: World, member: int) -> str:
     """Say which entries a crash has taken from a member's log; "" if none."""
+    lost = lost_indexes(before, after, member)
+    if not lost or after.machine(member).disk_fault == FLIPPED:
+        return ""
+    entries = describe_entries(lost[0], lost[-1])
+    return f"{member_name(member)} loses {entries}, which had not reached its disk."
+
+
+def lost_indexes(before: World, after: World, member: int) -> range:
+    """The entries that a member's log no longer has after a crash."""
     old = GroundTruth(before).logs[member]
     new = GroundTruth(after).logs[member]
     kept = min(old.last_index, new.last_index)
     first = max(old.first_index, new.first_index)
     while kept >= first and old.term_at(kept) != new.term_at(kept):  # an overwrite is undone
         kept -= 1
-    if kept == old.last_index or after.machine(member).disk_fault == FLIPPED:
-        return ""
-    entries = describe_entries(kept + 1, old.last_index)
-    return f"{member_name(member)} loses {entries}, which had not reached its disk."
+    return range(kept + 1, old.last_index + 1)
 
 
 def failed_write(world: World, member: int) -> Reason:

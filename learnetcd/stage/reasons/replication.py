@@ -136,6 +136,14 @@ def unsound_commit(world: World, facts: CommitFacts) -> Reason | None:
     return None
 
 
+def describe_second_request(leader: int, follower: int) -> str:
+    """Say how a leader has found out about a copy whose acknowledgment did not arrive."""
+    return (
+        f"{member_name(follower)}'s first acknowledgment had not arrived, so its reply to a "
+        f"heartbeat made {member_name(leader)} send another AppendEntries."
+    )
+
+
 def describe_count(facts: CommitFacts) -> str:
     """Say whose copies of an entry a leader has counted."""
     holders = join_member_names(facts.copies) or "no voter"

@@ -6,6 +6,7 @@ import time
 from dataclasses import replace
 from functools import partial
 
+from learnetcd.stage.diagram.history import History
 from learnetcd.text import count
 from learnetcd_lectures.lecturer.cues import NO_PHONES_ADVICE, NO_PHONES_TITLE, hands_example
 from learnetcd_lectures.lecturer.keys import Shown
@@ -16,7 +17,6 @@ from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
 from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
 from learnetcd_tui.canvas import Line, prose
-from learnetcd_tui.stage.diagram.history import History
 from learnetcd_tui.stage.keys import BACK, NEXT, QUIT
 from learnetcd_tui.stage.state import KeyHint, StageState
 

@@ -16,7 +16,7 @@ from tests.stage.claims.frames import check_animations, merged_beats
 from tests.stage.claims.reasons import Words, check_reasons
 from tests.stage.claims.record import Record, is_answered, observed, written
 
-UNEVENTFUL = "Time passes|change nothing|nothing to heal"
+UNEVENTFUL = "Time passes|nothing to heal"
 """Only captions with these words need no reason."""
 
 

@@ -10,7 +10,6 @@ from learnetcd.simulator.decisions import Deliver, Drop
 from learnetcd.stage import CLIENT
 from learnetcd.stage.beats import build_beat
 from learnetcd.stage.captions import opening_text
-from learnetcd_tui.stage.diagram.rows import beat_rows, pending_rows
 
 
 class State(NamedTuple):
@@ -46,7 +45,6 @@ def check_animations(timeline, beats, expect=assert_claim):
             check_hop(hop, replay, expect)
         for flight in beat.flights:
             check_flight(flight, beat, replay, expect)
-        check_rows(beat, replay, expect)
 
 
 def merged_beats(stage, seed):
@@ -149,51 +147,3 @@ def check_flight(flight, beat, replay, expect):
     if flight.fate != "travels":
         is_timely = last_hop.before.step < replay.ended_in[key] <= last_hop.after.step
         expect("message arrives in time", is_timely, message)
-
-
-def check_rows(beat, replay, expect):
-    """The rows of the terminal's sequence diagram follow the run."""
-    latest = 0
-    for row in beat_rows(beat, shows_replies=True):
-        hop = beat.hops[row.hop]
-        for arrow in row.arrows:
-            if isinstance(arrow.sender, str) or isinstance(arrow.receiver, str):
-                continue  # `check_flight` has the times of a client's messages
-            key = tuple(map(int, arrow.id.split("-")))
-            expect("row names its ends", key[:2] == (arrow.sender, arrow.receiver), arrow)
-            expect("row in order", latest < replay.ended_in[key], arrow)
-            expect("row loses", (arrow.ending == "lost") == (key in replay.dropped), arrow)
-            latest = replay.ended_in[key]
-        for note in row.notes:
-            before, after = (replay.moments[frame.step] for frame in (hop.before, hop.after))
-            expect("row notes a change", is_note_true(note, before, after), note)
-    pending = sorted(arrow.id for row in pending_rows(beat) for arrow in row.arrows)
-    in_flight = sorted("-".join(map(str, packet.key)) for packet in replay.world.packets())
-    expect("rows under way", pending == in_flight, pending, in_flight)
-
-
-def is_note_true(note, before, after):
-    old, new = before.states.get(note.member), after.states.get(note.member)
-    match note.short_text:
-        case "crashed" | "removed" | "outside" | "not added":
-            return old is not None and new is None
-        case "starts":
-            return old is None and new is not None
-        case "elected":
-            return new.role == "leader" and old[:2] != new[:2]
-        case "steps down":
-            return old.role == "leader" != new.role
-        case "votes":
-            term, vote = after.votes[note.member]
-            return (term, vote) != before.votes[note.member] and note.text == f"votes for S{vote}"
-        case "times out" | "campaigns":
-            return "candidate" in new.role
-        case "✓ commits" | "✓":
-            index = int(note.element.rpartition("-")[2])
-            return before.commit_indexes[note.member] < index <= after.commit_indexes[note.member]
-        case "saves" | "appends":
-            return int(note.element.rpartition("-")[2]) <= new.last_index
-        case "discards" | "loses":
-            return int(note.element.rpartition("-")[2]) <= old.last_index
-        case text:
-            return text.startswith(("paused", "resumes", "snapshot"))

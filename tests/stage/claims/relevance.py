@@ -20,9 +20,25 @@ FAILS = "reject|cannot renew|no such lease|gets?|need|responds to"
 ANSWERED = "RequestAnswered LocalReadAnswered"
 
 CONCERNS = [
+    # Single steps
+    Concern("carries its sender's term", "from term", "OldTermIgnored"),
+    Concern("logical clock", "term", "TermRaised"),
+    Concern("takes time to arrive", "no longer", "Deliver"),
+    Concern("nobody waits for the remaining", "already", "Deliver"),
+    Concern("even if its sender stops", "in flight", "Deliver"),
+    Concern("not a veto", "rejection", "VoteCounted"),
+    Concern("replies to every AppendEntries", "nothing new", "Deliver"),
+    Concern("has a heartbeat timer", "heartbeat", "HeartbeatsSent"),
+    Concern("says nothing about the log", "heartbeat reply", "Deliver"),
+    Concern("a round of heartbeats", "read", "Deliver"),
+    Concern("A read index is", "read|delays request"),
+    Concern("enters the log only", "propos", "ProposalDropped ProposalForwarded ProposalHeld"),
+    Concern("takes the same path", "append|commit|acknowledge"),
+    Concern("Members act only when", "clock|deadline|gives up|quorum"),
+    Concern("from outside Raft", "request|client|snapshot|connection|now|type|database|node"),
     # Elections
     Concern("there are no heartbeats", "Time passes"),
-    Concern("sends heartbeats much more often", "Heartbeats", "HeartbeatHeard"),
+    Concern("sends heartbeats much more often", "Heartbeat", "HeartbeatHeard"),
     Concern("receives no heartbeat", "times? out", "FireTimer"),
     Concern("timer expire early", "times? out|tries again", "Campaign"),
     Concern("cannot be a candidate", "does not start", "ElectionNotStarted"),
@@ -51,8 +67,10 @@ CONCERNS = [
     Concern("decides the order", "appends"),
     Concern("only after syncing", "acknowledge", "EntriesAccepted"),
     Concern("An entry in memory", "receive", "EntriesAccepted"),
-    Concern("committed only when", "cannot commit|not committed"),
-    Concern("committed once the leader knows|stopped S.'s commit", "majority has"),
+    Concern("committed only when", "cannot commit|not committed|no majority yet"),
+    Concern(
+        "committed once the leader knows|stopped S.'s commit", "majority has|makes a majority|again"
+    ),
     Concern("is not on S.'s disk", "not on disk|really saved", "EntryCommitted"),
     Concern("only indirectly", "earlier term", "CommitHeldBack"),
     Concern("also commits all entries", "also commits", "EntryCommitted"),
@@ -93,7 +111,7 @@ CONCERNS = [
     Concern("from a slow member", "cut off|no longer reach|works again", "CutClient HealClient"),
     Concern("across a broken link", "partition|link|no longer reach", "Cut"),
     Concern("link works again|still down when it is due", "heals", "Heal"),
-    Concern("lost message|message is lost", "lost|cannot reach", "Drop"),
+    Concern("lost message|message is lost", "lost|cannot reach", "Drop Deliver"),
     Concern("delay, reorder or duplicate", "delayed|duplicates", "Hold Release Duplicate"),
     Concern("keeps starting elections", "cannot win a majority", "ElectionStarted"),
     Concern("replies never arrive", "replies are lost|prevent an election"),

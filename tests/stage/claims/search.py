@@ -2,33 +2,92 @@
 
     python -m tests.stage.claims.search 1000 5000      1,000 runs, starting with the seed 5000
 
-Every seventh run stays within plain Raft. A run with a false claim is saved for the TUI.
+Every seventh run stays within plain Raft. Each seed also gives a run that is stepped with `.`, `→`
+and `←`, whose diagram is compared with the public hooks. A run with a false claim is saved
+for the TUI.
 """
 
+import re
 import sys
 from collections import Counter
+from contextlib import contextmanager
 from pathlib import Path
 
+from learnetcd.stage.diagram.history import History
 from tests.stage.claims.audit import Audit, FalseClaimError
+from tests.stage.claims.diagram import DiagramCheck, Witness
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.reader import Reader
+from tests.stage.claims.reasons import check_reasons
+from tests.stage.claims.stepper import Stepper
+
+NEWS = {
+    "BecameLeader": "becomes the leader|wins",
+    "EntryCommitted": "commits|becomes the leader",
+    "VoteGranted": "votes? for|steps down",
+    "SteppedDown": "steps down",
+    "WatchNotified": "notifies|watch",
+}
+"""The caption of a single step with one of these events has some of its words."""
 
 
 def audit_run(seed, folder, reader_class=Reader):
     """Return how many claims of each kind were checked, or raise `FalseClaimError`."""
     reader = reader_class(seed)
     audit = Audit(reader.stage)
-    try:
+    with saving_a_failure(reader, seed, folder):
         for _ in reader.play():
             audit.check()
         audit.check_finished_run()
+    return audit.counts
+
+
+def audit_stepping(seed, folder):
+    """The same for the diagram and the single steps, in a run that mixes the keys."""
+    reader = Stepper(seed)
+    stage = reader.stage
+    history = reader.session.history
+    witness = Witness(history.timeline)
+    audit = Audit(stage)
+    with saving_a_failure(reader, seed, folder):
+        for _ in reader.play():
+            view = stage.view()
+            witness.catch_up()
+            if view.stops[0].step == 0:  # the stage forgets the start of a very long run
+                diagram = History(stage, view).diagram(0, selected_step=0)
+                DiagramCheck(diagram, witness, audit.expect).check(reader.singled_out)
+            if reader.has_stepped:
+                check_single_step(stage, view.beat, witness, audit.expect)
+    return audit.counts
+
+
+def check_single_step(stage, beat, witness, expect):
+    happened = [one for step in range(beat.first, beat.last + 1) for one in witness.by_step[step]]
+    names = {event.name for event in happened}
+    delivered = [event.message for event in happened if event.name == "MessageDelivered"]
+    expect("one message in a step", len(delivered) <= 1, beat.caption)
+    for message in delivered:
+        expect("step names its sender", message.sender.name in beat.caption, beat.caption)
+        expect("step has a reason", beat.why, beat.caption)
+        expect("step has code", any(line.ran for line in stage.code(beat).lines), beat.caption)
+    if beat.board or names & {"InvariantViolated", "MembershipChanged", "MemberCrashed"}:
+        return
+    for name, words in NEWS.items():
+        if name in names:
+            expect("step names its effect", re.search(words, beat.caption), name, beat.caption)
+    check_reasons(stage.session.history, [beat], expect)
+
+
+@contextmanager
+def saving_a_failure(reader, seed, folder):
+    try:
+        yield
     except Exception as error:
         folder.mkdir(parents=True, exist_ok=True)
         path = folder / f"claims-{seed}.run"
         reader.session.save(path)
         error.add_note(f"seed {seed}: learnetcd tui --recording {path}")
         raise
-    return audit.counts
 
 
 def reader_for(seed):
@@ -41,6 +100,7 @@ def main(runs, first_seed):
     for seed in range(first_seed, first_seed + runs):
         try:
             counts += audit_run(seed, Path("build/claims"), reader_for(seed))
+            counts += audit_stepping(seed, Path("build/claims"))
         except FalseClaimError as error:
             failures += 1
             print(*error.__notes__, *error.args, sep="; ", flush=True)

@@ -3,11 +3,13 @@
 import pytest
 
 from learnetcd.session import stale_reads
+from learnetcd.session.cursor import Cursor
 from learnetcd.session.explain import waits
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.stage import Stage
 from learnetcd.stage.captions import elections, messages, replication
+from learnetcd.stage.diagram import packing, rows
 from learnetcd.stage.memory import Memory
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture
@@ -15,7 +17,7 @@ from tests.stage.claims.audit import Audit, FalseClaimError
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.frames import check_animations
 from tests.stage.claims.reasons import check_reasons, unexplained_captions
-from tests.stage.claims.search import audit_run, reader_for
+from tests.stage.claims.search import audit_run, audit_stepping, reader_for
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -31,6 +33,33 @@ def test_every_claim_about_a_run_beyond_plain_raft_is_true(seed, tmp_path):
 @pytest.mark.parametrize("seed", [100036, 102018, 104245, 106483, 109371, 110298])
 def test_a_run_that_once_had_a_false_claim_is_clean(seed, tmp_path):
     assert audit_run(seed, tmp_path, reader_for(seed)).total() > 100
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_diagram_of_a_stepped_run_agrees_with_the_hooks(seed, tmp_path):
+    counts = audit_stepping(seed, tmp_path)
+    assert counts["dot at departure"] > 0
+    assert counts["step names its sender"] > 0
+
+
+DIAGRAM_FAULTS = {
+    "dot at departure": (rows, "bent_messages", lambda occurrences, cuts: set()),
+    "only idle folds|has its": (rows, "with_causes", lambda occurrences, effects: set(effects)),
+    "rows follow the run|has its|dot at": (packing, "_are_independent", lambda a, b: True),
+    "touched message": (Cursor, "mark_single_step", lambda cursor, start: None),
+}
+
+
+@pytest.mark.parametrize("kind", DIAGRAM_FAULTS)
+def test_the_check_finds_a_diagram_that_breaks_a_rule(kind, monkeypatch, tmp_path):
+    def search():
+        for seed in range(40):
+            audit_stepping(seed, tmp_path)
+
+    monkeypatch.setattr("tests.stage.claims.search.check_single_step", lambda *arguments: None)
+    monkeypatch.setattr(*DIAGRAM_FAULTS[kind])
+    with pytest.raises(FalseClaimError, match=kind):
+        search()
 
 
 @pytest.mark.parametrize("name", lecture_names())

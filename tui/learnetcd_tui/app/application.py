@@ -197,7 +197,7 @@ class Application(StageApp[SessionPlayer]):
             self.close_console()
         if self.incident:
             self.incident.click(target)
-        elif target.kind in ("press", "beat", "member", "flight"):
+        elif target.kind in ("press", "beat", "member", "flight", "row"):
             super().click(target)
         elif target.kind == "link":
             self.player.move(lambda: self.player.stage.toggle_link(*target.link))

@@ -38,8 +38,8 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         hints.append(keys.PAUSE)
     if state.selected:
         pane = [key for key in pane if key != keys.CLOSE]
-        first, *others = keys.selection_keys(state)
-        hints = [first, *others[:2], *pane[:1], keys.DESELECT, *hints, *others[2:]]
+        actions = keys.selection_keys(state)
+        hints = [*actions[:3], *pane[:1], keys.DESELECT, *hints, *actions[3:]]
         return (*hints, keys.MENU)
     hints = _lesson_keys(app) + hints
     if state.shows_why and what_if.offers_loss(app.controller):

@@ -10,13 +10,13 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.on_call import OnCall, OnCallView
+from learnetcd.stage.diagram.history import History
 from learnetcd.stage.run import Film
 from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.console import Console
 from learnetcd_tui.console.incident import IncidentPanel
 from learnetcd_tui.stage import keys
-from learnetcd_tui.stage.diagram.history import History
 from learnetcd_tui.stage.state import KeyHint, StageState
 
 if TYPE_CHECKING:

@@ -23,6 +23,7 @@ from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.screen import WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.stage.picture import scrolled_rows
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.terminal import is_output_blocked
@@ -234,13 +235,20 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         self.click(event.target)
         self.redraw()
 
+    def on_drawing_scrolled(self, event: Drawing.Scrolled) -> None:
+        """Scroll the diagram's history."""
+        if self.state is not None:
+            scrolled = scrolled_rows(self.state, self.main_screen.picture.size.height)
+            self.player.scrolled = max(0, scrolled + event.notches * SCROLL_ROWS)
+            self.redraw()
+
     def click(self, target: Target) -> None:
         """Press a key, go to a beat, or select a member or a message."""
         if target.kind == "press":
             self.press(target.name)
         elif target.kind == "beat":
             self.player.seek(target.index)
-        elif target.kind in ("member", "flight"):
+        elif target.kind in ("member", "flight", "row"):
             self.player.select(target)
 
     # --- the pane -------------------------------------------------------------------------------

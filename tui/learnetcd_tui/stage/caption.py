@@ -12,6 +12,8 @@ from learnetcd_tui.stage.state import StageState
 
 UNWRAPPED = 10_000
 
+ROW_HINT = "Its causes are lit. The run has not moved."
+
 NOUN_STYLES = {
     "plain": "strong",
     "member": "strong",
@@ -27,6 +29,9 @@ def draw_caption(state: StageState) -> list[Line]:
     """The paragraphs of the caption, not yet wrapped."""
     lines = draw_sentence(state.view.beat.caption, UNWRAPPED)
     lines += _draw_text(state.aside, "")
+    if state.row_caption and not (state.notice or state.card):
+        caption = draw_sentence(Sentence("Selected: ", state.row_caption), UNWRAPPED)
+        return caption + _draw_text(ROW_HINT, "title")
     if state.notice:
         return lines + _draw_text(state.notice, "warn")
     if state.card:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from learnetcd_tui.canvas import Line, fill
 from learnetcd_tui.stage.board import draw_board
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
-from learnetcd_tui.stage.diagram.drawing import draw_rows
+from learnetcd_tui.stage.diagram.drawing import Viewport
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.log_grid import draw_log_grid
 from learnetcd_tui.stage.logs import draw_logs
@@ -23,6 +25,18 @@ ROOMY_DIAGRAM_ROWS = 6
 """With more room than this, the diagram gives up a row to set the logs apart, and with twice as
 much, another for the tally."""
 
+CHAIN_ROWS = 20
+"""With less room than this, the causes of a selected row take the rows of the logs."""
+
+
+class _Heights(NamedTuple):
+    """The rows of each part between the cards and the meters."""
+
+    diagram: int
+    gap_above_logs: int = 0
+    logs: int = 0
+    gap_above_meters: int = 0
+
 
 def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
     """Draw the picture of the current beat."""
@@ -34,6 +48,11 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
             logs = beat.verdicts
         return draw_log_grid(logs, width, height, beat.subjects, state.selected_member)
     return _draw_cluster(state, width, height)
+
+
+def scrolled_rows(state: StageState, height: int) -> int:
+    """By how many rows the diagram is scrolled back, in a picture of this height."""
+    return Viewport(state, _divide_height(state, height).diagram).scrolled
 
 
 def brief_height(state: StageState) -> int:
@@ -63,17 +82,28 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     lanes = Lanes(width, names, tuple(sorted(members)))
     clients = state.history.clients_in(frame)
     cards = draw_cards(frame, clients, lanes, state.selected_member)
+    heights = _divide_height(state, height)
+    lines = [*cards, *Viewport(state, heights.diagram).draw(lanes)]
+    if heights.logs:
+        subjects = beat.subjects if state.hops_played is None else ()
+        lines += fill([], heights.gap_above_logs)
+        lines += fill(draw_logs(frame, subjects, width), heights.logs)
+    lines += fill([], heights.gap_above_meters)
+    lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
+    return lines[:height]
 
-    room = height - len(cards)
-    meter_rows = max(1, len(meters_of(beat, beat.after)))
-    log_rows = 1 + len(members) if beat.after.last_index else 0
-    if room - log_rows - meter_rows < MIN_DIAGRAM_ROWS:
-        log_rows = 0
-    gap = [Line()] if room - log_rows - meter_rows > ROOMY_DIAGRAM_ROWS else []
-    subjects = beat.subjects if state.hops_played is None else ()
-    logs = [*gap, *fill(draw_logs(frame, subjects, width), log_rows)] if log_rows else []
-    if room - len(logs) - meter_rows < 2 * ROOMY_DIAGRAM_ROWS:
-        gap = []
-    diagram = draw_rows(state, lanes, max(0, room - len(logs) - len(gap) - meter_rows))
-    meters = [draw_meter(meter, frame, width) for meter in meters_of(beat, frame)]
-    return [*cards, *diagram, *logs, *gap, *meters][:height]
+
+def _divide_height(state: StageState, height: int) -> _Heights:
+    beat = state.view.beat
+    room = height - CARD_ROWS
+    if state.row_caption and room < CHAIN_ROWS:
+        return _Heights(diagram=max(0, room))
+    room -= max(1, len(meters_of(beat, beat.after)))
+    logs = 1 + len(beat.after.members) if beat.after.last_index else 0
+    if room - logs < MIN_DIAGRAM_ROWS:
+        logs = 0
+    room -= logs
+    gap_above_logs = 1 if logs and room > ROOMY_DIAGRAM_ROWS else 0
+    room -= gap_above_logs
+    gap_above_meters = 1 if room >= 2 * ROOMY_DIAGRAM_ROWS else 0
+    return _Heights(max(0, room - gap_above_meters), gap_above_logs, logs, gap_above_meters)

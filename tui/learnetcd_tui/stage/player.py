@@ -11,10 +11,10 @@ from dataclasses import replace
 
 from learnetcd.errors import UserError
 from learnetcd.stage import Beat, StageView
+from learnetcd.stage.diagram.history import History
+from learnetcd.stage.diagram.rows import pending_messages
 from learnetcd.stage.run import Beats
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.diagram.history import History
-from learnetcd_tui.stage.diagram.rows import pending_messages
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.timing import duration_s
 
@@ -35,7 +35,9 @@ class Player:
         self.animates = animates
         self.is_playing = False
         self.selected: Target | None = None
-        """A member until the next move, or a message while it is under way."""
+        """A member or a row until the next move, or a message while it is under way."""
+        self.scrolled: int | None = None
+        """See `StageState.scrolled`."""
         self._speed = 1.0
         self._elapsed_s = 0.0
         """The time since the beat began, multiplied by the speed."""
@@ -55,7 +57,10 @@ class Player:
         if old is None or (view.beat.last, view.beat.kind) != (old.beat.last, old.beat.kind):
             self._begin_beat(view, old)
         self._last_view = view
-        state = StageState(view, History(self.run, view), selected=self.selected)
+        history = History(self.run, view)
+        state = StageState(view, history, selected=self.selected, scrolled=self.scrolled)
+        if self.selected and self.selected.kind == "row":
+            state = replace(state, row_caption=self.run.beat_at(self.selected.index).caption)
         member = self.selected.member if self.selected else 0
         return self.animated_state(replace(state, selected_member=member, notice=self.notice))
 
@@ -65,6 +70,7 @@ class Player:
         self._is_animating = self.animates and (is_next or self._animates_next)
         self._animates_next = False
         self._elapsed_s = 0.0
+        self.scrolled = None
         in_flight = [Target("flight", name=message.id) for message in view.beat.after.messages]
         if self.selected not in in_flight or self.is_playing:
             self.selected = None
@@ -158,14 +164,27 @@ class Player:
         self.selected = target
 
     def select_neighbor(self, by: int) -> None:
-        """Select the next or the previous member or message."""
-        beat = self.run.view().beat
+        """Select the next or the previous member, row or message."""
+        view = self.run.view()
+        beat = view.beat
         started = [member for member in beat.after.members if member.has_started]
         targets = [Target("member", member=member.id) for member in started]
         if beat.board is None and beat.after.log_grid is None:
+            # The history has no top, so the way down from the members skips it.
+            if by < 0 or self.selected not in targets:
+                targets += self._row_targets(view)
             messages = pending_messages(beat.after)
             targets += [Target("flight", name=message.id) for message in messages]
         # With nothing selected, forward starts at the first target, and backward at the last.
         index = targets.index(self.selected) + by if self.selected in targets else min(0, by)
+        self.scrolled = None
         if targets:
             self.select(targets[index % len(targets)])
+
+    def _row_targets(self, view: StageView) -> list[Target]:
+        """The marks of the diagram, from well above the selected one to the latest."""
+        step = view.beat.last
+        if self.selected and self.selected.kind == "row":
+            step = self.selected.index
+        rows = History(self.run, view).diagram(0, step).rows
+        return [Target.of_mark(mark) for row in rows for mark in row.marks]

@@ -275,8 +275,8 @@ class SessionPlayer(Player):
     # --- selecting ------------------------------------------------------------------------------
 
     def select(self, target: Target) -> None:
-        """Select a member or a message, here and in the controller."""
-        if target.kind == "member":
+        """Select a member, a row or a message, here and in the controller."""
+        if target.kind != "flight":
             self.controller.select(target)
         else:
             try:

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from learnetcd.controller.view_state import PredictionCard
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Frame, Member, StageView
+from learnetcd.stage.diagram.history import History
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.diagram.history import History
 from learnetcd_tui.stage.timing import hop_seconds
 
 
@@ -34,7 +34,11 @@ class StageState:
     is_playing: bool = False
 
     selected: Target | None = None
-    """The member or message whose actions the footer lists."""
+    """The member or message whose actions the footer lists, or a row of the diagram."""
+    row_caption: str = ""
+    """The caption of the selected row's step."""
+    scrolled: int | None = None
+    """By how many rows the wheel has scrolled the diagram back; None to follow the selection."""
     selected_member: int = 0
     """The member that the user has selected, which stays marked from beat to beat; 0 for none."""
     shows_why: bool = False
@@ -63,6 +67,13 @@ class StageState:
     def selected_message(self) -> str:
         """The ID of the selected message, or ""."""
         return self.selected.name if self.selected and self.selected.kind == "flight" else ""
+
+    @property
+    def selected_mark(self) -> str:
+        """The ID of what is selected in the diagram, or ""."""
+        if self.selected and self.selected.kind in ("flight", "row"):
+            return self.selected.name
+        return ""
 
     @cached_property
     def hops_played(self) -> float | None:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board import draw_cluster_badge
-from learnetcd_tui.stage.diagram.rows import describe_network
 from learnetcd_tui.stage.grid import clip_text
 from learnetcd_tui.stage.state import StageState
 
@@ -54,7 +54,7 @@ def _draw_marks(state: StageState) -> Line:
     line = Line()
     if state.selected_member and state.view.beat.board:  # it has no card to mark
         line.add(" ").add(f"▸{frame.name(state.selected_member)}◂", "focus")
-    for mark in (*state.marks, describe_network(frame), *frame.marks):
+    for mark in (*state.marks, Backdrop.of(frame).describe_network(), *frame.marks):
         if mark:
             line.add(f" [{mark}]", "warn")
     return line

@@ -9,6 +9,6 @@
     ╌╌ sent, not yet delivered ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
        │               ●╌╌╌╌╌ ack ╌╌╌╌▷     ┃
 
-Modules, in reading order: `model`, `notes`, `rows`, `history` (what the rows say); `lanes`,
-`cards`, `arrows`, `drawing` (what they look like).
+What the rows say comes from `learnetcd.stage.diagram`. Modules, in reading order: `lanes`, `cards`,
+`arrows`, `row`, `drawing`.
 """

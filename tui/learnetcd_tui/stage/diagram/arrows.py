@@ -1,20 +1,23 @@
-"""The arrow of one message. A dot marks its sender, and its head says what became of it.
+"""The arrow of one message. A dot marks its departure, and its head says what became of it.
 
 ●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     under way       ●╌╌ x=1 ╌╌‖   held
 ●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ●─═ around S2 ═─▶
 
-A bridge takes a message past members on another side of a partition.
+●── x=1 ─╮       bent              A bridge takes a message past members on another side of a
+     x=1 ╰───▶                     partition.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from itertools import pairwise
 from typing import NamedTuple
 
-from learnetcd.core.tracing import member_name
+from learnetcd.labels import Label
+from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stage.diagram.model import UNDER_WAY, Arrow
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
-from learnetcd_tui.stage.diagram.model import Arrow, Backdrop
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
 COLORS = {
@@ -23,10 +26,8 @@ COLORS = {
     "entry": "entry",
     "ack": "entry",
     "snapshot": "entry",
-    "heartbeat": "past",
-    "heartbeat-reply": "past",
 }
-"""The style of each kind of message in the current beat. The others are `strong`."""
+"""The style of each kind of message that stands out. The others are `strong`."""
 
 FILLS = {
     "vote": "vote-fill",
@@ -39,10 +40,16 @@ FILLS = {
 }
 """The filled form of each style, for what the caption is about."""
 
-HEADS = {"arrives": "◀▶", "travels": "◁▷", "held": "‖‖", "lost": "✕✕", "doomed": "✕✕"}
-"""The heads that point left and right."""
-
-UNDER_WAY = ("travels", "held", "doomed")
+HEADS = {
+    "arrives": "◀▶",
+    "bends": "╭╮",
+    "travels": "◁▷",
+    "held": "‖‖",
+    "lost": "✕✕",
+    "doomed": "✕✕",
+}
+TAILS = {"dot": "●●", "track": "╯╰"}
+"""Each for an arrow that points left, and for one that points right."""
 
 
 class Styles(NamedTuple):
@@ -53,70 +60,102 @@ class Styles(NamedTuple):
     head: str
 
 
-def draw_line(
-    grid: Grid, arrow: Arrow, lanes: Lanes, backdrop: Backdrop, style: str, progress: float
-) -> None:
-    """Draw the part of an arrow that its message has traveled, without the head."""
-    start, tip = _span(arrow, lanes, backdrop, progress)
-    target = _target(arrow)
-    glyph = "╌" if arrow.ending in UNDER_WAY else "─"
-    low, high = sorted((start, tip))
-    grid.put(low, 0, glyph * (high - low + 1), style, target)
-    if side := backdrop.side_of(arrow.sender):
-        walls = sorted(lanes.walls(backdrop).items())
-        for (left, (_, inside)), (right, _) in pairwise(walls):
-            if inside not in side and arrow.receiver in side and low < right and left < high:
-                first, last = max(left, low), min(right, high)
-                grid.put(first, 0, _bridge(last - first + 1, inside), style, target)
-    grid.put(start, 0, "●", style, target)
+class PlacedArrow:
+    """An arrow with its columns, as far as its message has traveled."""
+
+    def __init__(self, arrow: Arrow, lanes: Lanes, backdrop: Backdrop, progress: float) -> None:
+        self._arrow = arrow
+        self._lanes = lanes
+        self._backdrop = backdrop
+        self._is_complete = progress >= 1
+        self._target = Target.of_mark(arrow)
+        self._direction = 1 if lanes.x(arrow.receiver) > lanes.x(arrow.sender) else -1
+        self._start = self._find_start()
+        length = max(1, round(abs(self._find_end() - self._start) * progress))
+        self._tip = self._start + self._direction * length
+
+    def draw_line(self, grid: Grid, style: str) -> None:
+        """Draw the line and its tail."""
+        arrow = self._arrow
+        glyph = "╌" if arrow.ending in UNDER_WAY else "─"
+        low, high = sorted((self._start, self._tip))
+        grid.put(low, 0, glyph * (high - low + 1), style, self._target)
+        if side := self._backdrop.side_of(arrow.sender):
+            walls = sorted(self._lanes.walls(self._backdrop).items())
+            for (left, (_, inside)), (right, _) in pairwise(walls):
+                if inside not in side and arrow.receiver in side and low < right and left < high:
+                    first, last = max(left, low), min(right, high)
+                    bridge = _bridge(last - first + 1, self._backdrop.name(inside))
+                    grid.put(first, 0, bridge, style, self._target)
+        if arrow.origin in TAILS:
+            grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
+
+    def draw_head(self, grid: Grid, style: str) -> None:
+        """Draw the head."""
+        ending = self._arrow.ending if self._is_complete else "arrives"
+        grid.put(self._tip, 0, HEADS[ending][self._direction > 0], style, self._target)
+
+    def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str]) -> None:
+        """Draw the label near the sender. That of a bent arrow's end is behind its corner."""
+        if self._arrow.origin == "track":
+            room = abs(self._start - self._lanes.x(self._arrow.sender)) - 1
+            text = self._text(room, style, neighbors)
+            x = self._start - width_of(text) if self._direction > 0 else self._start + 1
+        else:
+            room = abs(self._tip - self._start) - 1
+            if not self._is_complete and width_of(self._arrow.label) > room:
+                return
+            text = self._text(room, style, neighbors)
+            # The label stays short of the next lifeline or wall, if it fits there.
+            walls = (abs(x - self._start) for x in self._walls_up_to(self._tip))
+            stretch = min(room, max(min([self._lanes.pitch, *walls]) - 2, width_of(text) + 1))
+            gap = (stretch - width_of(text)) // 2
+            x = self._start + 1 + gap if self._direction > 0 else self._start - gap - width_of(text)
+        grid.put(x, 0, text, style, self._target)
+
+    def _text(self, room: int, style: str, neighbors: Iterable[str]) -> str:
+        arrow = self._arrow
+        label = arrow.label
+        for party in (arrow.sender, arrow.receiver):
+            if isinstance(party, str) and party not in self._lanes.clients:
+                label = Label(party, ": ", label)
+        if remark := arrow.remark:
+            if width_of(label) + len(remark) >= room:
+                remark = arrow.short_remark
+            label = Label(label, " ", remark)
+        if style == "focus":
+            return f"▸{clip_text(label, room - 2, neighbors)}◂"
+        if width_of(label) + 3 <= room:
+            return f" {label} "
+        return clip_text(label, room, neighbors)
+
+    def _find_start(self) -> int:
+        arrow = self._arrow
+        if arrow.origin == "dot":
+            return self._lanes.x(arrow.sender)
+        if arrow.track:
+            return self._lanes.track_x(arrow.track)
+        return self._lanes.x(arrow.sender) + 2 * self._direction  # it does not touch the lifeline
+
+    def _find_end(self) -> int:
+        arrow = self._arrow
+        goal = self._lanes.x(arrow.receiver)
+        if arrow.ending == "arrives":
+            return goal - self._direction
+        if arrow.track:
+            corner = self._lanes.track_x(arrow.track)
+            return corner if arrow.ending == "bends" else goal - 2 * self._direction
+        sides = {self._backdrop.side_of(arrow.sender), self._backdrop.side_of(arrow.receiver)}
+        walls = self._walls_up_to(goal)
+        if walls and len(sides) == 2 and all(sides):
+            return min(walls, key=lambda x: abs(x - self._start))
+        return goal - self._direction * max(2, self._lanes.pitch // 6)
+
+    def _walls_up_to(self, end: int) -> list[int]:
+        low, high = sorted((self._start, end))
+        return [x for x in self._lanes.walls(self._backdrop) if low < x < high]
 
 
-def _bridge(length: int, member: int) -> str:
-    text = f" around {member_name(member)} "
+def _bridge(length: int, member: str) -> str:
+    text = f" around {member} "
     return center_text(text if len(text) + 2 <= length else "", length, "═")
-
-
-def draw_head_and_label(
-    grid: Grid, arrow: Arrow, lanes: Lanes, backdrop: Backdrop, styles: Styles, progress: float
-) -> None:
-    """Draw an arrow's head, and its label near the sender."""
-    start, tip = _span(arrow, lanes, backdrop, progress)
-    target = _target(arrow)
-    ending = arrow.ending if progress >= 1 else "arrives"
-    grid.put(tip, 0, HEADS[ending][tip > start], styles.head, target)
-    room = abs(tip - start) - 1
-    label = f" {arrow.label} "
-    if width_of(label) + 1 > room:
-        label = clip_text(arrow.label, room)
-    if not arrow.label or (progress < 1 and arrow.label not in label):
-        return
-    # The label stays short of the next lifeline or wall, if it fits there.
-    walls = (abs(x - start) for x in lanes.walls(backdrop) if min(start, tip) < x < max(start, tip))
-    stretch = min(room, max(min([lanes.pitch, *walls]) - 2, width_of(label) + 1))
-    gap = (stretch - width_of(label)) // 2
-    x = start + 1 + gap if tip > start else start - gap - width_of(label)
-    grid.put(x, 0, label, styles.label, target)
-
-
-def _target(arrow: Arrow) -> Target | None:
-    return Target("flight", name=arrow.id) if arrow.ending in UNDER_WAY else None
-
-
-def _span(arrow: Arrow, lanes: Lanes, backdrop: Backdrop, progress: float) -> tuple[int, int]:
-    """The columns of an arrow's dot and of its head."""
-    start = lanes.x(arrow.sender)
-    end = _end(arrow, lanes, backdrop)
-    length = max(1, round(abs(end - start) * progress))
-    return start, start + length if end > start else start - length
-
-
-def _end(arrow: Arrow, lanes: Lanes, backdrop: Backdrop) -> int:
-    start, goal = lanes.x(arrow.sender), lanes.x(arrow.receiver)
-    direction = 1 if goal > start else -1
-    if arrow.ending == "arrives":
-        return goal - direction
-    walls = [x for x in lanes.walls(backdrop) if min(start, goal) < x < max(start, goal)]
-    sides = {backdrop.side_of(arrow.sender), backdrop.side_of(arrow.receiver)}
-    if walls and len(sides) == 2 and all(sides):
-        return min(walls, key=lambda x: abs(x - start))
-    return goal - direction * max(2, lanes.pitch // 6)

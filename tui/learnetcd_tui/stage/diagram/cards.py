@@ -12,9 +12,9 @@ from collections.abc import Collection, Sequence
 from math import ceil
 
 from learnetcd.stage import Client, Frame, Member
+from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls, tint_cut_off_members
-from learnetcd_tui.stage.diagram.model import Backdrop
 from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 
 CARD_ROWS = 4

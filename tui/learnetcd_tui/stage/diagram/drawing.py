@@ -5,105 +5,153 @@ The rows of a beat have their final places from the start, and its animation onl
 
 from __future__ import annotations
 
-from functools import lru_cache
-from typing import NamedTuple
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Sequence
 
-from learnetcd.stage.sentence import Look
-from learnetcd_tui.canvas import Line, width_of
-from learnetcd_tui.stage.diagram import arrows
-from learnetcd_tui.stage.diagram.history import Age
-from learnetcd_tui.stage.diagram.lanes import (
-    Lanes,
-    draw_lifelines,
-    draw_walls,
-    tint_cut_off_members,
-)
-from learnetcd_tui.stage.diagram.model import Arrow, Backdrop, Row
-from learnetcd_tui.stage.grid import Grid, clip_text
+from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, Divider, Note, Row
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
+from learnetcd_tui.stage.diagram.row import Emphasis, draw_row
+from learnetcd_tui.stage.grid import Grid
 from learnetcd_tui.stage.state import StageState
 
 PENDING = "↓ sent, not yet delivered"
 TIMER_LEGEND = "↑ the first timer to run out starts an election"
 
-MAX_EARLIER_ROWS = 12
-"""More would crowd the current beat, even where they fit."""
-
 RESERVED_ROWS = 2
 """The history leaves this much room for pending messages, so that it seldom has to move."""
 
+READABLE_BEATS = 2
+"""This many beats before the current one are easy to read. Older ones are faint."""
 
-class Emphasis(NamedTuple):
-    """How a row is drawn."""
-
-    age: Age
-    subjects: tuple[str, ...] = ()
-    evidence: tuple[tuple[str, Look | None], ...] = ()
-    selected: str = ""
-    """The ID of the selected message."""
-    progress: float = 1.0
-    """How far its arrows have grown."""
-
-    def fill(self, element: str, style: str) -> str:
-        """An element's style, filled if the caption is about it."""
-        looks = dict(self.evidence)
-        if element not in looks:
-            return style
-        if (look := looks[element]) in ("vote", "entry", "committed"):
-            return arrows.FILLS[look]
-        return arrows.FILLS[style]
+SHORT_LABEL = 6
+"""A label of this length is not shortened, so its row does not depend on the other labels."""
 
 
-def draw_rows(state: StageState, lanes: Lanes, height: int) -> list[Line]:
-    """Draw the history and the pending messages in exactly `height` rows."""
-    history = state.history
-    pending = _draw_pending(state, lanes, max(RESERVED_ROWS, height - max(2, height // 3)))
-    room = max(0, height - max(len(pending), RESERVED_ROWS))
-    current = history.current[max(0, len(history.current) - room) :]
-    earlier = history.earlier(min(MAX_EARLIER_ROWS, room - len(current)))
-    lines = [_draw_row(row, lanes, Emphasis(age)) for row, age in earlier]
-    lines += (_draw_current_row(row, state, lanes) for row in current)
-    lines += pending
-    if not lines and not state.frame.last_index and "timers" in state.view.layers:
-        lines.append(_draw_legend(state, lanes))
-    lines += [_draw_blank_row(state, lanes)] * (height - len(lines))
-    return lines[:height]
+class Viewport:
+    """The rows of the diagram that are in sight."""
+
+    def __init__(self, state: StageState, height: int) -> None:
+        self._state = state
+        self._height = height
+        mark = state.selected_mark
+        step = None
+        if state.selected and mark:
+            step = state.selected.index or state.view.beat.last
+        diagram = state.history.diagram(height + (state.scrolled or 0), step)
+        self._lit = diagram.chain(mark) if mark else frozenset()
+        self._past = diagram.rows
+        self._pending = self._fit_pending(diagram.pending)
+        self._room = max(0, height - max(len(self._pending), RESERVED_ROWS))
+        wanted = self._follow_selection() if state.scrolled is None else state.scrolled
+        self.scrolled = max(0, min(wanted, len(self._past) - self._room))
+        """By how many rows it is scrolled back."""
+
+    def draw(self, lanes: Lanes) -> list[Line]:
+        """Draw exactly as many lines as it is high."""
+        state = self._state
+        top = max(0, len(self._past) - self._room) - self.scrolled
+        rows = [*self._past[top:], *self._pending]
+        if len(rows) > self._height:
+            later = f"↓ {len(rows) - self._height + 1} later rows"
+            rows[self._height - 1 :] = [_line_with(later, rows[self._height - 1])]
+        if any(self._lit & _ids(row) for row in self._past[:top]) and self._room > 2:
+            rows[0] = _line_with("↑ earlier causes", rows[0])
+        labels = frozenset(_long_labels(rows))
+        lines = [self._draw(row, lanes, labels) for row in rows]
+        if not lines and not state.frame.last_index and "timers" in state.view.layers:
+            lines.append(_draw_legend(state, lanes))
+        lines += [self._draw_blank(lanes)] * (self._height - len(lines))
+        return lines[: self._height]
+
+    def _fit_pending(self, rows: Sequence[Row]) -> list[Row]:
+        """The line, and as many of the messages below it as fit around the selected one."""
+        if not rows:
+            return []
+        selected = self._state.selected_mark
+        position = next((y for y, row in enumerate(rows) if selected in _ids(row)), 0)
+        room = max(RESERVED_ROWS, self._height // 2) - 1
+        first = max(0, position - room + 1)
+        visible = rows[first : first + room]
+        hidden = sum(len(row.marks) for row in rows) - sum(len(row.marks) for row in visible)
+        title = f"{PENDING} (↑↓ for {hidden} more)" if hidden else PENDING
+        return [_line_with(title, rows[0]), *visible]
+
+    def _follow_selection(self) -> int:
+        """How far to scroll back to show a selected row, with as many of its causes as fit."""
+        lit = [y for y, row in enumerate(self._past) if self._lit & _ids(row)]
+        if not lit or self._state.selected_message:
+            return 0
+        top = max(lit[0], lit[-1] - self._height + 2)
+        return len(self._past) - self._room - top
+
+    def _draw(self, row: Row, lanes: Lanes, labels: frozenset[str]) -> Line:
+        emphasis = self._emphasis(row)
+        if emphasis is None:
+            return self._draw_blank(lanes)
+        if any(_long_labels([row])):
+            return draw_row(row, lanes, emphasis, labels)
+        return draw_row(row, lanes, emphasis)
+
+    def _emphasis(self, row: Row) -> Emphasis | None:
+        """How to draw a row; None if the animation has not reached it."""
+        state = self._state
+        view = state.view
+        if self._lit:
+            lit = self._lit & {*_ids(row), *(track.message for track in row.tracks)}
+            selected = state.selected_mark if state.selected_mark in lit else ""
+            return Emphasis("faint", selected=selected, lit=lit)
+        if row.step < view.beat.first and not _is_pending(row):
+            last_faint = view.stops[max(0, view.number - READABLE_BEATS - 1)].step
+            return Emphasis("faint" if 0 < row.step <= last_faint else "past")
+        progress = 1.0
+        if state.hops_played is not None:
+            progress = min(1.0, state.hops_played - self._hop_of(row))
+        # Arrows grow during their hop, and everything else appears at its end.
+        grows = not row.marks or isinstance(row.marks[0], Arrow)
+        if progress < 0 or (progress < 1 and not grows):
+            return None
+        return Emphasis("now", view.beat.subjects, state.history.evidence, progress=progress)
+
+    def _hop_of(self, row: Row) -> int:
+        """The part of the animation in which a row appears. What a step sends follows it."""
+        beat = self._state.view.beat
+        if row.step < beat.first:
+            return -1
+        hops = beat.hops
+        hop = bisect_left(hops, row.step, key=lambda hop: hop.after.step)
+        match row.marks:
+            case (Arrow() as arrow, *_) if arrow.kind == "response" or not _has_ended(arrow):
+                hop += 1
+        return min(hop, len(hops) - 1)
+
+    def _draw_blank(self, lanes: Lanes) -> Line:
+        return draw_row(Row(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
 
 
-def _draw_pending(state: StageState, lanes: Lanes, max_rows: int) -> list[Line]:
-    """The line, and as many of the messages below it as fit around the selected one."""
-    rows = state.history.pending
-    if not rows:
-        return []
-    selected = state.selected_message
-    position = next((y for y, row in enumerate(rows) if selected in _ids(row)), 0)
-    room = max_rows - 1
-    first = max(0, position - room + 1)
-    visible = rows[first : first + room]
-    hidden = sum(len(row.arrows) for row in rows) - sum(len(row.arrows) for row in visible)
-    title = f"{PENDING} (↑↓ for {hidden} more)" if hidden else PENDING
-    line = _draw_row(Row(Backdrop.of(state.frame), network=title), lanes, Emphasis("past"))
-    return [line, *(_draw_current_row(row, state, lanes) for row in visible)]
+def _ids(row: Row) -> set[str]:
+    return {mark.id for mark in row.marks}
 
 
-def _ids(row: Row) -> list[str]:
-    return [arrow.id for arrow in row.arrows]
+def _is_pending(row: Row) -> bool:
+    return any(isinstance(mark, Arrow) and mark.ending in UNDER_WAY for mark in row.marks)
 
 
-def _draw_current_row(row: Row, state: StageState, lanes: Lanes) -> Line:
-    """Arrows grow during their hop, and everything else appears at its end."""
-    played = state.hops_played
-    progress = 1.0 if played is None else min(1.0, played - row.hop)
-    is_due = progress >= 0 if row.arrows or row.waited_ms else progress >= 1
-    if not is_due:
-        return _draw_blank_row(state, lanes)
-    selected = state.selected_message if state.selected_message in _ids(row) else ""
-    subjects = state.view.beat.subjects
-    emphasis = Emphasis("now", subjects, state.history.evidence, selected, progress)
-    return _draw_row(row, lanes, emphasis)
+def _has_ended(arrow: Arrow) -> bool:
+    return arrow.ending in ("arrives", "lost")
 
 
-def _draw_blank_row(state: StageState, lanes: Lanes) -> Line:
-    return _draw_row(Row(Backdrop.of(state.frame)), lanes, Emphasis("now"))
+def _long_labels(rows: Iterable[Row]) -> Iterator[str]:
+    for mark in (mark for row in rows for mark in row.marks):
+        match mark:
+            case Arrow(label=label) | Note(object=label) if len(label) > SHORT_LABEL:
+                yield label
+
+
+def _line_with(text: str, below: Row) -> Row:
+    """A line across the diagram that is not a part of the run."""
+    return Row(below.backdrop, marks=(Divider("", 0, text, is_fault=False),), tracks=below.tracks)
 
 
 def _draw_legend(state: StageState, lanes: Lanes) -> Line:
@@ -112,74 +160,3 @@ def _draw_legend(state: StageState, lanes: Lanes) -> Line:
     x = min(lanes.left(lanes.members[0]) + 2, lanes.width - len(TIMER_LEGEND))
     grid.put(x, 0, f"{TIMER_LEGEND} ", "dim")
     return grid.lines()[0]
-
-
-@lru_cache(maxsize=256)
-def _draw_row(row: Row, lanes: Lanes, emphasis: Emphasis) -> Line:
-    grid = Grid(lanes.width, 1)
-    draw_lifelines(grid, lanes, row.backdrop, is_faint=emphasis.age == "faint")
-    if row.arrows:
-        _draw_arrows(grid, row, lanes, emphasis)
-    elif row.notes:
-        _draw_notes(grid, row, lanes, emphasis)
-    elif row.network:
-        _draw_divider(grid, row, lanes, emphasis.age)
-    elif row.waited_ms:
-        style = "past" if emphasis.age == "now" else emphasis.age
-        grid.put(lanes.x(lanes.clients[0]) + 2, 0, f"+{row.waited_ms / 1000:.1f} s ", style)
-    tint_cut_off_members(grid, 0, lanes, row.backdrop)
-    return grid.lines()[0]
-
-
-def _draw_divider(grid: Grid, row: Row, lanes: Lanes, age: Age) -> None:
-    line_style = "rule"
-    text_style: str = "strong" if age == "now" else age
-    if row.is_fault:
-        line_style = "cut" if age == "now" else "faint-wall"
-        text_style = "bad" if age == "now" else "cut"
-    grid.put(0, 0, "╌" * lanes.width, line_style)
-    draw_walls(grid, 0, lanes, row.backdrop)
-    grid.put(2, 0, f" {row.network} ", text_style)
-
-
-def _draw_arrows(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
-    styled = {arrow: _arrow_styles(arrow, emphasis) for arrow in row.arrows}
-    for arrow, styles in styled.items():
-        arrows.draw_line(grid, arrow, lanes, row.backdrop, styles.line, emphasis.progress)
-    for arrow, styles in styled.items():
-        label = arrow.label
-        if row.repeats > 1:
-            label = f"{label} ×{row.repeats}"
-        if arrow.id == emphasis.selected:
-            label = f"▸{label}◂"
-        labeled = arrow._replace(label=label)
-        arrows.draw_head_and_label(grid, labeled, lanes, row.backdrop, styles, emphasis.progress)
-
-
-def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> arrows.Styles:
-    """Only a client's message, and one that the caption is about, has a color."""
-    if emphasis.age != "now":
-        return arrows.Styles(emphasis.age, emphasis.age, emphasis.age)
-    if arrow.id == emphasis.selected:
-        return arrows.Styles("title", "focus", "title")
-    element = f"message-{arrow.id}"
-    is_lost = arrow.ending in ("lost", "doomed")
-    style = "past"
-    if element in emphasis.subjects or arrow.kind in ("request", "response"):
-        style = "wall" if is_lost else arrows.COLORS.get(arrow.kind, "strong")
-    return arrows.Styles(style, emphasis.fill(element, style), "wall" if is_lost else style)
-
-
-def _draw_notes(grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
-    room = lanes.pitch - 1 if len(row.notes) > 1 else 2 * lanes.pitch - 3
-    for note in row.notes:
-        style = note.style if emphasis.age == "now" else emphasis.age
-        if note.is_first:
-            style = emphasis.fill(note.element, style)
-        text = f" {note.text} "
-        if width_of(text) > room:
-            text = note.text
-        if width_of(text) > room:
-            text = clip_text(note.short_text, room)
-        x = lanes.x(note.member) - width_of(text) // 2
-        grid.put(max(0, min(x, lanes.width - width_of(text))), 0, text, style)

@@ -5,11 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from itertools import pairwise
 
+from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stage.diagram.model import Track
+from learnetcd.stage.occurrences import Party
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.stage.diagram.model import Backdrop, Party
 from learnetcd_tui.stage.grid import Grid
 
-MAX_PITCH = 28
+MAX_PITCH = 40
 FULL_PITCH = 22
 """From this distance between lifelines on, a card has room for everything."""
 
@@ -17,7 +19,7 @@ CLIENT_WIDTHS = range(8, 19)
 USEFUL_CLIENT_WIDTH = len("put key=value")
 
 WALL = "╏"
-LIFELINES = {"leader": "┃", "crashed": " ", "paused": "╎", "removed": " ", "not started": " "}
+LIFELINES = {"running": "│", "paused": "╎", "down": " "}
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +36,9 @@ class Lanes:
         spare = (self.width - FULL_PITCH * len(self.members)) // len(self.clients)
         if spare >= len(self.members):  # narrower cards still have room for a role and a term
             spare = max(spare, USEFUL_CLIENT_WIDTH)
-        return max(CLIENT_WIDTHS.start, min(spare, CLIENT_WIDTHS[-1]))
+        equal_share = self.width // (len(self.clients) + len(self.members))
+        widest = max(CLIENT_WIDTHS[-1], min(equal_share, MAX_PITCH))
+        return max(CLIENT_WIDTHS.start, min(spare, widest))
 
     @property
     def pitch(self) -> int:
@@ -58,6 +62,14 @@ class Lanes:
             return self.left(party) + self.client_width // 2
         return 0 if isinstance(party, str) else self.width - 1
 
+    def track_x(self, track: Track) -> int:
+        """The column in which a bent arrow runs downward."""
+        distance = 3 + track.number
+        if self.pitch >= FULL_PITCH - 2:
+            distance = 4 + 2 * track.number
+        goal = self.x(track.receiver)
+        return goal - distance if self.x(track.sender) < goal else goal + distance
+
     def walls(self, backdrop: Backdrop) -> dict[int, tuple[int, int]]:
         """The column of each wall, with the members on its two sides."""
         members = [member for member in self.members if backdrop.side_of(member)]
@@ -73,10 +85,13 @@ def draw_lifelines(grid: Grid, lanes: Lanes, backdrop: Backdrop, *, is_faint: bo
     leader_style = "faint-leader" if is_faint else "leader-line"
     for name in lanes.clients:
         grid.put(lanes.x(name), 0, "│", "rule")
-    for member, status in backdrop.lifelines:
-        if member in lanes.members:
-            style = leader_style if status == "leader" else "rule"
-            grid.put(lanes.x(member), 0, LIFELINES.get(status, "│"), style)
+    for line in backdrop.lifelines:
+        if line.member not in lanes.members:
+            continue
+        if line.leads and line.process == "running":
+            grid.put(lanes.x(line.member), 0, "┃", leader_style)
+        else:
+            grid.put(lanes.x(line.member), 0, LIFELINES[line.process], "rule")
     draw_walls(grid, 0, lanes, backdrop, "faint-wall" if is_faint else "wall")
 
 

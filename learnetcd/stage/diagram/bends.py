@@ -1,0 +1,67 @@
+"""Bends: the messages that cannot be drawn as if they had left when they arrived.
+
+A straight arrow is on the row of its arrival. That would mislead if, while it was in flight, either
+end crashed or paused, its sender got a new role or term, its link changed, or it was overtaken.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import takewhile
+
+from learnetcd.stage.diagram.causes import ENDS
+from learnetcd.stage.occurrences import Change, NetworkChange, Occurrence, Transit
+
+PROCESS_CHANGES = frozenset({"crashed", "stopped", "started", "paused", "resumed"})
+ROLE_CHANGES = frozenset(
+    {
+        "timed-out",
+        "campaigned",
+        "pre-campaigned",
+        "elected",
+        "gave-up",
+        "stepped-down",
+        "entered-term",
+    }
+)
+
+
+def bent_messages(occurrences: Iterable[Occurrence], cuts: frozenset[tuple[int, int]]) -> set[str]:
+    """The IDs of the messages that bend. `cuts` has the links that are cut at the start."""
+    bent: set[str] = set()
+    in_flight: dict[str, Transit] = {}  # in the order of sending
+    ahead: dict[str, list[str]] = {}  # the message before each on its link, if still in flight
+    for occurrence in occurrences:
+        affected = []
+        match occurrence:
+            case Transit(phase="sent"):
+                ahead[occurrence.id] = _ahead_of(occurrence, in_flight.values())[-1:]
+                in_flight[occurrence.id] = occurrence
+            case Transit(phase="held"):
+                affected = [occurrence.id]
+            case Transit() if occurrence.phase in ENDS and occurrence.id in in_flight:
+                if occurrence.phase == "arrived":
+                    affected = _ahead_of(occurrence, in_flight.values())
+                del in_flight[occurrence.id]
+            case Change():
+                affected = [sent.id for sent in in_flight.values() if _affects(occurrence, sent)]
+            case NetworkChange():
+                changed = cuts ^ occurrence.cuts
+                cuts = occurrence.cuts
+                affected = [sent.id for sent in in_flight.values() if sent.link in changed]
+        bent.update(affected)
+    for message in reversed(ahead):
+        if message in bent:  # or else its dot would be above that of an earlier message
+            bent.update(ahead[message])
+    return bent
+
+
+def _ahead_of(message: Transit, in_flight: Iterable[Transit]) -> list[str]:
+    earlier = takewhile(lambda sent: sent.id != message.id, in_flight)
+    return [sent.id for sent in earlier if sent.link == message.link]
+
+
+def _affects(change: Change, sent: Transit) -> bool:
+    if change.kind in PROCESS_CHANGES:
+        return change.party in sent.link
+    return change.kind in ROLE_CHANGES and change.party == sent.sender

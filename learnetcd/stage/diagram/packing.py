@@ -1,0 +1,80 @@
+"""Packing: marks that do not depend on each other share a row.
+
+    │◀── x=1 ──●          │
+    saves x=1  ┃          │                 │◀── x=1 ──●── x=1 ──▶│
+    │          ●── x=1 ──▶│     becomes     saves x=1  ┃  saves x=1
+    │          ┃  saves x=1
+
+A mark never moves past another one on its own lifelines, nor past a fault or a wait.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
+from learnetcd.stage.occurrences import Party
+
+
+def pack(rows: Iterable[Row]) -> list[Row]:
+    """Join the rows of one beat, each of which has at most one mark."""
+    packed: list[Row] = []
+    for row in rows:
+        position = _place_for(row, packed)
+        if position is None:
+            packed.append(row)
+        else:
+            shared = packed[position]
+            step = max(shared.step, row.step)
+            packed[position] = shared._replace(marks=shared.marks + row.marks, step=step)
+    return packed
+
+
+def _place_for(row: Row, earlier: list[Row]) -> int | None:
+    """The position of the nearest earlier row that can take this one's mark."""
+    if not row.marks:
+        return None
+    (mark,) = row.marks
+    for position in reversed(range(len(earlier))):
+        other = earlier[position]
+        if not other.marks or other.backdrop != row.backdrop:
+            break
+        if all(_can_share(mark, neighbor) for neighbor in other.marks):
+            return position
+        if not all(_are_independent(mark, passed) for passed in other.marks):
+            break
+    return None
+
+
+def _are_independent(a: Mark, b: Mark) -> bool:
+    if not isinstance(a, Arrow | Note) or not isinstance(b, Arrow | Note):
+        return False
+    return _parties(a).isdisjoint(_parties(b))
+
+
+def _parties(mark: Arrow | Note) -> set[Party]:
+    return {mark.party} if isinstance(mark, Note) else {mark.sender, mark.receiver}
+
+
+def _can_share(a: Mark, b: Mark) -> bool:
+    if isinstance(a, Note) and isinstance(b, Note):
+        return a.kind == b.kind and a.party != b.party
+    if not (isinstance(a, Arrow) and isinstance(b, Arrow)) or a.kind != b.kind:
+        return False
+    if a.sender == b.receiver or a.receiver == b.sender:
+        return False
+    a_low, a_high = sorted(map(lane_order, _parties(a)))
+    b_low, b_high = sorted(map(lane_order, _parties(b)))
+    return a_high <= b_low or b_high <= a_low or _are_one_round(a, b)
+
+
+def _are_one_round(a: Arrow, b: Arrow) -> bool:
+    """Whether two heartbeats can be one line, with a head at each receiver."""
+    if a.kind != "heartbeat" or a.ending != "arrives" or a.origin != "dot":
+        return False
+    return a.receiver != b.receiver and a == b._replace(id=a.id, step=a.step, receiver=a.receiver)
+
+
+def lane_order(party: Party) -> int:
+    """A sort key for lanes: clients are on the left, and members follow by ID."""
+    return party if isinstance(party, int) else 0

@@ -1,0 +1,225 @@
+"""Building the rows of some consecutive beats from their occurrences."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stage.diagram.bends import bent_messages
+from learnetcd.stage.diagram.causes import is_routine, with_causes
+from learnetcd.stage.diagram.model import Arrow, Divider, Ending, Mark, Origin, Row, Track
+from learnetcd.stage.diagram.notes import build_note, implied_changes
+from learnetcd.stage.diagram.packing import lane_order, pack
+from learnetcd.stage.model import Beat, Frame, Message
+from learnetcd.stage.occurrences import Change, NetworkChange, Occurrence, Transit
+
+MIN_WAIT_MS = 500
+"""A shorter wait gets no row."""
+
+MAX_TRACKS = 3
+"""How many arrows can bend at once on each side of a receiver."""
+
+REPLIES = ("heartbeat-reply", "ack")
+
+PLAIN_LABELS = {
+    "heartbeat": "♥",
+    "heartbeat-reply": "♥ ack",
+    "ballot": "✓ vote",
+    "crossed-ballot": "✗ reject",
+    "reject": "✗ reject",
+}
+"""For a message in flight that left before the first row, by its kind."""
+
+
+class Section(NamedTuple):
+    """What the diagram needs of one beat."""
+
+    backdrop: Backdrop
+    starts_at_ms: int
+    occurrences: tuple[Occurrence, ...]
+
+
+class Diagram(NamedTuple):
+    """What has happened, and below it the messages that are under way."""
+
+    rows: list[Row]
+    pending: list[Row]
+    occurrences: list[Occurrence]
+
+    def chain(self, mark: str) -> frozenset[str]:
+        """The IDs of a mark and of its causes, back to a request, a timeout or a fault."""
+        return frozenset(with_causes(self.occurrences, [mark]))
+
+
+def build_diagram(sections: Sequence[Section], current: Beat) -> Diagram:
+    """The diagram of some sections, the last of which is the current beat's."""
+    occurrences = [occurrence for section in sections for occurrence in section.occurrences]
+    builder = _Builder(occurrences, sections[0])
+    for section in sections[:-1]:
+        builder.add(section)
+    builder.end_folding()
+    builder.add(sections[-1], shows_replies=current.kind == "heartbeat")
+    past = [row for beat in builder.beats for row in pack(beat)]
+    rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after))]))
+    return Diagram(rows[: len(past)], rows[len(past) :], occurrences)
+
+
+def pending_messages(frame: Frame) -> list[Message]:
+    """The messages that are under way, from the top of the diagram to its bottom."""
+    return sorted(frame.messages, key=lambda message: message.kind.startswith("heartbeat"))
+
+
+class _Builder:
+    """Goes through the occurrences in order, and gives each drawn one a row of its own."""
+
+    def __init__(self, occurrences: Sequence[Occurrence], first: Section) -> None:
+        self.beats: list[list[Row]] = []
+        self._backdrop = first.backdrop
+        self._latest_ms = first.starts_at_ms
+        effects = (item.id for item in occurrences if not is_routine(item))
+        self._needed = with_causes(occurrences, effects)
+        self._bent = bent_messages(occurrences, first.backdrop.cuts)
+        transits = [item for item in occurrences if isinstance(item, Transit)]
+        self._ended = {item.id for item in transits if item.phase in ("arrived", "lost")}
+        self._held = {item.id for item in transits if item.phase == "held"}
+        self._in_flight: dict[str, Arrow] = {}
+        """How the arrow of each message continues."""
+        self._folds: dict[Arrow, tuple[list[Row], int]] = {}
+        """Where each kind of idle arrow has been drawn since anything else happened."""
+
+    def add(self, section: Section, *, shows_replies: bool = False) -> None:
+        """Add the rows of a beat. Replies that changed nothing appear only on request."""
+        self.beats.append([])
+        self._backdrop = section.backdrop
+        implied = set(implied_changes(section.occurrences))
+        for item in section.occurrences:
+            match item:
+                case Transit(phase="sent" | "duplicated"):
+                    self._depart(item)
+                case Transit(phase="arrived" | "lost"):
+                    self._arrive(item, shows_replies=shows_replies)
+                case Change() if item.id not in implied:
+                    self._draw(build_note(item), item.at_ms, self._backdrop.after(item))
+                case NetworkChange():
+                    backdrop = self._backdrop.after(item)
+                    faults = backdrop.describe_network()
+                    divider = Divider(item.id, item.step, faults or "healed", bool(faults))
+                    self._draw(divider, item.at_ms, backdrop)
+
+    def end_folding(self) -> None:
+        """Give later heartbeats rows of their own."""
+        self._folds.clear()
+
+    def pending_rows(self, frame: Frame) -> Iterator[Row]:
+        """A row for each message that is under way."""
+        backdrop = Backdrop.of(frame)
+        for message in pending_messages(frame):
+            ending: Ending = "travels"
+            if message.held:
+                ending = "held"
+            elif not backdrop.can_deliver(message.sender, message.receiver):
+                ending = "doomed"
+            arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
+            yield Row(backdrop, arrow.step, (arrow._replace(ending=ending),))
+
+    def _depart(self, sent: Transit) -> None:
+        if sent.phase == "duplicated":
+            arrow = _arrow(sent, "duplicate")
+        elif sent.id not in self._bent:
+            arrow = _arrow(sent, "dot")
+        elif track := self._free_track(sent):
+            arrow = _arrow(sent, "track")._replace(track=track, was_held=sent.id in self._held)
+            self._draw(arrow._replace(origin="dot", ending="bends"), sent.at_ms, self._backdrop)
+        else:
+            arrow = _arrow(sent, "sent earlier")
+        self._in_flight[sent.id] = arrow
+
+    def _free_track(self, sent: Transit) -> Track | None:
+        """A column for a message to bend in. Heartbeats leave the further ones to others."""
+        if self._is_idle_reply(sent) and sent.id in self._ended:
+            return None
+        taken = {
+            arrow.track.number
+            for arrow in self._in_flight.values()
+            if arrow.track and _approach(arrow) == _approach(sent)
+        }
+        count = MAX_TRACKS if sent.id in self._needed else 1
+        for number in range(count):
+            if number not in taken:
+                return Track(sent.id, sent.sender, sent.receiver, number)
+        return None
+
+    def _arrive(self, end: Transit, *, shows_replies: bool) -> None:
+        arrow = self._in_flight.pop(end.id, None) or _arrow(end, "sent earlier")
+        ending: Ending = "lost" if end.phase == "lost" else "arrives"
+        arrow = arrow._replace(step=end.step, ending=ending, repeats=end.repeats)
+        shows_reply = arrow.origin == "dot" and (shows_replies or ending == "lost")
+        if end.id in self._needed or arrow.track:
+            self._draw(arrow, end.at_ms, self._backdrop)
+        elif shows_reply or not self._is_idle_reply(end):
+            self._fold(arrow)
+
+    def _is_idle_reply(self, transit: Transit) -> bool:
+        return transit.kind in REPLIES and transit.id not in self._needed
+
+    def _fold(self, arrow: Arrow) -> None:
+        """Draw an idle arrow, or count it on the row of an equal one."""
+        kind = arrow._replace(id="", step=0, repeats=0)
+        if kind not in self._folds:
+            self._folds[kind] = (self.beats[-1], len(self.beats[-1]))
+            self.beats[-1].append(Row(self._backdrop, arrow.step, (arrow,)))
+            return
+        rows, position = self._folds[kind]
+        (earlier,) = rows[position].marks
+        assert isinstance(earlier, Arrow)
+        counted = arrow._replace(repeats=earlier.repeats + arrow.repeats)
+        rows[position] = Row(self._backdrop, arrow.step, (counted,))
+
+    def _draw(self, mark: Mark, at_ms: int, backdrop: Backdrop) -> None:
+        waited_ms = at_ms - self._latest_ms
+        if waited_ms >= MIN_WAIT_MS:
+            self.beats[-1].append(Row(self._backdrop, mark.step, waited_ms=waited_ms))
+        self.beats[-1].append(Row(backdrop, mark.step, (mark,)))
+        self._latest_ms = at_ms
+        self._backdrop = backdrop
+        self.end_folding()
+
+
+def _arrow(transit: Transit, origin: Origin) -> Arrow:
+    sender, receiver = transit.link
+    return Arrow(
+        transit.id, transit.step, transit.kind, sender, receiver, transit.label, "travels", origin
+    )
+
+
+def _arrow_from_earlier(message: Message) -> Arrow:
+    return Arrow(
+        id=message.id,
+        step=0,
+        kind=message.kind,
+        sender=message.sender,
+        receiver=message.receiver,
+        label=PLAIN_LABELS.get(message.kind, message.label),
+        ending="travels",
+        origin="sent earlier",
+    )
+
+
+def _approach(message: Arrow | Transit) -> tuple[object, bool]:
+    """A message's receiver, and whether it comes from the left."""
+    return message.receiver, lane_order(message.sender) < lane_order(message.receiver)
+
+
+def _with_tracks(rows: Iterable[Row]) -> Iterator[Row]:
+    """Draw each bent arrow through the rows between its two parts."""
+    tracks: list[Track] = []
+    for row in rows:
+        yield row._replace(tracks=tuple(tracks)) if tracks else row
+        for mark in row.marks:
+            if not isinstance(mark, Arrow) or mark.track is None:
+                continue
+            if mark.ending == "bends":
+                tracks.append(mark.track)
+            else:
+                tracks.remove(mark.track)

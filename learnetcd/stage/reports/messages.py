@@ -1,0 +1,154 @@
+"""Reports of the messages between members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.core.raft import messages as raft
+from learnetcd.core.tracing import elections, replication
+from learnetcd.simulator import decisions
+from learnetcd.simulator.network import Packet
+from learnetcd.stage.frames.messages import message_id, message_kind, message_label
+from learnetcd.stage.occurrences import Phase, Transit
+from learnetcd.stage.reports.report import Report, entry_names
+from learnetcd.stage.steps import Step
+
+LABELS: dict[type[raft.Message], str] = {
+    raft.RequestVoteReply: "✓ vote",
+    raft.RequestPreVoteReply: "✓ pre-vote",
+    raft.Heartbeat: "♥",
+    raft.HeartbeatReply: "♥ ack",
+    raft.ForwardRead: "may I read?",
+    raft.ForwardReadReply: "✓ read",
+    raft.ForwardTransfer: "transfer",
+}
+"""Where an arrow says something other than the ring's small label."""
+
+
+def report_arrival(report: Report, packet: Packet) -> None:
+    """Report the message that arrives, or is lost, in a step."""
+    step = report.step
+    if step.is_lost:
+        is_routine = not step.is_manual_drop
+        transit = _transit(report, packet, "lost", is_routine=is_routine)
+        transit = transit._replace(causes=_causes_of_loss(report, packet))
+    else:
+        is_routine = not step.has(replication.MatchAdvanced)
+        transit = _transit(report, packet, "arrived", is_routine=is_routine)
+        transit = transit._replace(names=tuple(_names_of_arrival(step, packet.message)))
+    report.occurrences.append(transit)
+    report.latest = (transit.id,)
+
+
+def report_departures(report: Report) -> None:
+    """Report the messages that leave in a step, and one that the user holds."""
+    step = report.step
+    for packet in step.sent:
+        if packet.copy:
+            original = message_id(*packet.link, packet.number, 0)
+            transit = _transit(report, packet, "duplicated")._replace(causes=(original,))
+        else:
+            transit = _transit(report, packet, "sent", is_routine=_has_no_news(step, packet))
+            transit = transit._replace(causes=(*report.latest, *_earlier_causes(packet.message)))
+        report.occurrences.append(transit)
+    if isinstance(step.decision, decisions.Hold):
+        held = report.span.after.network.packets.get(step.decision.key)
+        if held is not None:
+            report.occurrences.append(_transit(report, held, "held"))
+
+
+def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool = False) -> Transit:
+    kind = message_kind(packet.message)
+    return Transit(
+        id=message_id(*packet.key),
+        step=report.step.number,
+        at_ms=report.step.at_ms,
+        phase=phase,
+        kind=kind,
+        sender=packet.sender,
+        receiver=packet.receiver,
+        label=_label(report, packet),
+        is_routine=is_routine and kind in ("heartbeat", "heartbeat-reply", "ack"),
+    )
+
+
+def _label(report: Report, packet: Packet) -> str:
+    message = packet.message
+    if message_kind(message) in ("crossed-ballot", "reject"):
+        return "✗ reject"
+    if isinstance(message, raft.AppendEntries) and not message.entries:
+        return _purpose_of_empty_append(report.step, message)
+    if isinstance(message, raft.Heartbeat) and message.read_round:
+        return "♥ leader?"
+    return LABELS.get(type(message)) or message_label(message, report.span.after)
+
+
+def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
+    """It announces a leader or a commit, or else asks whether a follower has an entry."""
+    if step.has(elections.BecameLeader) or not append.previous_index:
+        return "♥"
+    if step.has(replication.MatchAdvanced) or step.has(replication.CommitLearned):
+        return f"commit {append.commit_index}"
+    return f"have {append.previous_index}?"
+
+
+def _has_no_news(step: Step, packet: Packet) -> bool:
+    """Whether a message is a mere heartbeat, or acknowledges one that carried no entries."""
+    match packet.message:
+        case raft.Heartbeat(read_round=read_round) | raft.HeartbeatReply(read_round=read_round):
+            return not read_round
+        case raft.AppendEntriesReply() if step.packet and not step.has(elections.OldTermIgnored):
+            return message_kind(step.packet.message) == "heartbeat"
+        case _:
+            return False
+
+
+def _earlier_causes(message: raft.Message) -> list[str]:
+    """What a message depends on, although it may leave in a later step, such as after an fsync."""
+    sender = message.sender
+    match message:
+        case raft.RequestVoteReply() | raft.RequestPreVoteReply():
+            return [f"decided-{sender}-{message.receiver}"]
+        case raft.AppendEntries(previous_index=previous, entries=entries):
+            return entry_names("appended", sender, range(previous + 1, previous + len(entries) + 1))
+        case raft.AppendEntriesReply(index=index, rejected=True):
+            return [f"checked-{sender}-{message.receiver}-{index}"]
+        case raft.AppendEntriesReply(index=index):
+            return [f"checked-{sender}-{message.receiver}-{index}", f"saved-{sender}-{index}"]
+        case _:
+            return []
+
+
+def _names_of_arrival(step: Step, message: raft.Message) -> Iterator[str]:
+    link = f"{message.receiver}-{message.sender}"
+    match message:
+        case raft.RequestVote() | raft.RequestPreVote():
+            yield f"decided-{link}"
+        case raft.HeartbeatReply() if message.read_round:
+            yield f"confirmed-{link}"
+    for _, event in step.events:
+        match event:
+            case elections.VoteCounted(granted=True):
+                yield f"vote-{link}-{message.term}"
+            case elections.VoteCounted():
+                yield f"rejection-{link}-{message.term}"
+            case replication.MatchAdvanced():
+                yield f"counted-{link}"
+            case elections.OldTermIgnored(answered=True):
+                yield f"checked-{link}-0"
+            case replication.AppendRefused():
+                yield f"checked-{link}-{event.verdict.facts.previous_index}"
+            case (
+                replication.EntriesAccepted(last=index)
+                | replication.AppendNotNeeded(commit_index=index)
+                | replication.SnapshotAccepted(index=index)
+                | replication.SnapshotNotNeeded(index=index)
+            ):
+                yield f"checked-{link}-{index}"
+
+
+def _causes_of_loss(report: Report, packet: Packet) -> tuple[str, ...]:
+    world = report.span.before
+    if not world.alive(packet.receiver):
+        return (f"down-{packet.receiver}",)
+    return ("network",) if packet.link in world.cuts else ()

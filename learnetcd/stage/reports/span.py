@@ -1,0 +1,37 @@
+"""The occurrences of a span, step by step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from learnetcd.core.tracing.storage import EntryApplied
+from learnetcd.simulator.decisions import Cut, Heal
+from learnetcd.stage.occurrences import NetworkChange, Occurrence
+from learnetcd.stage.reports.clients import report_request, report_responses
+from learnetcd.stage.reports.members import report_event, report_process
+from learnetcd.stage.reports.messages import report_arrival, report_departures
+from learnetcd.stage.reports.report import Report
+from learnetcd.stage.spans import Span
+
+
+def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occurrence]:
+    """What happens in a span, in order. The keys of `client_names` are request IDs."""
+    for step in span.steps:
+        if isinstance(step.decision, Cut | Heal):
+            id_ = f"network-{step.number}"
+            yield NetworkChange(id_, step.number, step.at_ms, span.after.cuts, names=("network",))
+        report = Report(step, span)
+        report.latest = tuple(
+            f"committed-{member}-{event.index}"
+            for member, event in step.events
+            if isinstance(event, EntryApplied)
+        )
+        report_request(report, client_names)
+        if step.packet:
+            report_arrival(report, step.packet)
+        for member, event in step.events:
+            report_event(report, member, event)
+        report_departures(report)
+        report_process(report)
+        report_responses(report, client_names)
+        yield from report.occurrences

@@ -1,0 +1,224 @@
+"""Each single step says what arrived and what it changed, and the diagram shows its causes.
+
+`claims/diagram.py` compares the diagram with the public hooks in generated runs.
+"""
+
+import inspect
+import re
+from typing import get_args
+
+import pytest
+
+from learnetcd import Cluster
+from learnetcd.core.raft.messages import Message
+from learnetcd.core.tracing import TraceEvent
+from learnetcd.session.opening import new_cluster
+from learnetcd.session.session import Session, StepSize
+from learnetcd.simulator import decisions, sentences
+from learnetcd.stage import Stage
+from learnetcd.stage.captions import arrivals, details
+from learnetcd.stage.diagram.history import History
+from learnetcd.stage.diagram.model import Arrow, Note
+from learnetcd.stage.diagram.notes import WORDINGS
+from learnetcd.stage.occurrences import ChangeKind
+from learnetcd.stage.steps import ACTIONS, KINDS
+
+ELECTION = "→→→→→→"
+
+ACCOMPANIES = {
+    "BecameCandidate": "ElectionStarted",
+    "BranchTaken": "EntryApplied",
+    "CandidateGaveUp": "ElectionLost LeaderLearned TermRaised",
+    "ChangeProposed": "LeaderAppended",
+    "DeadlineSet": "EntryApplied",
+    "ElectionTimerDrawn": "ElectionStarted TermRaised",
+    "EntriesDurable": "LogSynced",
+    "EntriesSkipped": "SnapshotAccepted",
+    "ExpiryProposed": "LeaderAppended",
+    "LeaseTimeUp": "LeaderAppended",
+    "LogCompacted": "SnapshotSaved",
+    "LogWritten": "LeaderAppended EntriesAccepted VoteGranted",
+    "MemberStarted": "Restart StartMember",
+    "SnapshotTaken": "EntryApplied",
+}
+"""The trace events that never happen alone, each with those whose caption covers it."""
+
+
+def played(*inputs):
+    """A stage after some scene commands, and keys: `X` drops every message in flight."""
+    stage = Stage(Session(new_cluster()))
+    session = stage.session
+    for text in inputs:
+        for key in [text] if " " in text else text:
+            if key == "X":
+                for packet in session.view().packets:
+                    session.drop(packet)
+            elif key in ".→←":
+                {".": session.forward, "→": stage.next, "←": stage.back}[key]()
+            else:
+                session.act(key)
+            stage.view()
+    return stage
+
+
+def diagram_of(stage):
+    return History(stage, stage.view()).diagram(100)
+
+
+def describe(mark):
+    match mark:
+        case Arrow():
+            return f"{mark.sender}>{mark.receiver} {mark.label} {mark.ending}"
+        case Note():
+            return f"{mark.party} {mark.text}"
+    return mark.text
+
+
+def marks_of(stage):
+    return [mark for row in diagram_of(stage).rows for mark in row.marks]
+
+
+def told(stage):
+    return list(map(describe, marks_of(stage)))
+
+
+def lit_by(stage, text):
+    marks = marks_of(stage)
+    chain = diagram_of(stage).chain(next(mark.id for mark in marks if describe(mark) == text))
+    return [describe(mark) for mark in marks if mark.id in chain]
+
+
+def names(classes):
+    return {one.__name__ for one in classes}
+
+
+def subclasses(base):
+    for child in base.__subclasses__():
+        if child.__module__.startswith("learnetcd."):
+            yield child
+            yield from subclasses(child)
+
+
+def test_every_kind_of_message_has_a_name_in_captions():
+    assert names(subclasses(Message)) == names(arrivals.NOUNS)
+
+
+def test_every_kind_of_event_has_a_caption():
+    captioned = names([*KINDS, *ACTIONS, *details.EFFECTS, *details.INPUTS]) | {"EntryApplied"}
+    assert names(subclasses(TraceEvent)) - captioned == set(ACCOMPANIES)
+    assert set(" ".join(ACCOMPANIES.values()).split()) <= captioned
+
+
+def test_every_kind_of_decision_has_a_caption():
+    source = inspect.getsource(sentences.intervention_sentence) + inspect.getsource(details)
+    known = {*re.findall(r"decisions\.(\w+)", source), "MessageDecision"}
+    known |= names([*ACTIONS, *get_args(decisions.ClientDecision)])
+    known |= names(get_args(sentences.FileDecision))
+    assert [one for one in subclasses(decisions.Decision) if not names(one.mro()) & known] == []
+
+
+def test_every_kind_of_change_has_a_note():
+    assert set(get_args(ChangeKind)) == set(WORDINGS)
+
+
+@pytest.mark.parametrize(
+    ("inputs", "caption", "function"),
+    [
+        (["....."], "S3's vote arrives, but S2 has already won", "count_vote"),
+        (
+            [ELECTION, "put S2 x=1", "..."],
+            "S1's ack.* commits x=1.* responds: OK",
+            "advance_commit",
+        ),
+        ([ELECTION, "put S2 x=1", "...."], "S3 ack.* already committed", "handle_append_response"),
+        ([ELECTION, "→→→."], "S2's heartbeat resets S1's election timer", "follow"),
+        ([ELECTION, "put S2 x=1", "→X..."], "asks whether S1 has x=1", "handle_heartbeat_response"),
+        ([ELECTION, "put S2 x=1", "→X→"], "heartbeat, S1 acknowledges x=1 again", "advance_commit"),
+        ([ELECTION, "watch S2 x", "put S2 x=1", "..."], "notifies the watcher", "advance_commit"),
+    ],
+)
+def test_a_step_has_a_caption_a_reason_and_code(inputs, caption, function):
+    stage = played(*inputs)
+    stage.show("raft")
+    beat = stage.view().beat
+    assert re.search(caption, beat.caption)
+    assert beat.why
+    assert stage.code(beat).function == function
+
+
+def test_a_single_step_that_commits_has_its_tally():
+    beat = played(ELECTION, "put S2 x=1", "...").view().beat
+    assert [meter.yes for meter in beat.after.meters if meter.id in beat.subjects] == [(2, 1)]
+
+
+def test_a_recorded_beat_can_be_stepped_and_then_played_whole_again():
+    assert played("→→←..").view().beat.caption.endswith("S3 votes for S2 in term 1.")
+    assert played("→→←..←→").view().beat.caption.startswith("S1 and S3 vote")
+
+
+@pytest.mark.parametrize("scene", ["v3-lease", "old-snapshot", "grow-from-one"])
+def test_every_effect_of_a_scene_has_a_caption_and_a_reason(scene):
+    stage = Stage.open(scene, api="scene")
+    for _ in range(min(150, stage.session.steps_ahead)):
+        stage.session.forward(StepSize.EFFECT)
+        beat = stage.view().beat
+        assert beat.first == beat.last
+        assert beat.why, beat.caption
+
+
+def test_a_leader_sends_before_it_crashes_and_a_timeout_is_no_message():
+    rows = told(played(ELECTION, "put S2 x=1", "crash S2", "→"))
+    order = ["2>1 x=1 bends", "2 ✕ crashed", "client no response", "2>1 x=1 arrives", "1 saves x=1"]
+    assert [row for row in rows if row in order] == order
+
+
+def test_a_late_vote_is_below_the_election():
+    rows = [row for row in told(played("→→→")) if "✓ vote" in row or "elected" in row]
+    assert rows == ["1>2 ✓ vote arrives", "2 ★ elected", "3>2 ✓ vote arrives"]
+
+
+def test_a_dropped_reply_to_a_heartbeat_stays_in_the_diagram():
+    assert "1>2 ♥ ack lost" in told(played(ELECTION, "..X→→"))
+
+
+def test_a_watch_event_is_labeled_and_captioned():
+    stage = played(ELECTION, "watch S2 x", "put S2 x=1", "...")
+    stage.show("raft")
+    assert "2>client event: put x=1 arrives" in told(stage)
+    assert "notifies the watcher" in stage.beats()[-1].caption
+
+
+def test_a_commit_lights_the_copies_that_counted():
+    assert lit_by(played(ELECTION, "put S2 x=1", "→→→→"), "2 ✓ commits x=1") == [
+        "client>2 put x=1 arrives",
+        "2 saves x=1",
+        "2>1 x=1 arrives",
+        "1 saves x=1",
+        "1>2 ack arrives",
+        "2 ✓ commits x=1",
+    ]
+
+
+def test_a_commit_after_a_lost_acknowledgment_lights_the_heartbeat():
+    lit = lit_by(played(ELECTION, "put S2 x=1", "→X→"), "2 ✓ commits x=1")
+    assert {"2>1 ♥ arrives", "1>2 ♥ ack arrives", "client>2 put x=1 arrives"} <= set(lit)
+    assert not any("lost" in row or "3" in row for row in lit)
+
+
+def test_a_row_is_explained_without_moving_the_run():
+    stage = played(ELECTION, "put S2 x=1", "→→→→")
+    view = stage.view()
+    (saved,) = (mark for mark in marks_of(stage) if describe(mark) == "1 saves x=1")
+    beat = stage.beat_at(saved.step)
+    assert "S1's fsync" in beat.caption
+    assert stage.code(beat).member == "S1"
+    assert stage.view() == view
+
+
+def test_a_leader_in_an_even_split_is_told_that_no_side_has_a_majority():
+    cluster = Cluster(4)
+    leader = cluster.wait_for_leader()
+    friend, *others = cluster.followers
+    cluster.partition([leader, friend], others)
+    cluster.run(ms=4000)
+    assert "no side has a majority" in str(cluster.why(leader))

@@ -1,0 +1,168 @@
+"""Draws one row of the diagram."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import Literal, NamedTuple
+
+from learnetcd.labels import Label
+from learnetcd.stage.diagram.model import Arrow, Divider, Note, Row
+from learnetcd.stage.sentence import Look
+from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd_tui.stage.diagram.arrows import COLORS, FILLS, PlacedArrow, Styles
+from learnetcd_tui.stage.diagram.lanes import (
+    Lanes,
+    draw_lifelines,
+    draw_walls,
+    tint_cut_off_members,
+)
+from learnetcd_tui.stage.grid import Grid, clip_text
+
+Age = Literal["now", "past", "faint"]
+
+TONES = {"plain": "strong", "fault": "wall"}
+"""The style of each tone that has none of its own name."""
+
+MIN_OBJECT_WIDTH = 5
+"""With less room for its object, a note has only its short text."""
+
+
+class Emphasis(NamedTuple):
+    """How a row is drawn."""
+
+    age: Age
+    subjects: tuple[str, ...] = ()
+    evidence: tuple[tuple[str, Look | None], ...] = ()
+    selected: str = ""
+    """The ID of the selected mark."""
+    lit: frozenset[str] = frozenset()
+    """The IDs of its causes."""
+    progress: float = 1.0
+    """How far its arrows have grown."""
+
+    def fill(self, element: str, style: str) -> str:
+        """An element's style, filled if the caption is about it."""
+        looks = dict(self.evidence)
+        if element not in looks:
+            return style
+        if (look := looks[element]) in ("vote", "entry", "committed"):
+            return FILLS[look]
+        return FILLS[style]
+
+    @property
+    def quiet(self) -> str:
+        """The style of whatever does not stand out."""
+        return "faint" if self.age == "faint" else "past"
+
+
+@lru_cache(maxsize=512)
+def draw_row(
+    row: Row, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str] = frozenset()
+) -> Line:
+    """Draw a row. Where its labels are shortened, they stay distinct from `neighbors`."""
+    grid = Grid(lanes.width, 1)
+    draw_lifelines(grid, lanes, row.backdrop, is_faint=emphasis.age == "faint")
+    for track in row.tracks:
+        style = "strong" if track.message in emphasis.lit else emphasis.quiet
+        grid.put(lanes.track_x(track), 0, "┆", style)
+    if row.waited_ms:
+        x = lanes.x(lanes.clients[0]) + 2
+        grid.put(x, 0, f"+{row.waited_ms / 1000:.1f} s ", emphasis.quiet)
+    for mark in row.marks:
+        if isinstance(mark, Divider):
+            _draw_divider(grid, mark, row, lanes, emphasis)
+        elif isinstance(mark, Note):
+            text = _note_text(mark, _room_for(mark, row, lanes), emphasis, neighbors)
+            x = min(lanes.x(mark.party) - width_of(text) // 2, lanes.width - width_of(text))
+            grid.put(max(0, x), 0, text, _note_style(mark, emphasis), Target.of_mark(mark))
+    _draw_arrows(grid, row, lanes, emphasis, neighbors)
+    tint_cut_off_members(grid, 0, lanes, row.backdrop)
+    return grid.lines()[0]
+
+
+def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
+    stands_out = emphasis.age == "now" or divider.id in emphasis.lit
+    line_style = "rule"
+    text_style = "strong" if stands_out else "past"
+    if divider.is_fault:
+        line_style = "cut" if stands_out else "faint-wall"
+        text_style = "bad" if stands_out else "cut"
+    target = Target.of_mark(divider) if divider.id else None
+    grid.put(0, 0, "╌" * lanes.width, line_style, target)
+    draw_walls(grid, 0, lanes, row.backdrop)
+    for track in row.tracks:
+        grid.put(lanes.track_x(track), 0, "┆", emphasis.quiet)
+    if divider.id and divider.id == emphasis.selected:
+        grid.put(2, 0, f"▸{divider.text}◂", "focus", target)
+    else:
+        grid.put(2, 0, f" {divider.text} ", text_style, target)
+
+
+def _room_for(note: Note, row: Row, lanes: Lanes) -> int:
+    """A note reaches halfway to the next one, or else up to the neighboring lifelines."""
+    others = (mark for mark in row.marks if isinstance(mark, Note) and mark is not note)
+    distances = (abs(lanes.x(other.party) - lanes.x(note.party)) - 1 for other in others)
+    room = min([2 * lanes.pitch - 3, *distances])
+    if len(row.marks) > 1:  # it must not be pushed into its neighbor by the edge
+        return min(room, 2 * (lanes.width - lanes.x(note.party)) - 1)
+    return room
+
+
+def _note_text(note: Note, room: int, emphasis: Emphasis, neighbors: frozenset[str]) -> str:
+    is_selected = note.id == emphasis.selected
+    if is_selected:
+        room -= 2
+    text: str = note.text
+    if width_of(text) > room:
+        spare = room - width_of(note.words) - 1
+        if spare >= MIN_OBJECT_WIDTH:
+            text = Label(note.words, " ", clip_text(note.object, spare, neighbors))
+        else:
+            text = clip_text(note.short_text, room)
+    if is_selected:
+        return f"▸{text}◂"
+    return f" {text} " if width_of(text) + 2 <= room else text
+
+
+def _note_style(note: Note, emphasis: Emphasis) -> str:
+    style = TONES.get(note.tone, note.tone)
+    if note.id == emphasis.selected:
+        return "focus"
+    if note.id in emphasis.lit:
+        return style
+    if emphasis.age == "now":
+        return emphasis.fill(note.element, style)
+    return "cut" if note.tone == "fault" else emphasis.age
+
+
+def _draw_arrows(
+    grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
+) -> None:
+    arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
+    arrows.sort(key=lambda arrow: arrow.id in emphasis.lit)  # where two overlap, a cause is on top
+    styled = [
+        (PlacedArrow(arrow, lanes, row.backdrop, emphasis.progress), _arrow_styles(arrow, emphasis))
+        for arrow in arrows
+    ]
+    for placed, styles in styled:
+        placed.draw_line(grid, styles.line)
+    for placed, styles in styled:
+        placed.draw_label(grid, styles.label, neighbors)
+    for placed, styles in styled:
+        placed.draw_head(grid, styles.head)
+
+
+def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> Styles:
+    """Only a cause, a client's message, and one that the caption is about have a color."""
+    is_lost = arrow.ending in ("lost", "doomed")
+    color = "wall" if is_lost else COLORS.get(arrow.kind, "strong")
+    if arrow.id == emphasis.selected:
+        return Styles("title", "focus", "title")
+    if arrow.id in emphasis.lit:
+        return Styles(color, color, color)
+    if emphasis.age != "now":
+        return Styles(emphasis.age, emphasis.age, "cut" if is_lost else emphasis.age)
+    element = f"message-{arrow.id}"
+    if element not in emphasis.subjects and arrow.kind not in ("request", "response"):
+        color = "past"
+    return Styles(color, emphasis.fill(element, color), "wall" if is_lost else color)
