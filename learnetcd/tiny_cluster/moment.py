@@ -47,6 +47,8 @@ class Moment:
     """Nothing but heartbeats is under way."""
     note: str
     """Which of the student's code does not run, if any."""
+    landmarks: tuple[object, ...]
+    """What identifies its step in a run of other code, best first."""
     events: tuple[EventRecord, ...]
     cut_links: frozenset[frozenset[str]]
 

@@ -49,6 +49,7 @@ class Recorder(Stepper):
             responses=tuple(request.response for request in world.requests),
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
             note=_server_note(world),
+            landmarks=_landmarks(step),
             events=tuple(events_of(step)),
             cut_links=frozenset(world.cut_links),
         )
@@ -170,6 +171,21 @@ class Recorder(Stepper):
         code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
         beat = replace(animation.beats[-1], code=code, occurrences=self.journal.end_beat())
         return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
+
+
+def _landmarks(step: Step) -> tuple[object, ...]:
+    """A step's effect, and its cause. After an edit, another member may win an election."""
+    subject: object = step.request.label if step.request else ""
+    if step.packet:
+        subject = (step.packet.message.sender, type(step.packet.message.body).__name__)
+    cause = (step.cause, step.name, subject)
+    match step.effect:
+        case "" | "stop":
+            return (cause,)
+        case "timeout" | "elected":
+            return step.effect, cause
+        case _:
+            return (step.effect, step.name), cause
 
 
 def _server_note(world: World) -> str:

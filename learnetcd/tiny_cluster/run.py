@@ -15,6 +15,7 @@ from threading import current_thread
 
 from learnetcd.code_view import CodeView
 from learnetcd.errors import UserError
+from learnetcd.progress import checkpoint
 from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
 from learnetcd.stage.run import Action, Run, Topic
@@ -34,6 +35,14 @@ MAX_OUTPUT_LINES = 10
 def open_run(folder: str | Path | None = None, seed: int = 1) -> TinyRun:
     """Start three members of the tiny edition, or of a copy of its folder."""
     return TinyRun(read_sources(folder), seed, title_of(folder))
+
+
+async def _new_recorder(world: World) -> Recorder:
+    return Recorder(world)
+
+
+def _execute(host: Host, recorder: Recorder, command: Command) -> Moment:
+    return host.call(lambda _: recorder.execute(command))
 
 
 def _with_output(moment: Moment, output: str) -> Moment:
@@ -94,7 +103,7 @@ class TinyRun(Run):
         world = recorder.world
         world.hooks = tuple(self.hooks)
         try:
-            moment = host.call(lambda _: recorder.execute(command))
+            moment = _execute(host, recorder, command)
         finally:
             world.hooks = ()
         self._engine = host, recorder
@@ -111,18 +120,22 @@ class TinyRun(Run):
         """Bring a new world to the current moment."""
         moments = self.moments[: self.number + 1]
 
-        async def replay(world: World) -> Recorder:
-            recorder = Recorder(world)
-            for moment in moments:
-                if (await recorder.execute(moment.command)).beat.after != moment.beat.after:
-                    raise UserError(
-                        "The run went differently when it was replayed, so it cannot be changed "
-                        "here. Read no clock, and take random numbers only from `self.random`."
-                    )
-            return recorder
-
         host = Host(self._sources, self._seed, self._blocking)
-        return host, host.call(replay)
+        recorder = host.call(_new_recorder)
+        for number, moment in enumerate(moments):
+            checkpoint("Replaying", number, len(moments))
+            if _execute(host, recorder, moment.command).beat.after != moment.beat.after:
+                raise UserError(
+                    "The run went differently when it was replayed, so it cannot be changed "
+                    "here. Read no clock, and take random numbers only from `self.random`."
+                )
+        return host, recorder
+
+    def forget_future(self) -> None:
+        """End the run at the current moment."""
+        if self.number < len(self.moments) - 1:
+            del self.moments[self.number + 1 :]
+            self._engine = None
 
     # Looking and moving
 
