@@ -97,7 +97,7 @@ async def serve_request(machine: Machine, request: Request) -> None:
     handler = partial(machine.modules.server.handle_client, machine.member, "")
     body = b"" if request.value is None else urlencode({"value": request.value}).encode()
     http = await _exchange(machine, handler, request.method, request.target, body, on_send)
-    if not machine.is_caller_alive:
+    if not machine.is_caller_alive():
         return
     try:
         request.response = _read_response(request, http)

@@ -80,7 +80,6 @@ class Machine:
         self._context = copy_context()
         self._recovery = Recovery(name, self.peers, world.modules, world.guard)
 
-    @property
     def is_caller_alive(self) -> bool:
         """The tasks of a process that has ended still unwind, but they must have no effect."""
         return current_disk.get(None) is self.disk
@@ -130,7 +129,7 @@ class Machine:
 
     async def wait_at(self, kind: GateKind, **subject: Any) -> None:  # noqa: ANN401 (a gate's fields)
         """Wait until the world opens a new gate."""
-        if not self.is_caller_alive:
+        if not self.is_caller_alive():
             return
         gate = Gate(kind, self.name, **subject)
         # A client's request goes first, so that a reader can follow it without interruptions.
@@ -138,7 +137,7 @@ class Machine:
         self.world.pending.insert(position, gate)
         with trio.CancelScope(shield=True):  # or a timeout would lose the input that it holds
             await gate.opened.wait()
-        if not self.is_caller_alive:
+        if not self.is_caller_alive():
             await trio.lowlevel.checkpoint_if_cancelled()
 
     async def send_tick(self) -> None:
@@ -162,7 +161,7 @@ class Machine:
                 await member.run()
                 raise InterfaceError("`Member.run` has returned. It must loop until cancelled.")
         except BaseException as error:  # a student's code may raise anything
-            if self.is_caller_alive:
+            if self.is_caller_alive():
                 self._fail(error)
         finally:
             modules.unload()

@@ -56,6 +56,7 @@ class Modules:
         self._stand_ins = StandIns(seed)
         self._package = f"tiny_run_{next(_package_numbers)}"
         self._modules: dict[str, Any] = {}
+        self.missing_handlers: list[str] = []
         self.saved_vote = ""
         """The last vote among the records that a new member has recovered."""
 
@@ -101,7 +102,7 @@ class Modules:
     def load_server(self) -> None:
         """Execute the server. Ours stands in for one whose handlers have other names."""
         self.server = self._module("server")
-        self.missing_handlers: list[str] = [n for n in HANDLERS if not hasattr(self.server, n)]
+        self.missing_handlers = [name for name in HANDLERS if not hasattr(self.server, name)]
         if self.missing_handlers:
             path = FOLDER / "server.py"
             self.server = self._execute("our_server", str(path), path.read_text("utf-8"))

@@ -185,7 +185,7 @@ class World:
 
     def send(self, message: Any) -> None:  # noqa: ANN401 (a student's code may pass anything)
         """Put a message on the network. If its receiver could not read it, stop its sender."""
-        if not current_machine.get().is_caller_alive:
+        if not current_machine.get().is_caller_alive():
             return
         name = current_machine.get().name
         codec = self.modules.codec
@@ -211,7 +211,7 @@ class World:
 
     def trace(self, member: object, verb: str, subject: object) -> None:
         """Call the hooks. Their errors are not the member's, so they do not stop it."""
-        if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive:
+        if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive():
             return
         with self.guard.watching(None):
             try:

@@ -6,6 +6,8 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd_tui import main as tui
+from tests.tiny_cluster.copies import copy_with
+from tests.tiny_cluster.test_replay import save
 from tests.tui.test_input_bytes import assert_quits_normally, start
 
 __all__ = ["start"]
@@ -28,6 +30,19 @@ def test_a_key_steps_the_tiny_edition_in_a_terminal(start):
     terminal.wait_for(b"members start")
     os.write(terminal.master_fd, RIGHT)
     terminal.wait_for(b"start_election")
+    assert_quits_normally(terminal)
+
+
+def test_saving_a_file_replays_the_run_in_a_terminal(start, tmp_path):
+    folder = copy_with(tmp_path, "raft.py", {})
+    terminal = start(f"tui --tiny {folder}")
+    terminal.wait_for(b"members start")
+    os.write(terminal.master_fd, RIGHT)
+    terminal.wait_for(b"start_election")
+    save(folder, "raft.py", {"self.term + 1": "self.term + 77"})
+    terminal.wait_for(b"first differs at step 1")
+    os.write(terminal.master_fd, b"F")
+    terminal.wait_for(b"Before your edit")
     assert_quits_normally(terminal)
 
 

@@ -30,8 +30,11 @@ from learnetcd_tui.saved_state import Preferences, SavedScore
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from learnetcd.stage.run import Run
     from learnetcd_tui.app import Application
+    from learnetcd_tui.app.run_application import RunApplication
 
 NO_TERMINAL = (
     "learnetcd tui needs a terminal. Use `learnetcd tui --narrate` to read keys from standard "
@@ -47,8 +50,8 @@ def run(args: argparse.Namespace) -> int:
     if getattr(args, "tiny", None) is not None:
         from learnetcd_tui.tiny import open_tiny  # lazy: it imports trio
 
-        tiny = open_tiny(args)
-        return show_run(tiny, light=args.light, animates=not args.no_animation)
+        tiny, build = open_tiny(args)
+        return show_run(tiny, build=build, light=args.light, animates=not args.no_animation)
     resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files
@@ -143,11 +146,17 @@ def run_on_screen(
     return run_application(application)
 
 
-def show_run(run: Run, *, light: bool = False, animates: bool = True) -> int:
+def show_run(
+    run: Run,
+    *,
+    build: Callable[..., RunApplication] | None = None,
+    light: bool = False,
+    animates: bool = True,
+) -> int:
     """Show a run that has no session, such as a film, and return the exit code."""
     from learnetcd_tui.app.run_application import RunApplication
 
-    application = RunApplication(
+    application = (build or RunApplication)(
         run, light=light, ascii_only=is_ascii_only(), animates=animates and is_animation_enabled()
     )
     application.run()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from time import monotonic
 
+from learnetcd.stage.run import Run
 from learnetcd.tiny_cluster.watcher import Watcher
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.stage.state import KeyHint, StageState
@@ -20,8 +21,8 @@ CANCEL = KeyHint("escape", "Esc", "cancel")
 class FolderApplication(RunApplication):
     """Shows the run of a folder that is being edited."""
 
-    def __init__(self, watcher: Watcher, **options: bool) -> None:
-        super().__init__(watcher.run, **options)
+    def __init__(self, run: Run, watcher: Watcher, **options: bool) -> None:
+        super().__init__(run, **options)
         self._watcher = watcher
 
     def on_mount(self) -> None:
