@@ -189,7 +189,7 @@ def is_selection(span, target):
 def test_the_history_fills_a_tall_screen_and_scrolls_to_its_start():
     stage = played(7, *["put S2 x=1", 4] * 6)
     assert all(row.strip(" │┃") for row in rows_of(stage, (200, 50))[:40])
-    assert "times out" in rows_of(stage, scrolled=1000)[CARD_ROWS]
+    assert "times out" in rows_of(stage, scrolled=1000)[CARD_ROWS + 1]
 
 
 def test_three_clients_have_lanes_of_their_own():

@@ -139,6 +139,8 @@ class _Builder:
         """A column for a message to bend in. Heartbeats leave the further ones to others."""
         if self._is_idle_reply(sent) and sent.id in self._ended:
             return None
+        if sent.link in self._backdrop.cuts:  # its way to the column would lead through the wall
+            return None
         taken = {
             arrow.track.number
             for arrow in self._in_flight.values()

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.tracing import elections, replication
+from learnetcd.labels import Label, abbreviation
 from learnetcd.simulator import decisions
 from learnetcd.simulator.network import Packet
 from learnetcd.stage.frames.messages import message_id, message_kind, message_label
@@ -80,6 +81,8 @@ def _label(report: Report, packet: Packet) -> str:
         return _purpose_of_empty_append(report.step, message)
     if isinstance(message, raft.Heartbeat) and message.read_round:
         return "♥ leader?"
+    if isinstance(message, raft.ForwardProposal):
+        return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))
     return LABELS.get(type(message)) or message_label(message, report.span.after)
 
 

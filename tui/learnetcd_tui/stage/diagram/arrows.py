@@ -119,15 +119,27 @@ class PlacedArrow:
         for party in (arrow.sender, arrow.receiver):
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
-        if remark := arrow.remark:
-            if width_of(label) + len(remark) >= room:
-                remark = arrow.short_remark
-            label = Label(label, " ", remark)
+        for forms in ([arrow.remark, arrow.short_remark], [self._hidden_end()]):
+            fitting = (form for form in forms if width_of(label) + width_of(form) < room)
+            if addition := next(fitting, ""):
+                label = Label(label, " ", addition)
         if style == "focus":
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
         if width_of(label) + 3 <= room:
             return f" {label} "
         return clip_text(label, room, neighbors)
+
+    def _hidden_end(self) -> str:
+        """`from S1` or `to S3`, if the arrow stops short of a member that is not its neighbor."""
+        sender = self._arrow.sender
+        receiver = self._arrow.receiver
+        if isinstance(sender, str) or isinstance(receiver, str):
+            return ""
+        if abs(self._start - self._lanes.x(sender)) > self._lanes.pitch:
+            return f"from {self._backdrop.name(sender)}"
+        if abs(self._find_end() - self._lanes.x(receiver)) > self._lanes.pitch:
+            return f"to {self._backdrop.name(receiver)}"
+        return ""
 
     def _find_start(self) -> int:
         arrow = self._arrow
