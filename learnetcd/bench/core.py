@@ -64,8 +64,7 @@ def measure_other_packages() -> Iterator[Figure]:
     """The timings of other packages, such as the terminal UI."""
     for module in EXTRA_MODULES:
         if find_spec(module.partition(".")[0]) and find_spec(module):
-            for name, ms, details, goal in import_module(module).figures():
-                yield Figure(name, f"{ms:.0f} ms", details, missed_goal=at_most(ms, goal, "ms"))
+            yield from import_module(module).figures()
 
 
 # -- a run that is measured ----------------------------------------------------------------------

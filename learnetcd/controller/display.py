@@ -83,6 +83,12 @@ def narrate(controller: Controller, first_step: int, last_step: int) -> tuple[Na
     return tuple(sentences)
 
 
+def selected_source(controller: Controller) -> Source | None:
+    """The `source` of the view state, without the cost of its other fields."""
+    step = controller.session.view().step
+    return _source_of(controller, narrate(controller, _first_narrated_step(controller, step), step))
+
+
 def _source_of(controller: Controller, narration: Sequence[Narration]) -> Source | None:
     """The code of the selected sentence, or else of the latest one that has any."""
     sentences = [sentence for sentence in narration if sentence.source]

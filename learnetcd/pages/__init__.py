@@ -6,7 +6,8 @@ A page is data. The TUI wraps it, `--narrate` prints it, and the browser makes H
 
 Modules, in reading order: `subject`, `page`, `catalog` (what a page is, and which there are);
 `why`, `code`, `store`, `disk` (the first four tabs); `progress`, `members`, `traffic` (the sections
-of More); `dump` (bytes); `places`, `menu` (the search for pages and actions).
+of More); `dump` (bytes); `places`, `menu` (the search for pages and actions); `branches` (the
+comparison of two).
 """
 
 from learnetcd.pages.subject import Subject

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from learnetcd.code_view import CodeView
 from learnetcd.code_view.replay import code_of_event
+from learnetcd.controller.display import selected_source
 from learnetcd.controller.target import Target
 from learnetcd.core.tracing import TraceEvent, clients, replication, storage
 from learnetcd.pages.page import Code, Page
@@ -35,7 +36,7 @@ def _code_of(subject: Subject) -> CodeView:
     selected = subject.selected
     if controller and (subject.selected_index("event") or subject.cluster.is_part):
         # Attached servers have no beats to replay, but their events name the function.
-        source = controller.view_state().source
+        source = selected_source(controller)
         if source is not None:
             return source.code()
     if selected is None or selected.kind == "row":

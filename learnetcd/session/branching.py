@@ -19,6 +19,7 @@ from learnetcd.session.comparison import Comparison
 from learnetcd.session.cursor import Cursor
 from learnetcd.session.run_tree import History, Position
 from learnetcd.session.views import BranchView
+from learnetcd.simulator.timeline import Timeline
 
 
 def branch_views(cursor: Cursor) -> tuple[BranchView, ...]:
@@ -78,6 +79,18 @@ def compare(cursor: Cursor, left: str, right: str) -> Comparison:
         for timeline, branch, step in positions:
             timeline.switch(branch, step)
         cursor.go_to(here)
+
+
+def copy_branch(cursor: Cursor, name: str) -> Timeline:
+    """An independent timeline that has only this branch, and is at its end."""
+    history_index, length = _find_branch(cursor, name)
+    timeline = cursor.histories[history_index].timeline
+    position = (timeline.branch, timeline.step)
+    try:
+        timeline.switch(name, length)
+        return timeline.fork()
+    finally:
+        timeline.switch(*position)
 
 
 def set_profile(cursor: Cursor, name: str) -> None:

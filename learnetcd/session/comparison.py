@@ -61,7 +61,7 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
     left_decisions = left.timeline.decisions(left_branch)
     right_decisions = right.timeline.decisions(right_branch)
     shorter, longer = sorted((len(left_decisions), len(right_decisions)))
-    shared = _common_prefix_length(left_decisions, right_decisions)
+    shared = common_prefix_length(left_decisions, right_decisions)
     first_difference = shared + 1 if shared < shorter else 0
 
     focus = min(shared + 1, longer)  # equal branches have no step after the shared ones
@@ -86,7 +86,8 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
     return Comparison(left_branch, right_branch, first_difference, steps, ends, verdicts)
 
 
-def _common_prefix_length(left: Sequence[Decision], right: Sequence[Decision]) -> int:
+def common_prefix_length(left: Sequence[Decision], right: Sequence[Decision]) -> int:
+    """How many decisions two runs begin with in common."""
     for index, (a, b) in enumerate(zip(left, right, strict=False)):
         # Shared steps are the same objects, and `is` is much faster than `==`.
         if a is not b and a != b:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from learnetcd.errors import UserError
 from learnetcd.session import changes
 from learnetcd.session.lock import RLock
 from learnetcd.session.stepper import Stepper
@@ -98,7 +99,10 @@ def _run_slice(stepper: Stepper, condition: Condition, deadline: int) -> RunOutc
     cursor.history.mark_free_run(first, cursor.timeline.step)
     if outcome is None:
         # Fill the narrator's cache slice by slice, or the next view would replay the whole run.
-        cursor.history.narrator.landmarks()
+        try:
+            cursor.history.narrator.landmarks()
+        except UserError as error:  # the user has cancelled
+            return RunOutcome(False, str(error))
     return outcome
 
 

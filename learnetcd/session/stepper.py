@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
+from learnetcd.progress import checkpoint
 from learnetcd.session import changes
 from learnetcd.session.cursor import Cursor
 from learnetcd.simulator import step_sizes
@@ -104,6 +105,7 @@ class Stepper:
     def execute_all(self, decisions: Iterable[Decision]) -> None:
         """Execute decisions in order. If a listener intervenes, the rest no longer applies."""
         for decision in decisions:
+            checkpoint("Running the cluster", self.cursor.timeline.step)
             self.execute(decision)
             if self.is_plan_outdated:
                 return

@@ -209,7 +209,7 @@ def test_an_export_and_a_branch_are_previewed_before_enter_acts(tmp_path):
         assert "S1" in user.screen
         assert list(tmp_path.iterdir()) == []
         await user.type("enter", "B", "enter")
-        assert "≠" in user.screen
+        assert "S3 crashes" in user.screen
         await user.type("enter", "B", "end", "enter")
 
     use(app, scenario, SMALL)
@@ -297,7 +297,7 @@ def test_the_menu_lists_each_key_that_the_help_does_not():
     known |= {label for labels, _ in ESSENTIAL_KEYS for label in labels.split()}
     missing = {key.label for key in KEYS if key.group != HIDDEN} - known
     other_spellings = {*"1234567", "arrows", "Ctrl-P", "Esc"}
-    listed_as_commands = {"f", "<", ">"}
+    listed_as_commands = {"f", "p", "<", ">"}
     only_for_real_members = {"v", "i"}
     assert missing == other_spellings | listed_as_commands | only_for_real_members
 

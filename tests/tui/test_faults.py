@@ -84,10 +84,10 @@ def test_a_member_is_added_and_two_changes_at_once_are_compared_with_one_at_a_ti
         return text_of(user.screen)
 
     text = use(app, scenario, SMALL)
-    assert "two-membership-changes and one at a time first differ at step" in text
-    assert "violates one change at a time" in text
+    assert "The branches are the same until step" in text
+    assert f"✗ {app.state.frame.violation[:20]}" in text
+    assert app.state.frame.violation
     assert "violates nothing" in text
-    assert "≠" in text
     assert "main" in [branch.name for branch in app.controller.session.branches()]
 
 

@@ -112,6 +112,15 @@ def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
         terminal.kill()
 
 
+def test_escape_cancels_a_long_command(terminal: Tmux):
+    terminal.wait_for("q quit")
+    terminal.press("Z", "run 600 s", "Enter")
+    terminal.wait_for("Esc cancels")
+    terminal.press("Escape")
+    terminal.wait_for("Cancelled.")
+    assert "step 0" in terminal.wait_for("q quit")
+
+
 def test_a_dumb_terminal_suggests_narrate(tmp_path: Path):
     shell_command = " ".join(["TERM=dumb", *COMMAND, "; echo exit code $?; exec cat"])
     terminal = Tmux(tmp_path / "socket", 200, 24, shell_command=shell_command)

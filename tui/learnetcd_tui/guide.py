@@ -10,11 +10,15 @@ TUI knows neither.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 
 from learnetcd.controller.keys import Key
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.session import Session
+
+OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
+"""Matches the start of an answer option."""
 
 AnswerResult = tuple[str, Session | None]
 """The verdict on an answer, and the run that shows why, if there is one."""
@@ -39,7 +43,7 @@ ANSWER = Key(
     action="answer",
     group="open",
     help="answer this page's question",
-    prompt="type the letter of your answer",
+    prompt="type the letter of your answer, or just Enter for A",
 )
 GUIDE_KEYS = {
     name: key for key in (NEXT_PAGE, PREVIOUS_PAGE, ANSWER) for name in key.keys.split(",")
@@ -103,6 +107,14 @@ class Guide:
     def page(self) -> Page:
         """The open page."""
         return self.pages[self.position]
+
+    @property
+    def answer_keys(self) -> list[str]:
+        """The letters that answer the page's question. After a prediction, they are keys again."""
+        page = self.page
+        if page.check_answer is None or (page.open_session and self.verdict):
+            return []
+        return OPTION.findall(page.text)
 
     def turn_page(self, by: int) -> Session | None:
         """Turn the page; returns the cluster that the new page opens, if any."""

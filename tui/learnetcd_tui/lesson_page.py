@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import re
 from contextlib import suppress
 
 from markdown_it import MarkdownIt
@@ -17,12 +16,9 @@ from textual.widgets.markdown import MarkdownFence
 from learnetcd.text import printable, printable_lines
 from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.drawing import turn_page
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import OPTION, Guide, Page
 
 MAX_LAYOUT_S = 3
-
-OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
-"""Matches the start of an answer option."""
 
 
 class LessonPage(Vertical):

@@ -26,6 +26,7 @@ from textual import events
 from textual.drivers.headless_driver import HeadlessDriver
 from textual.pilot import Pilot
 
+from learnetcd.bench.figure import Figure, at_most
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import key_of_label
 from learnetcd.session.session import Session, StepSize
@@ -37,6 +38,8 @@ TIMEOUT_S = 300
 
 ENTRIES = 1_000
 """The number of entries in each of the five members' logs."""
+
+PASTED_LINES = (30, 300)
 
 SCRIPT = """
 right left right n N , . . , , e m z y z down up escape 2 K . U z z tab shift+tab tab p
@@ -62,23 +65,34 @@ class KeyLatency(NamedTuple):
     """The CPU time that this process used until it became idle."""
 
 
-def figures() -> Sequence[tuple[str, float, str, int]]:
-    """Return each figure's name, its milliseconds, how it was measured, and its target."""
+def figures() -> Sequence[Figure]:
+    """Measure the start, every key, and two pastes."""
     measured = json.loads(output_of([sys.executable, "-m", __name__]))
     *latencies, whole_scene = [KeyLatency(*latency) for latency in measured]
-    longest = max(latencies, key=lambda latency: latency.milliseconds)
+    slowest = max(latencies, key=lambda latency: latency.cpu_milliseconds)
     median_ms = median(latency.milliseconds for latency in latencies)
     median_cpu = median(latency.cpu_milliseconds for latency in latencies)
-    max_cpu = max(latency.cpu_milliseconds for latency in latencies)
+    key_ratio = slowest.cpu_milliseconds / median_cpu
+    asyncio.run(time_paste(1))  # it imports the commands
+    short, long = (asyncio.run(time_paste(lines)) for lines in PASTED_LINES)
     setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
-        ("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
-        ("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
-        ("... maximum", longest.milliseconds, f"the key {longest.key}", 50),
-        ("Cost of a key press, median", median_cpu, "CPU time", 50),
-        ("... maximum", max_cpu, "CPU time", 50),
-        ("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
+        _time("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
+        _time("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
+        _time("Cost of a key press, median", median_cpu, "CPU time", 50),
+        _ratio("... the slowest key, relative to that", key_ratio, f"the key {slowest.key}", 10),
+        _time("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
+        _ratio("Pasting ten times as many puts", long / short, f"CPU time: {long:.1f} s", 12),
     )
+
+
+def _time(name: str, ms: float, details: str, goal: int) -> Figure:
+    return Figure(name, f"{ms:.0f} ms", details, missed_goal=at_most(ms, goal, "ms"))
+
+
+def _ratio(name: str, ratio: float, details: str, goal: int) -> Figure:
+    missed = at_most(ratio, goal, "times")
+    return Figure(name, f"{ratio:.1f} times", details, is_ratio=True, missed_goal=missed)
 
 
 def output_of(command: Sequence[str], variables: Mapping[str, str] = os.environ) -> bytes:
@@ -137,6 +151,20 @@ async def press(application: Application, pilot: Pilot[int], key: str) -> KeyLat
     seconds = max(terminal.drawn_at, began) - began  # zero if the key drew nothing
     cpu_seconds = process_time() - cpu_began
     return KeyLatency(key, 1000 * seconds, 1000 * cpu_seconds)
+
+
+async def time_paste(lines: int) -> float:
+    """Return the CPU time of pasting this many puts at the prompt of a new cluster."""
+    session = Session.open(api="v3")
+    session.act("elect S1")
+    application = Application(Controller(session), animates=False)
+    application.driver_class = TimingDriver
+    async with application.run_test(size=SIZE, headless=False) as pilot:
+        await press(application, pilot, "$")
+        began = process_time()
+        application.post_message(events.Paste("".join(f"put k{n} v\n" for n in range(lines))))
+        await press(application, pilot, "escape")
+        return process_time() - began
 
 
 def key_event(label: str) -> events.Key:

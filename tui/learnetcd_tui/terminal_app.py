@@ -5,8 +5,10 @@ from __future__ import annotations
 import os
 import signal
 from collections.abc import Sequence
+from contextlib import AbstractContextManager
 from typing import TypeVar
 
+from rich.control import Control
 from rich.segment import Segment
 from textual import events
 from textual.app import App, SuspendNotSupported
@@ -16,10 +18,16 @@ from textual.filter import LineFilter
 from textual.theme import Theme
 
 from learnetcd.platforms import IS_WINDOWS
+from learnetcd_tui import key_events
+from learnetcd_tui.canvas import fit
+from learnetcd_tui.long_work import LongWork
+from learnetcd_tui.terminal import is_output_blocked
 from learnetcd_tui.theme import ASCII, COLORS
 from learnetcd_tui.type_ahead import TypeAhead
 
 Result = TypeVar("Result")
+
+REVERSE_VIDEO = "\x1b[0;7m{}\x1b[0m"
 
 
 class TerminalApp(App[Result]):
@@ -31,7 +39,8 @@ class TerminalApp(App[Result]):
     def __init__(self, *, light: bool = False, ascii_only: bool = False) -> None:
         self._ascii_filters = [AsciiFilter()] if ascii_only else []
         super().__init__()
-        self.type_ahead = TypeAhead(self, super().on_event)
+        self.type_ahead = TypeAhead(self, self.deliver_input)
+        self.long_work = LongWork(self._show_progress)
         self.register_theme(build_theme("light"))
         self.register_theme(build_theme("dark"))
         self.theme = "light" if light else "dark"
@@ -48,10 +57,28 @@ class TerminalApp(App[Result]):
 
     async def on_event(self, event: events.Event) -> None:
         """Queue input from the terminal."""
-        if isinstance(event, events.Key | events.Paste) and not event.is_forwarded:
-            self.type_ahead.add(event)
-        else:
+        if event.is_forwarded or not isinstance(event, events.Key | events.Paste):
             await super().on_event(event)
+        elif isinstance(event, events.Paste):
+            self.type_ahead.add(event)
+        elif key := key_events.normalize(event):
+            self.type_ahead.add(key)
+
+    async def deliver_input(self, event: events.Event) -> None:
+        """Send a key or a paste to the widget that has the focus."""
+        await super().on_event(event)
+
+    def working(self) -> AbstractContextManager[None]:
+        """Show the progress of a block if it takes long, and let Esc cancel it."""
+        return self.long_work.watch()
+
+    def _show_progress(self, text: str) -> None:
+        width, height = self.size
+        if not text:
+            self.refresh()
+        elif self._driver and not is_output_blocked(is_web=self.is_web):
+            row = REVERSE_VIDEO.format(fit(f" {text}", width - 1))
+            self._driver.write(f"{Control.move_to(0, height - 1)}{row}")
 
     def get_line_filters(self) -> Sequence[LineFilter]:
         """Also limit the output to ASCII, if the terminal requires it."""

@@ -12,6 +12,8 @@ from select import select
 
 from textual._xterm_parser import XTermParser
 from textual.drivers.linux_driver import LinuxDriver
+from textual.events import Key
+from textual.message import Message
 
 
 class TolerantDriver(LinuxDriver):
@@ -29,6 +31,13 @@ class TolerantDriver(LinuxDriver):
         if self._is_suspended:
             self._is_suspended = False
             super().resume_application_mode()
+
+    def process_message(self, message: Message) -> None:
+        """Let Esc or Ctrl+C cancel long work, during which the event loop takes no keys."""
+        long_work = getattr(self._app, "long_work", None)
+        is_cancel = isinstance(message, Key) and message.key in ("escape", "ctrl+c")
+        if not (is_cancel and long_work and long_work.cancel()):
+            super().process_message(message)
 
     def run_input_thread(self) -> None:
         """Turn the terminal's input into events, until the application ends."""

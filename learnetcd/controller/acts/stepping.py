@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.controller import playback
+from learnetcd.controller import idle_time, playback
 from learnetcd.controller.arguments import parse_number
 from learnetcd.errors import UserError
 from learnetcd.simulator.step_sizes import StepSize
@@ -51,9 +51,14 @@ def next_event(controller: Controller, text: str) -> None:
 
 
 def next_beat(controller: Controller, words: str) -> None:
-    """Play the next beat of the stage."""
+    """Play the next beat of the stage, or skip recorded idle time."""
     controller.pause()
-    controller.stage.next()
+    stage = controller.stage
+    view = stage.view()
+    if not view.at_end and (number := idle_time.beat_beyond_fold(view, +1)):
+        stage.seek(number)
+    else:
+        stage.next()
 
 
 def back(controller: Controller, text: str) -> None:

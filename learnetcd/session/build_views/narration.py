@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.core.tracing import TraceEvent
+from learnetcd.progress import checkpoint
 from learnetcd.session.build_views.elections import Election, tally
 from learnetcd.session.build_views.landmarks import BranchLandmarks
 from learnetcd.session.build_views.step_narration import StepNarration, StepNarrator
@@ -104,6 +105,7 @@ class TimelineNarrator:
             branch_marks.times[world.step] = world.now  # a new branch diverges here
             branch_marks.narrator = StepNarrator(world)
         for step in range(branch_marks.replayed_to + 1, last + 1):
+            checkpoint("Going through the run", step)
             decision = self.timeline.decision(step)
             if last - step < CACHED_STEPS:
                 narrated = branch_marks.narrator.narrate(decision)
@@ -120,7 +122,7 @@ class TimelineNarrator:
         branch = self.timeline.branch
         branch_marks = self._landmarks_of(branch)
         self.timeline.ensure_played(last)
-        if branch_marks.replayed_to < last:
+        if first - CACHED_STEPS <= branch_marks.replayed_to < last:
             self._replay_to(branch_marks, last)  # the marks need this replay anyway
         steps = range(first, last + 1)
         cache = self._step_cache

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from learnetcd.errors import UserError
+from learnetcd.progress import checkpoint
 from learnetcd.session import branching, free_run
 from learnetcd.session.comparison import Comparison
 from learnetcd.session.free_run import RunOutcome
@@ -15,6 +16,7 @@ from learnetcd.session.views import BranchView, Choice
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.step_sizes import StepSize
+from learnetcd.simulator.timeline import Timeline
 
 
 class NavigationMethods(SessionState):
@@ -94,6 +96,7 @@ class NavigationMethods(SessionState):
             self._cursor.later_ms = 0
             first = self._timeline.step + 1
             for decision in decisions:
+                checkpoint("Running the cluster", self._timeline.step)
                 self._stepper.execute(decision)
             self.history.mark_free_run(first, self._timeline.step)
 
@@ -143,6 +146,11 @@ class NavigationMethods(SessionState):
     def rename_branch(self, old: str, new: str) -> None:
         """Rename a branch."""
         branching.rename(self._cursor, old, new)
+
+    @locked
+    def copy_branch(self, name: str) -> Timeline:
+        """An independent timeline that has only this branch, and is at its end."""
+        return branching.copy_branch(self._cursor, name)
 
     @locked
     def compare(self, left: str, right: str) -> Comparison:

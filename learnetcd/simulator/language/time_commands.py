@@ -8,6 +8,7 @@ from contextlib import suppress
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
+from learnetcd.progress import checkpoint
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Campaign, Decision, PassTime
 from learnetcd.simulator.formatting import message_text
@@ -71,6 +72,7 @@ def _parse_run(match: re.Match[str]) -> Plan:
 
 
 def _decide_within_limit(lookahead: Lookahead, decision: Decision) -> None:
+    checkpoint("Looking ahead", lookahead.world.step)
     if len(lookahead.decisions) >= MAX_DECISIONS:
         raise UserError(
             f"A command may take {MAX_DECISIONS:,} steps, and this one reached that limit at "
@@ -90,6 +92,7 @@ def run_until(
     """Execute due decisions until a condition holds. Raise `UserError` if it is not reached."""
     end = lookahead.world.now + MAX_RUN_MS
     while not condition.holds(lookahead.world):
+        checkpoint("Looking ahead", lookahead.world.step)
         decision = lookahead.world.next_decision()
         too_long = lookahead.world.now > end or len(lookahead.decisions) > max_steps
         if decision is None or too_long:

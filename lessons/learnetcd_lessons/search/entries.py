@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from functools import cache
 
 from learnetcd.controller import glossary
+from learnetcd.progress import checkpoint
 from learnetcd.simulator.language import library
 from learnetcd.simulator.language.scene_file import parse_header
 from learnetcd_lessons.content import lesson, unnumbered, v2_appendix
@@ -37,7 +38,10 @@ REPEATED_SECTIONS = ("Key terms", "Further reading")
 @cache
 def course_index() -> Index:
     """Return the index of the whole course."""
-    sections = [section for chapter in chapters() for section in section_entries(chapter)]
+    sections: list[Entry] = []
+    for done, chapter in enumerate(chapters()):
+        checkpoint("Indexing the course", done, len(chapters()))
+        sections += section_entries(chapter)
     for page in unnumbered.PAGES.values():
         if page.owner:
             sections += section_entries(page.subfolder(), page.name)

@@ -9,7 +9,6 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from textual import events
 from textual.widget import Widget
 
 from learnetcd.controller.controller import Controller
@@ -233,12 +232,22 @@ class Application(StageApp[SessionPlayer]):
         self.commands.activate(event.target)
         self.redraw()
 
-    def on_paste(self, event: events.Paste) -> None:
-        """A table of logs that is pasted onto the picture opens its editor."""
+    def paste(self, text: str) -> None:
+        """A table of logs opens its editor."""
         from learnetcd.simulator.log_tables.table import is_table
 
-        if self.screen is self.main_screen and not self.is_typing and is_table(event.text):
-            self.commands.dialogs.table(event.text)
+        if is_table(text):
+            self.commands.dialogs.table(text)
+            return
+        super().paste(text)
+        if self.has_prompt:
+            self.controller.notice += " To paste commands, press $ first."
+
+    def focus_open_field(self) -> None:
+        """The prompt is a field too."""
+        if self.is_console_open and not self.is_typing:
+            self.prompt_widget.focus_input()
+        super().focus_open_field()
 
     # --- the prompt -----------------------------------------------------------------------------
 
@@ -279,7 +288,17 @@ class Application(StageApp[SessionPlayer]):
 
     def _run_line(self, line: str) -> None:
         self.player.skip_replay()
-        self.player.run_line(line)
+        if self.prompt_widget.has_more_lines:  # only the last line of a paste is drawn
+            self.player.move(lambda: self.controller.prompt.enter(line))
+            return
+        with self.working():
+            self.player.run_line(line)
+        self.redraw()
+
+    def on_console_pasted(self) -> None:
+        """Show where a paste has ended, also if it was cancelled."""
+        if self.long_work.was_cancelled:
+            self.controller.notice = "Cancelled. The remaining lines were not run."
         self.redraw()
 
     # --- leaving --------------------------------------------------------------------------------
@@ -287,9 +306,18 @@ class Application(StageApp[SessionPlayer]):
     def quit(self) -> None:
         """Quit, first offering to save an unsaved run."""
         if self.controller.session.unsaved:
-            self.ask(SAVE_PROMPT, self._save_and_quit)
+            self.ask(self.save_question(SAVE_PROMPT), self._save_and_quit)
         else:
             self.exit(0)
+
+    def save_question(self, question: str) -> str:
+        """Add a warning if a recording would leave out other branches."""
+        session = self.controller.session
+        others = len(session.branches()) - 1
+        if others < 1:
+            return question
+        omitted = "the other one" if others == 1 else f"the {others} others"
+        return f'Only the branch "{session.view().branch}" is saved, not {omitted} (B).\n{question}'
 
     def _save_and_quit(self, text: str) -> None:
         name = text.strip()
@@ -301,7 +329,7 @@ class Application(StageApp[SessionPlayer]):
 
     def action_interrupt(self) -> None:
         """Quit like `q`. At the offer to save, keep the run in a recovery file."""
-        if self.question and self.question.question == SAVE_PROMPT:
+        if self.question and self.question.on_answer == self._save_and_quit:
             self.recovery_file = save_recovery_file(self.controller.session)
             self.exit(0)
             return

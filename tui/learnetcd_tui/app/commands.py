@@ -91,6 +91,8 @@ class Commands:
             self.controller.do("predict", name)
         elif app.guide is not None and name in GUIDE_KEYS:
             self._turn_page(GUIDE_KEYS[name])
+        elif app.guide and app.is_page_visible and name.upper() in app.guide.answer_keys:
+            self._switch_run(app.guide.answer(name))
         elif app.guide is not None and app.guide.page.command and name in ("right", "n"):
             self._run_in_terminal(app.guide.page.command)
         elif name in TABS:
@@ -118,7 +120,8 @@ class Commands:
         if do := getattr(self, f"do_{key.action}", None):
             do()
         elif key.prompt:
-            self.app.ask(key.prompt, partial(self._submit_argument, key))
+            prompt = self.app.save_question(key.prompt) if key.action == "save" else key.prompt
+            self.app.ask(prompt, partial(self._submit_argument, key))
         elif key.action in FILTERS:
             self.dialogs.menu(key.action)
         elif key.action in LISTS:
@@ -174,6 +177,23 @@ class Commands:
     def _end_tour(self) -> None:
         self.player.hints.is_touring = False
         self.app.preferences.set("has_seen_tour", True)
+
+    def do_landmark_before(self) -> None:
+        """Go to the previous mark on the timeline."""
+        self._go_to_mark(-1, "landmark_before")
+
+    def do_landmark_after(self) -> None:
+        """Go to the next mark on the timeline."""
+        self._go_to_mark(+1, "landmark_after")
+
+    def _go_to_mark(self, by: int, action: str) -> None:
+        """The timeline has only the nearby beats. Beyond them, `action` searches the whole run."""
+        view = self.player.stage.view()
+        numbers = range(view.number + by, len(view.stops) if by > 0 else 0, by)
+        if marked := [number for number in numbers if view.stops[number].label]:
+            self.player.seek(marked[0])
+        else:
+            self.controller.do(action)
 
     def do_switch_picture(self) -> None:
         """Show the same step in the next picture."""
@@ -231,7 +251,7 @@ class Commands:
         assert guide is not None
         if key is ANSWER:
             app.shows_page = True
-            app.ask(key.prompt, lambda text: self._switch_run(guide.answer(text)))
+            app.ask(key.prompt, lambda text: self._switch_run(guide.answer(text or "A")))
         elif not app.is_page_visible:
             app.shows_page = True
             app.close_pane()

@@ -6,6 +6,7 @@ The clock runs only while something moves, so an idle screen does no work.
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -23,6 +24,7 @@ from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.screen import WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.key_events import command_name
 from learnetcd_tui.stage.picture import scrolled_rows
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
@@ -40,6 +42,8 @@ MAX_FRAME_S = 0.25
 """The most time that one frame covers, so that the run does not jump ahead after a stall."""
 
 SCROLL_ROWS = 4
+
+COPY_NOTICE = "Asked the terminal to copy. If it did not, select with Shift held, and copy there."
 
 PlayerType = TypeVar("PlayerType", bound=Player)
 
@@ -120,7 +124,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """Show the current state, and start the clock if anything is going to move."""
         if self._clock is None:  # there is no screen yet
             return
-        state = self.screen_state()
+        with self.long_work.watch(can_cancel=False):
+            state = self.screen_state()
         if self.question:
             state = replace(state, notice="", card=None, hint=self.question.question)
         self.state = state
@@ -129,7 +134,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         if not self._is_outdated or parts != self.main_screen.parts:
             self.theme = self._next_theme
             if parts.pane:
-                parts.pane.show(self.pane_subject(state))
+                with self.long_work.watch(can_cancel=False):
+                    parts.pane.show(self.pane_subject(state))
             self.main_screen.show(state, parts)
         self._last_frame = monotonic()
         self._set_clock()
@@ -179,6 +185,31 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
     def _has_terminal_focus(self) -> bool:
         return self.focused is not None and self.focused.has_class("-terminal")
 
+    def working(self) -> AbstractContextManager[None]:
+        """What real members have done cannot be taken back."""
+        return self.long_work.watch(can_cancel=not self.keeps_running)
+
+    async def deliver_input(self, event: events.Event) -> None:
+        """An open field gets the keys, wherever the user has clicked in the meantime."""
+        if self.screen is self.main_screen:
+            self.focus_open_field()
+        await super().deliver_input(event)
+
+    def focus_open_field(self) -> None:
+        """Give the focus to the question, if one is open."""
+        if self.question:
+            self.main_screen.set_focus(self.question)
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Handle text that no field has taken."""
+        if self.screen is self.main_screen and not self.is_typing:
+            self.paste(event.text)
+            self.redraw()
+
+    def paste(self, text: str) -> None:
+        """Say why text that was pasted onto the picture does nothing."""
+        self.player.notice = "Nothing was pasted, because no field is open."
+
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         """Leave most keys to a text field, and Ctrl+C and Ctrl+Z to the prompt."""
         if action == "press" and self.is_typing:
@@ -190,11 +221,12 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
     async def on_key(self, event: events.Key) -> None:
         """Pass on the keys that the table lacks, such as the answers to a question."""
         if self.screen is self.main_screen and event.key not in KEYS_BY_NAME:
-            await self.run_action(f"press({event.key!r})")
+            await self.run_action(f"press({command_name(event)!r})")
 
     def action_press(self, name: str) -> None:
         """Handle a key, and show the result."""
-        self.press(name)
+        with self.working():
+            self.press(name)
         self.redraw()
 
     def press(self, name: str) -> None:
@@ -232,7 +264,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def on_drawing_clicked(self, event: Drawing.Clicked) -> None:
         """Act on a click in the title, the picture or the timeline."""
-        self.click(event.target)
+        with self.working():
+            self.click(event.target)
         self.redraw()
 
     def on_drawing_scrolled(self, event: Drawing.Scrolled) -> None:
@@ -349,7 +382,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         assert self.question is not None
         question = self.question
         self._remove_question()
-        question.on_answer(question.value)
+        with self.working():
+            question.on_answer(question.value)
         self.redraw()
 
     def action_close_question(self) -> None:
@@ -373,10 +407,14 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         if text := self.screen.get_selected_text():
             self.copy_to_clipboard(text)
             self.screen.clear_selection()
-            self.player.notice = "Copied."
-            self.redraw()
         else:
             self.action_interrupt()
+
+    def copy_to_clipboard(self, text: str) -> None:
+        """A terminal may ignore the request without saying so, as tmux does by default."""
+        super().copy_to_clipboard(text)
+        self.player.notice = COPY_NOTICE
+        self.redraw()
 
     def action_interrupt(self) -> None:
         """Quit, also from a dialog or a question."""

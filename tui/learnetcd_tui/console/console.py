@@ -19,6 +19,7 @@ from textual.message import Message
 from textual.widgets import Input, Label, Static
 
 from learnetcd.controller.controller import Controller
+from learnetcd.progress import checkpoint
 from learnetcd.prompt import PromptLine
 from learnetcd.prompt.shell.shell import PS1
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
@@ -26,6 +27,8 @@ from learnetcd.text import printable
 from learnetcd_tui.console.command_line import CommandLine
 from learnetcd_tui.console.transcript import Transcript
 from learnetcd_tui.drawing import turn_page
+from learnetcd_tui.long_work import LongWork
+from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
     from learnetcd.prompt.kubeadm.editing import OpenFile
@@ -64,6 +67,9 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     class Closed(Message):
         """The user has left the prompt."""
 
+    class Pasted(Message):
+        """The lines of a paste have run."""
+
     class PagedPastEnd(Message):
         """The user pressed PgDn at the end of the transcript."""
 
@@ -81,6 +87,8 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         """The text for which the candidates are listed."""
         self._scrollback = SCROLLBACK_LINES
         self._editor: Editor | None = None
+        self.has_more_lines = False
+        """Whether another pasted line follows the one that is running."""
 
     def compose(self) -> ComposeResult:
         """The input follows the last line of output, as in a terminal."""
@@ -175,10 +183,20 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
     def on_paste(self, event: events.Paste) -> None:
         """Type each line, and press Enter for each line break."""
         event.stop()
-        lines = re.split(r"\r\n?|\n", event.text)
+        assert isinstance(self.app, TerminalApp)
+        with self.app.working():
+            self._type_lines(re.split(r"\r\n?|\n", event.text), self.app.long_work)
+        self.has_more_lines = False
+        self.post_message(self.Pasted())
+
+    def _type_lines(self, lines: list[str], work: LongWork) -> None:
         for number, line in enumerate(lines):
             if number > 0:
+                self.has_more_lines = number < len(lines) - 1
                 self._enter()
+            if work.was_cancelled:
+                return
+            checkpoint("Running the pasted lines", number, len(lines))
             if self._editor:  # the previous line has opened it
                 self._editor.post_message(events.Paste("\n".join(lines[number:])))
                 return

@@ -1,40 +1,80 @@
-"""Compares two branches side by side, showing the step at which they diverge and how each ends.
-
-   40 S2 is down.                        40 S2 is down.
-≠  41 S2 starts again from its disk.  ≠  41 The rule vote-memory is off from now on.
-"""
+"""Draws two branches side by side: what happens first, the logs, and what the clients were told."""
 
 from __future__ import annotations
 
-from learnetcd.session.comparison import Comparison
-from learnetcd_tui.canvas import Line, item, prose, side_by_side
+from learnetcd.pages.branches import Difference, Outcome
+from learnetcd.stage import Client
+from learnetcd.text import count
+from learnetcd_tui.canvas import Line, prose, side_by_side
+from learnetcd_tui.stage.caption import draw_sentence
+from learnetcd_tui.stage.diagram.cards import CLIENT_STYLES
+from learnetcd_tui.stage.diagram.rows import describe_network
+from learnetcd_tui.stage.grid import clip_text
+from learnetcd_tui.stage.logs import draw_entries
+
+MAX_CLIENTS = 3
+GAP = 2
 
 
-def comparison_text(comparison: Comparison, width: int) -> list[Line]:
-    """Draw the steps around the first difference, followed by each branch's final state."""
-    column = width // 2
-
-    def pair(left: str, right: str, style: str, label: str = "") -> list[Line]:
-        first = item(label, left, column - 2, style) if left else []
-        second = item(label, right, column - 2, style) if right else []
-        return side_by_side(first, second, column)
-
-    lines = [*prose(_describe_difference(comparison), width, "strong"), Line()]
-    lines += pair(comparison.left, comparison.right, "title")
-    lines += pair(*comparison.verdicts, "strong")
-    for step in comparison.steps:
-        if step.step == comparison.first_difference:
-            lines += pair(step.left, step.right, "focus", f"≠{step.step:>4} ")
-        else:
-            lines += pair(step.left, step.right, "dim" if step.same else "", f"{step.step:>5} ")
-    lines += [Line(), *pair("at the end", "at the end", "title")]
-    for left, right in comparison.ends:
-        lines += pair(left, right, "" if left == right else "strong")
+def comparison_text(difference: Difference, width: int) -> list[Line]:
+    """The left branch is the current one. Whatever differs at the end stands out."""
+    left, right = difference.outcomes
+    column = (width + GAP) // 2
+    lines = prose(difference.fork, width)
+    first = _parts(left, right, f"{left.name} (you are here)", column - GAP)
+    second = _parts(right, left, right.name, column - GAP)
+    for pair in zip(first, second, strict=True):
+        lines += [Line(), *side_by_side(*pair, column)]
     return lines
 
 
-def _describe_difference(comparison: Comparison) -> str:
-    both = f"{comparison.left} and {comparison.right}"
-    if comparison.first_difference:
-        return f"{both} first differ at step {comparison.first_difference}."
-    return f"{both} do not differ: one is a prefix of the other."
+def _parts(outcome: Outcome, other: Outcome, title: str, width: int) -> list[list[Line]]:
+    start = prose(title, width, "key")
+    for caption in outcome.captions:
+        start += draw_sentence(caption, width)
+    parts = [start, _draw_end(outcome, other, width)]
+    if outcome.clients or other.clients:
+        parts.append(_draw_clients(outcome, other, width))
+    return parts
+
+
+def _draw_end(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
+    end = outcome.end
+    leaders = [member for member in end.members if member.role == "leader"]
+    facts = [f"{leader.name} leads term {leader.term}" for leader in leaders] or ["no leader"]
+    facts += [f"{member.name} {member.status}" for member in end.members if not member.up]
+    facts += filter(None, (describe_network(end), *end.marks))
+    lines = [Line(f"At its end ({end.now_ms / 1000:.2f} s)", "title")]
+    if end.violation:
+        lines += prose(f"✗ {end.violation}", width, "wall")
+    elif other.end.violation:
+        lines.append(Line("✓ violates nothing", "good"))
+    if end.last_index:
+        entries = _entries(outcome).items() - _entries(other).items()
+        lines += draw_entries(end, {element for element, _ in entries}, width)
+    return lines + prose("; ".join(facts), width)
+
+
+def _entries(outcome: Outcome) -> dict[str, tuple[int, str]]:
+    return {
+        f"entry-{member.id}-{tile.index}": (tile.term, tile.text)
+        for member in outcome.end.members
+        for tile in member.log
+    }
+
+
+def _draw_clients(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
+    """If there are too many requests, those that differ come first."""
+    shown = sorted(outcome.clients, key=lambda client: client in other.clients)[:MAX_CLIENTS]
+    lines = [Line("What the clients were told", "title")]
+    requests = [client.request for client in shown]
+    for client in sorted(shown, key=lambda client: client.id):
+        line = Line(clip_text(client.request, width * 3 // 5, requests)).add("  ")
+        lines.append(line.add(clip_text(client.status, width - line.width), _style(client, other)))
+    if hidden := len(outcome.clients) - len(shown):
+        lines.append(Line(f"and {count(hidden, 'other request')}", "dim"))
+    return lines if shown else [*lines, Line("no requests", "dim")]
+
+
+def _style(client: Client, other: Outcome) -> str:
+    return "dim" if client in other.clients else CLIENT_STYLES.get(client.state, "strong")

@@ -18,6 +18,7 @@ from learnetcd.simulator.language.library import INCIDENTS, load_scene
 from learnetcd.simulator.language.scene_index import USES
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.guide import CourseSearch, SearchResult
+from learnetcd_tui.terminal_app import TerminalApp
 
 MIN_QUERY_LENGTH = 2
 RESULT_NAME_WIDTH = 34
@@ -59,7 +60,7 @@ class CourseDialog(ListDialog):
         if not typed:
             return self.rows
         self.frame.styles.height = "100%"  # room for the results, however short the list is
-        found = self.search_course(typed) if len(typed) >= MIN_QUERY_LENGTH else ()
+        found = self._search(typed) if len(typed) >= MIN_QUERY_LENGTH else ()
         names = {row.name for row in self.all_rows}
         self.results = {result.name: result for result in found if result.name not in names}
         own = search(typed, self.all_rows, lambda row: f"{row.text} {row.group}")
@@ -71,6 +72,16 @@ class CourseDialog(ListDialog):
         for row in (*first, *(Row(result.name, "", result.text) for result in found), *own):
             rows.setdefault(row.name, row)
         return list(rows.values())
+
+    def _search(self, typed: str) -> Sequence[SearchResult]:
+        """The first search builds the index. If the user cancels that, search only the list."""
+        assert isinstance(self.app, TerminalApp)
+        found: Sequence[SearchResult] = ()
+        with self.app.working():
+            found = self.search_course(typed)
+        if self.app.long_work.was_cancelled:
+            self.search_course = lambda query: ()
+        return found
 
     def name_width(self) -> int:
         """Keep the column steady while the results change."""

@@ -7,15 +7,15 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from textual.app import App
-
 from learnetcd.controller.acts import file_export, membership
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.lists import LISTS, Row
 from learnetcd.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
+from learnetcd.controller.view_state import ViewState
 from learnetcd.errors import UserError
+from learnetcd.pages.branches import compare_branches
 from learnetcd.pages.menu import Menu
 from learnetcd.pages.places import Place
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
@@ -32,6 +32,7 @@ from learnetcd_tui.dialogs.menu import MenuDialog
 from learnetcd_tui.dialogs.table import TableDialog
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 from learnetcd_tui.guide import CourseSearch, Lesson
+from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.commands import Commands
@@ -44,7 +45,7 @@ class Dialogs:
 
     def __init__(
         self,
-        app: App[Any],
+        app: TerminalApp[Any],
         controller: Controller,
         host: Commands,
         lessons: Callable[[], Sequence[Lesson]],
@@ -58,7 +59,12 @@ class Dialogs:
         self._table: TableDialog | None = None
 
     def _ask(self, dialog: Dialog[Result], then: Callable[[Result], None]) -> None:
-        self.app.push_screen(dialog, lambda result: None if result is None else then(result))
+        def on_close(result: Result | None) -> None:
+            if result is not None:
+                with self.app.working():
+                    then(result)
+
+        self.app.push_screen(dialog, on_close)
 
     def _notify(self, notice: str) -> None:
         self.controller.notice = notice
@@ -141,8 +147,8 @@ class Dialogs:
                 "To start another branch, step back and take a different action."
             )
             return
-        draw = partial(comparison_text, session.full().compare(current, branch))
-        comparison = TextDialog("Side by side", draw, f"Enter switch to {branch}")
+        draw = partial(comparison_text, compare_branches(session.full(), current, branch))
+        comparison = TextDialog("What was different?", draw, f"Enter switch to {branch}")
         self._ask(comparison, lambda _: self.host.perform("branch", branch))
 
     # --- scenes and lessons ---------------------------------------------------------------------
@@ -190,7 +196,8 @@ class Dialogs:
 
     def glossary(self) -> None:
         """Define each term. Enter goes to an example of it in this run, if there is one."""
-        examples = find_examples(self.controller.view_state())
+        session = self.controller.session
+        examples = find_examples(ViewState(session.view(), invariants=session.invariants()))
 
         def show_example(term: str) -> None:
             if term not in examples:

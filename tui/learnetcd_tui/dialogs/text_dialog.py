@@ -38,23 +38,16 @@ class TextDialog(Dialog[bool]):
             yield self.page
 
     def on_mount(self) -> None:
-        """Bring a highlighted line into view, such as the first difference of two branches."""
-        lines = self._fill()
-        rows = (y for y, line in enumerate(lines) for span in line.spans if span.style == "focus")
-        marked = next(rows, 0)
-        height = self.app.size.height
-        if marked > height * 2 // 3:
-            self.page.scroll_to(y=marked - height // 3, animate=False)
+        """Show the text."""
+        self._fill()
 
     def on_resize(self) -> None:
         """Wrap the text for the new width."""
         self._fill()
 
-    def _fill(self) -> list[Line]:
-        lines = self.draw(self.text_width)
-        self.page.set_lines(lines)
+    def _fill(self) -> None:
+        self.page.set_lines(self.draw(self.text_width))
         self.page.styles.max_height = max(1, self.app.size.height - 2)
-        return lines
 
     def action_turn_page(self, by: int) -> None:
         """Scroll by whole pages."""

@@ -46,7 +46,7 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
     no = [frame.name(member) for member in meter.no]
     coming = [frame.name(member) for member in _members_on_the_way(meter, frame)]
     groups = [(yes, "✓", style), (no, "✗", "cut"), (coming, "on the way", "dim")]
-    forms = (
+    forms: tuple[list[tuple[str, str]], ...] = (
         [(f"{name} {word}", look) for names, word, look in groups for name in names],
         [(f"{' '.join(names)} {word}", look) for names, word, look in groups if names],
         [(f"{len(coming)} on the way", "dim")] if coming else [],

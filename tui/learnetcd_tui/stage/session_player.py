@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from time import monotonic
 
-from learnetcd.controller import key_defaults
+from learnetcd.controller import idle_time, key_defaults
 from learnetcd.controller.acts import prediction
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import Key
@@ -194,7 +194,7 @@ class SessionPlayer(Player):
         if isinstance(session, Session) and session.background:
             self.controller.do("past")
             notice = self.notice
-        self.move(self.stage.back)
+        self.move(lambda: idle_time.step_back(self.stage))
         self.notice = self.notice or notice
 
     def move(self, action: Callable[[], object]) -> bool:

@@ -1,7 +1,10 @@
-"""The timeline: a clickable track of all beats."""
+"""The timeline: a clickable track of all beats, in which idle time is folded."""
 
 from __future__ import annotations
 
+from bisect import bisect_left
+
+from learnetcd.controller.idle_time import unfolded_beats
 from learnetcd.stage import StageView
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.grid import Grid
@@ -13,14 +16,16 @@ MAX_COLUMNS_PER_BEAT = 8
 def draw_timeline(state: StageState, width: int, height: int) -> list[Line]:
     """Draw the track, and the labels below it."""
     view = state.view
-    last = len(view.stops) - 1
+    numbers = unfolded_beats(view.stops)
+    last = len(numbers) - 1
     if last == 0:
         return []
     length = min(width, MAX_COLUMNS_PER_BEAT * last + 1)
     grid = Grid(width, height)
-    columns = [round(number * (length - 1) / last) for number in range(last + 1)]
+    positions = (bisect_left(numbers, number) for number in range(len(view.stops)))
+    columns = [round(position * (length - 1) / last) for position in positions]
     for x in range(length):
-        target = Target("beat", index=round(x * last / (length - 1)))
+        target = Target("beat", index=numbers[round(x * last / (length - 1))])
         if x <= columns[view.number]:
             grid.put(x, 0, "─", "link", target)
         else:
