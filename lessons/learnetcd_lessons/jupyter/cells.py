@@ -175,7 +175,9 @@ class Lesson(Checker):
         """A `TinyCluster` of the learner's etcd."""
         if sys.platform == "emscripten":
             return CellOutput("Stepping through your etcd needs trio, which a browser cannot run.")
-        return learnetcd.TinyCluster(self.my_etcd())
+        cluster = learnetcd.TinyCluster(self.my_etcd())
+        cluster.step()  # the opening shows the loop, which answers an exercise
+        return cluster
 
     def worked(self, name: str) -> WorkedVersion | CellOutput:
         """The worked version of a lab stage, which gives its code away."""

@@ -31,6 +31,8 @@ def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
         return ExerciseResult(False, mistake.text)
     film = build_film_script(mistake.title, list(mistake.beats))
     film |= {"is_guided": True, "number": _opening(mistake, path.name)}
+    if not any(beat.after.last_index for beat in mistake.beats):
+        film["layers"] = ["votes"]
     text = f"{mistake.text}\nWatch it: learnetcd lesson film {label}"
     return ExerciseResult(False, text, film=film)
 

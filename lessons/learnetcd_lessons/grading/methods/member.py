@@ -11,7 +11,7 @@ import trio
 
 from learnetcd.errors import OutcomeUnknownError, TimeLimitError
 from learnetcd.tiny_cluster import failover
-from learnetcd.tiny_cluster.cluster import TinyCluster
+from learnetcd.tiny_cluster.api.cluster import TinyCluster
 from learnetcd.tiny_cluster.run import TinyRun
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.verification.tiny import editions, harness
