@@ -1,30 +1,9 @@
 """learnetcd: etcd, written to be read.
 
-| group | folder | contents |
-|---|---|---|
-| etcd | `tiny/` | the tiny edition: a whole etcd in 800 lines of code; start here |
-| | `core/` | the logic of one member, as pure functions: Raft, the stores, the member |
-| | `etcd/` | etcd's files, peer protocol, HTTP and gRPC interfaces, as values |
-| | `server/`, `net/` | sockets, clock and TLS: everything needed to run a real member |
-| clients | `ctl/` | `etcdctl`, `etcdutl` and the v2 `ctl` |
-| | `client/`, `recipes/` | the Python client, and locks, elections and queues built on it |
-| stepping | `cluster/`, `events` | `Cluster`: a cluster as Python objects, with hooks |
-| | `simulator/` | a deterministic cluster, its invariants, scenes and their language |
-| | `session/` | one run that a user steps, rewinds and queries |
-| | `tiny_cluster/` | `TinyCluster`: the tiny edition or a student's copy, one step at a time |
-| | `prompt/` | typed `etcdctl` and `kubectl` lines, on a simulated cluster |
-| views | `stage/`, `playground/` | a run as pictures with captions; a cluster under load |
-| | `controller/` | the keys and actions that the terminal and the browser share |
-| | `widgets/`, `figures/` | the views in a browser or a notebook; SVG and text figures |
-| | `data_files/` | `replay`'s report on a real member's files |
-| course | `raft_lab/` | the tests of the lab in which a student writes Raft |
-| | `student_code/` | runs a student's functions in place of the full edition's |
-| apparatus | `cli/` | the command line |
-| | `verification/`, `bench/` | searches for bugs; measurements of speed and memory |
-| | `old_names/` | aliases that keep programs for earlier releases working |
+To read it, start with `tiny/`, a whole etcd in 800 lines of code. To use it, start with `Cluster`.
 
-The terminal application, the lessons, the lectures and the site are separate packages.
-`docs/architecture.md` shows the layers, and `docs/tour.md` follows one write through them.
+`docs/architecture.md` lists the folders and their layers, and `docs/tour.md` follows one write
+through them.
 """
 
 import os

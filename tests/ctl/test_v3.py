@@ -79,7 +79,8 @@ def test_a_verb_that_v3_does_not_have_is_explained(verb):
 )
 def test_a_v2_command_without_an_equivalent_is_not_translated(line):
     error = run(*line.split()).err
-    assert "in v3" not in error.lower()
+    assert "In v3, `" not in error
+    assert "type `" not in error
     assert "`ETCDCTL_API=2 learnetcd ctl`" in error.splitlines()[-1]
 
 

@@ -27,7 +27,7 @@ def test_shell_runs_stdin_lines_and_prints_their_curl_commands(url):
     assert (
         stderr_lines[0] == f"""curl -X POST {url}/v3/kv/put -d '{{"key":"L3g=","value":"YSBi"}}'"""
     )
-    assert stderr_lines[-3].endswith("type `get --prefix --keys-only KEY`.")
+    assert stderr_lines[-3] == "`ls` belongs to the v2 API."
     assert stderr_lines[-2] == f"""curl -X POST {url}/v3/kv/range -d '{{"key":"L3g="}}'"""
     assert "Ctrl+D" in stderr_lines[-1]
 

@@ -222,7 +222,8 @@ def test_external_storage_rejects_a_stale_fencing_token():
     with pytest.raises(Refused, match="fencing token 7"):
         client.save("me", 5)
     client.save("me")  # without a number, nothing is compared
-    client.save("me", 1)
+    with pytest.raises(Refused, match="fencing token 7"):
+        client.save("me", 1)
 
 
 def test_after_a_lost_response_a_client_tries_the_next_member():

@@ -49,6 +49,13 @@ V3_FLAG_NAMES = {
     "--total-timeout": "--command-timeout",
 }
 """Flags of the v2 API, and their names in v3."""
+V3_CONCEPTS = {
+    "--ttl": "a key expires with its lease: see `lease grant` and `put --lease`",
+    "--recursive": "there are only prefixes, and `--prefix /dir` also matches /dir2",
+    "--swap-with-value": "a comparison is part of a transaction: see `txn`",
+    "--swap-with-index": "a comparison is part of a transaction: see `txn`",
+}
+"""Flags of the v2 API that have no equivalent, and how v3 differs."""
 
 
 def hint(name: str, program: str = "ctl") -> str:
@@ -72,6 +79,8 @@ def flag_hint(spelling: str) -> str:
     """Return another line about a flag of the v2 API, or nothing."""
     if spelling in V3_FLAG_NAMES:
         return f"\n`{spelling}` belongs to the v2 API; in v3, type `{V3_FLAG_NAMES[spelling]}`."
+    if spelling in V3_CONCEPTS:
+        return f"\n`{spelling}` belongs to the v2 API; in v3, {V3_CONCEPTS[spelling]}."
     return ""
 
 

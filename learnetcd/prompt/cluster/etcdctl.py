@@ -136,6 +136,7 @@ def _check_variables(context: Context) -> None:
 
 def _run_v2(context: Context, arguments: Sequence[str]) -> Steps[int]:
     v2.check_simulated(arguments)
+    context.hint(v2.watch_hint(arguments))
     host = SimulatedHost(context, arguments)
     ended = yield from host.run(partial(v2_line.execute, arguments))
     context.stderr.write(ended.text.replace(USE_V3, etcdctl_lines.USE_V3))
@@ -145,7 +146,9 @@ def _run_v2(context: Context, arguments: Sequence[str]) -> Steps[int]:
     if verb == "member add" and not ended.exit_code:
         _explain_addition(context)
     elif any(word.startswith("--ttl") for word in arguments) and not ended.exit_code:
-        context.hint_once(etcdctl_lines.TIME_IS_STOPPED)
+        context.hint_once(v2.TIME_IS_STOPPED)
+    elif "Couldn't find a member" in ended.text:
+        context.hint(etcdctl_lines.MEMBER_IDS)
     return ended.exit_code
 
 

@@ -61,7 +61,7 @@ TRANSPORT_CLOSING = "rpc error: code = Unavailable desc = transport is closing"
 FOR_EACH_ENDPOINT = ("defrag", "endpoint status", "endpoint health", "endpoint hashkv")
 USE_V2 = "To run v2 commands as they are, first type `export ETCDCTL_API=2`."
 USE_V3 = "belongs to the v3 API: first type `export ETCDCTL_API=3`"
-TIME_IS_STOPPED = "Time stops while the prompt waits. To let a TTL run out, type `sleep SECONDS`."
+MEMBER_IDS = "The first column of `member list` has the IDs. S1's is 1."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
 ACCOUNTS = "needs a server that checks passwords and certificates"
@@ -267,7 +267,7 @@ def _argument_hint(world: World, error: str, usage: str) -> str:
             return f"The latest revision is {store.revision}."
         return ""
     if "member not found" in error or "bad member ID" in error:
-        return "The first column of `member list` has the IDs. S1's is 1."
+        return MEMBER_IDS
     if "malformed comparison" in error or "invalid txn" in error or error.startswith("Error: EOF"):
         return READS_TRANSACTION
     if re.search("etcdserver|exit status|expired|connection refused|EOF", error) or not error:

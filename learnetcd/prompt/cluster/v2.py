@@ -6,6 +6,7 @@ Left out: users, backups and `member update`.
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import cast
@@ -60,6 +61,8 @@ VERBS = (
     "member remove",
 )
 REAL_MEMBERS = "In a terminal, start `learnetcd cluster`, and run it with `learnetcd ctl`."
+V3_BACKUP = "Here, `ETCDCTL_API=3 etcdctl snapshot save FILE` works, but saves only v3's keys."
+TIME_IS_STOPPED = "Time stops while the prompt waits. To let a TTL run out, type `sleep SECONDS`."
 
 
 def is_selected(context: Context) -> bool:
@@ -83,7 +86,21 @@ def check_simulated(arguments: Sequence[str]) -> None:
     is_other_group = words[0] in verbs.GROUPS and " ".join(words[:2]) not in VERBS
     if is_other_verb or is_other_group:
         name = verb.name if verb else " ".join(words[:2])
-        raise UnsupportedError(f"`{name}` with ETCDCTL_API=2", REAL_MEMBERS)
+        advice = f"{REAL_MEMBERS} {V3_BACKUP}" if name == "backup" else REAL_MEMBERS
+        raise UnsupportedError(f"`{name}` with ETCDCTL_API=2", advice)
+
+
+def watch_hint(arguments: Sequence[str]) -> str:
+    """Advice about a watch that, as in etcd, will not report what its user expects."""
+    match arguments:
+        case ["exec-watch", key, "--", *_] if not key.startswith("-"):
+            return (
+                "Without a flag before the key, etcdctl watches the line's last word instead. "
+                f"Begin with `exec-watch --after-index 0 {shlex.quote(key)}`."
+            )
+        case ["watch", key] | ["watch", "--forever" | "-f", key] if key.endswith("/"):
+            return "To watch the keys inside a directory, add `--recursive`."
+    return ""
 
 
 def send(

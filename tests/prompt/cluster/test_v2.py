@@ -85,3 +85,11 @@ def test_each_v2_line_that_fails_in_v3_says_how_to_run_it():
 @pytest.mark.parametrize("line", ["get x --prefx", "etcdctl gte x", "get x --rev=9", "put x"])
 def test_a_mistake_in_v3_does_not_lead_to_v2(line):
     assert etcdctl_lines.USE_V2 not in [shown.text for shown in Prompt(Session.open()).run(line)]
+
+
+def test_the_hint_for_an_exec_watch_without_a_flag_makes_it_work(operator):
+    printed = operator.prompt.run("exec-watch /k -- echo changed")
+    assert operator.types("set /k 1") == "1"
+    start = next(line.text for line in printed if line.kind == "hint").split("`")[1]
+    operator.succeeds(f"{start} -- echo changed")
+    assert "changed" in operator.types("set /k 2")

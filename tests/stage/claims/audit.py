@@ -1,7 +1,7 @@
 """Collects what the views claim after each beat, and compares it with the test's own record.
 
 Claims are read from fields, such as a tile's marks, a beat's topic, the elements that a caption
-names and an explanation's finding. Inspect's outcomes and a board's notes have only a keyword.
+names and an explanation's finding. A view's outcomes and a board's notes have only a keyword.
 These checks assume Raft's guarantees, so they end when a run gives those up. The checks of words
 (`reasons`), of advice and of animations (`frames`) cover the whole run.
 """
@@ -196,7 +196,7 @@ class Audit:
             if has_begun or beat.topic == topic:
                 self.expect(f"news {topic}", has_begun and beat.topic == topic, beat.caption)
 
-    # -- Inspect, the figures' data, and "why" ----------------------------------------------------
+    # -- the views, the figures' data, and "why" --------------------------------------------------
 
     def check_entries(self, members):
         for member in members:
@@ -220,14 +220,14 @@ class Audit:
             elif self.is_new("read", view.id, view.truth, record.world.alive_ids):
                 why = self.session.why(Subject.client(view.id))
                 self.check_read("why stale", view.id, why.finding == "stale")
-                self.check_read("Inspect stale", view.id, view.truth.startswith("stale"))
+                self.check_read("view stale", view.id, view.truth.startswith("stale"))
             if not written(request) or view.truth.startswith("not among"):
                 continue
             is_true = view.truth.startswith("committed") == record.took_effect(request)
-            self.expect("Inspect committed", is_true, view)
+            self.expect("view committed", is_true, view)
             if "overwritten" in view.truth and self.is_new("overwritten", view.id):
                 survives = any(future.took_effect(request) for future in self.endings())
-                self.expect("Inspect overwritten", not survives, view)
+                self.expect("view overwritten", not survives, view)
 
     def check_wait(self, request, why):
         """Supply what a request is said to wait for, and see that it proceeds."""
