@@ -95,8 +95,8 @@ def watch_hint(arguments: Sequence[str]) -> str:
     match arguments:
         case ["exec-watch", key, "--", *_] if not key.startswith("-"):
             return (
-                "Without a flag before the key, etcdctl watches the line's last word instead. "
-                f"Begin with `exec-watch --after-index 0 {shlex.quote(key)}`."
+                "In this form, etcdctl takes the last word for the key. "
+                f"Begin with `exec-watch --recursive {shlex.quote(key)}`."
             )
         case ["watch", key] | ["watch", "--forever" | "-f", key] if key.endswith("/"):
             return "To watch the keys inside a directory, add `--recursive`."
