@@ -11,7 +11,15 @@ import ast
 from learnetcd import compiled
 from learnetcd.code_view.tracer import Call, record
 from learnetcd.code_view.view import CodeLine, CodeView, view_of
-from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage
+from learnetcd.core.tracing import (
+    TraceEvent,
+    clients,
+    elections,
+    member_name,
+    membership,
+    replication,
+    storage,
+)
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.source_lookup import source_of
 
@@ -21,9 +29,13 @@ DECIDED_IN: dict[type[TraceEvent], str] = {
     elections.BecameLeader: "learnetcd.core.raft.election:count_vote",
     replication.EntriesAccepted: "learnetcd.core.raft.replication:append_entries",
     replication.AppendRefused: "learnetcd.core.raft.replication:append_entries",
-    replication.EntriesRemoved: "learnetcd.core.raft.replication:find_first_new_entry",
+    replication.EntriesRemoved: "learnetcd.core.raft.replication:append_entries",
     replication.NextIndexMovedBack: "learnetcd.core.raft.replication:handle_append_rejection",
     storage.EntryApplied: "learnetcd.core.mvcc.mutations:put",
+    storage.LogSynced: "learnetcd.core.raft.send_after_sync:handle_saved",
+    storage.MemberStarted: "learnetcd.core.raft.raft:Raft.__init__",
+    membership.ReadIndexGiven: "learnetcd.core.raft.reads:release_reads",
+    clients.LocalReadAnswered: "learnetcd.core.member.api_v3.v3_reads:submit",
 }
 """The functions that decide events whose `source` is another function."""
 

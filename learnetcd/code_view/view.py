@@ -21,7 +21,8 @@ MAX_CALLERS = 2
 MAX_ARGUMENTS_WIDTH = 72
 CLAUSE_INDENT = 8
 """How far a rule's clauses are indented from the statement that evaluates it."""
-FOLDED_EXERCISE = "if exercise: ...  # a student's version"
+TEACHING_BRANCHES = ("exercise :=", "planted_bugs.")
+"""The condition of a branch that exists only for an exercise or a lesson has one of these."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +100,7 @@ def _short_path(path: str) -> str:
 
 
 def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
-    """The function without its docstring. A comment or an unused exercise takes one line."""
+    """The function without its docstring and unused teaching branches. A comment is one line."""
     definition = call.definition
     values = _chosen_values(call, deciding)
     ran = _lines_taken(call)
@@ -111,19 +112,18 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
     if decisive and not clauses.get(_last_line(decisive)):  # or else its clauses are emphasized
         emphasized = own_lines(decisive)
     omitted = set(own_lines(definition.body[0]) if ast.get_docstring(definition) else ())
-    folds = _unused_exercises(call)
-    omitted.update(number for fold in folds.values() for number in fold)
+    for branch in _unused_teaching_branches(call):
+        omitted.update(range(branch.lineno, (branch.end_lineno or 0) + 1))
     indent = call.source.lines[definition.lineno - 1][: definition.col_offset]
     lines: list[CodeLine] = []
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
         text = call.source.lines[number - 1].removeprefix(indent)
-        if number in folds:
-            margin, _, _ = text.partition("if ")
-            lines.append(CodeLine(number, margin + FOLDED_EXERCISE))
-        elif lines and _is_comment(text) and _is_comment(lines[-1].text):
+        if number in omitted:
+            continue
+        if lines and _is_comment(text) and _is_comment(lines[-1].text):
             comment = lines[-1].text + text.strip().removeprefix("#")  # a pane wraps it
             lines[-1] = replace(lines[-1], text=comment)
-        elif number not in omitted:
+        else:
             # `else:` is not a statement, so the tracer never sees it run.
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
             value = values.get(number, "")
@@ -133,15 +133,15 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
     return tuple(lines)
 
 
-def _unused_exercises(call: Call) -> dict[int, range]:
-    """By their first line: the lines of each `if exercise := ...` branch that did not run."""
-    folds = {}
+def _unused_teaching_branches(call: Call) -> list[ast.If]:
+    """The branches for exercises and lessons that did not run. None of them has an `else`."""
+    branches = []
     for node in ast.walk(call.definition):
-        if not isinstance(node, ast.If) or node.body[0] in call.ran:
-            continue
-        if "exercise :=" in ast.unparse(node.test):
-            folds[node.lineno] = range(node.lineno, (node.body[-1].end_lineno or 0) + 1)
-    return folds
+        if isinstance(node, ast.If) and not node.orelse and node.body[0] not in call.ran:
+            condition = call.source.lines[node.lineno - 1]
+            if any(marker in condition for marker in TEACHING_BRANCHES):
+                branches.append(node)
+    return branches
 
 
 def _last_line(statement: ast.AST) -> int:
@@ -196,8 +196,9 @@ def _statements_with(call: Call, text: str) -> list[ast.AST]:
 def _notes(call: Call) -> dict[ast.AST, Note]:
     """The statements' values. A condition that has gone both ways in a loop has none."""
     notes = {}
+    omitted = _unused_teaching_branches(call)
     for node, note in call.ran.items():
-        if note is None or not note.text:
+        if note is None or not note.text or node in omitted:
             continue
         was_entered = isinstance(node, ast.If) and node.body[0] in call.ran
         if not (was_entered and note.text.endswith("False")):

@@ -7,7 +7,16 @@ from collections.abc import Sequence
 from learnetcd.code_view import CodeView
 from learnetcd.code_view.replay import code_of_call, code_of_event, listing
 from learnetcd.core.raft import messages
-from learnetcd.core.tracing import TraceEvent, elections, storage, v3
+from learnetcd.core.tracing import (
+    TraceEvent,
+    clients,
+    elections,
+    member_name,
+    membership,
+    replication,
+    storage,
+    v3,
+)
 from learnetcd.session.explain.causes import HOUSEKEEPING
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
@@ -18,6 +27,19 @@ from learnetcd.stage.model import Beat
 from learnetcd.stage.steps import KINDS, RANKS, Step
 
 NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")
+
+TOPIC_EVENTS: dict[str, tuple[type[TraceEvent], ...]] = {
+    "request": (replication.LeaderAppended, replication.ProposalForwarded),
+    "read": (clients.RequestAnswered, membership.ReadForwarded, membership.ReadWaits),
+    "local-read": (clients.LocalReadAnswered,),
+    "stale-read": (clients.LocalReadAnswered,),
+    "stored": (replication.EntriesAccepted,),
+    "sync": (storage.LogSynced, storage.LogWritten),
+    "commit": (replication.EntryCommitted,),
+    "unsound-commit": (replication.EntryCommitted,),
+    "overwrite": (replication.EntriesRemoved,),
+}
+"""A beat can cover many events. These are the ones that a caption with each topic reports."""
 
 STORE_EVENTS: dict[type[TraceEvent], int] = {
     v3.BranchTaken: 0,
@@ -40,9 +62,14 @@ HANDLERS: dict[type[messages.Message], str] = {
 """In `learnetcd.core.raft`, the functions that decide about a message that deserves no beat."""
 
 
-def code_of_beat(timeline: Timeline, beat: Beat, steps: Sequence[Step]) -> CodeView:
-    """Return the code behind a beat's most important event, with the lines that ran."""
-    if beat.kind in ("routine", "heartbeat") and steps:
+def code_of_beat(
+    timeline: Timeline, beat: Beat, steps: Sequence[Step], pictured: int = 0
+) -> CodeView:
+    """Return the code behind the event that a beat's caption reports, with the lines that ran.
+
+    `pictured` is the member whose disk or parts the picture shows, if the scene names one.
+    """
+    if beat.kind in ("routine", "heartbeat") and beat.topic and steps:
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
             symbol = f"learnetcd.core.raft.{handler}"
@@ -58,11 +85,14 @@ def code_of_beat(timeline: Timeline, beat: Beat, steps: Sequence[Step]) -> CodeV
         if beat.board:
             store_rank = STORE_EVENTS.get(type(event), len(STORE_EVENTS))
         return (
+            pictured not in (0, member) and member_name(member) not in beat.caption,
+            type(event) not in TOPIC_EVENTS.get(beat.topic, ()),
             store_rank,
             KINDS.get(type(event)) != beat.kind,
             not is_cause,
             event.source in HOUSEKEEPING,
             RANKS.get(type(event), len(RANKS)),
+            not isinstance(event, replication.AppendSent),
             member not in beat.focus,
         )
 

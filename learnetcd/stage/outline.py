@@ -330,7 +330,7 @@ class Outline:
         if "timeout" in kinds and self._is_free_play(span.after.step) and _is_stalled(span):
             return True
         progress = PICTURES[picture].progress
-        return progress(span.before, self._member) != progress(span.after, self._member)
+        return progress(span.before, self.member) != progress(span.after, self.member)
 
     def _group_parts(self, picture: str) -> Iterator[tuple[list[BeatPart], Caption | None]]:
         """Group the parts by the author's captions, and those between captions by their news."""
@@ -407,7 +407,7 @@ class Outline:
             steps=steps,
             earlier=tuple(passage.situation.world for passage in earlier[-REMEMBERED_BEATS:]),
             client_names={**names, **self._scripted_names()},
-            member=self._member,
+            member=self.member,
             decision_at=self.history.timeline.decision,
             background_until=self._background_until,
             typed_requests=frozenset(
@@ -438,7 +438,7 @@ class Outline:
         return self.storyboard.client_names
 
     @property
-    def _member(self) -> int:
+    def member(self) -> int:
         """The member in a header such as `picture: disk S2`, or 0."""
         _, _, member = self.storyboard.picture.partition(" S")
         return int(member or 0)

@@ -176,10 +176,12 @@ class Stage:
             summary = "These servers run elsewhere, so their code is not traced."
             return replace(NO_CODE, summary=summary)
         with session.lock:
-            spans = (part.span for part in self._update(session).parts if part.last >= beat.first)
+            outline = self._update(session)
+            spans = (part.span for part in outline.parts if part.last >= beat.first)
             steps = [step for span in spans for step in span.steps]
             own = [step for step in steps if beat.first <= step.number <= beat.last]
-            return code_of_beat(session.history.timeline, beat, own)
+            pictured = outline.member if beat.board else 0
+            return code_of_beat(session.history.timeline, beat, own, pictured)
 
     def goals(self) -> tuple[GoalStatus, ...]:
         """The goal of the exercise, or else those of the scene."""

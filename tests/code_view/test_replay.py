@@ -3,7 +3,6 @@
 import pytest
 
 from learnetcd import compiled
-from learnetcd.code_view.view import FOLDED_EXERCISE
 from learnetcd.controller.controller import Controller
 from learnetcd.stage import Stage
 from learnetcd.widgets.browser_bridge import BrowserBridge
@@ -93,11 +92,23 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
 
 
 @pytest.mark.parametrize(
-    ("kind", "function"), [("stored", "append_entries"), ("commit", "advance_commit")]
+    ("scene", "kind", "function"),
+    [
+        ("one-write", "request", "append_as_leader"),
+        ("one-write", "stored", "append_entries"),
+        ("one-write", "commit", "advance_commit"),
+        ("restart-replays", "restart", "__init__"),
+    ],
 )
-def test_an_exercise_that_did_not_run_is_folded(kind, function):
-    view = code_of_first(Stage.open("one-write", api="scene"), kind)
+def test_a_branch_for_a_lesson_is_omitted_unless_it_ran(scene, kind, function):
+    view = code_of_first(Stage.open(scene, api="scene"), kind)
     assert view.function == function
-    (folded,) = [line for line in view.lines if "exercise" in line.text]
-    assert (folded.text.strip(), folded.ran, folded.value) == (FOLDED_EXERCISE, False, "")
-    assert "return" not in view.lines[view.lines.index(folded) + 1].text
+    assert not any("exercise" in line.text or "planted" in line.text for line in view.lines)
+
+
+def test_a_planted_bug_is_shown_when_it_runs():
+    stage = Stage.open("one-write", api="scene")
+    stage.session.set_rule("sync-before-counting", on=False)
+    stage.session.put(1, "x", "1")
+    view = stage.code(stage.beats()[2])
+    assert any("planted_bugs.count_before_sync" in line.text and line.ran for line in view.lines)

@@ -41,17 +41,7 @@ def check_key(keys: KeySpace, request: PutRequest) -> None:
 
 def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
     """Write a key. `check_lease` and `check_key` must have passed."""
-    value = request.value
-    lease = request.lease
-    if request.ignore_value or request.ignore_lease:
-        # Differs: a transaction can delete all keys from `a` onward and then put `b` with
-        # `ignore_value`, which neither our checks nor etcd's detect. We write an empty value; in
-        # etcd, all members crash.
-        existing = keys.get(request.key) or KeyValue()
-        if request.ignore_value:
-            value = existing.value
-        if request.ignore_lease:
-            lease = existing.lease
+    value, lease = _value_and_lease(keys, request)
     before = keys.put(request.key, value, lease)
     if before is not None and before.lease:
         leases.detach(before.lease, request.key)
@@ -60,6 +50,19 @@ def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
     header = ResponseHeader(revision=keys.current_revision)
     prev_kv = before if request.prev_kv else None
     return PutResponse(header, prev_kv)
+
+
+def _value_and_lease(keys: KeySpace, request: PutRequest) -> tuple[bytes, int]:
+    """What a put writes. It can ask to keep the key's value or its lease."""
+    if not (request.ignore_value or request.ignore_lease):
+        return request.value, request.lease
+    # Differs: a transaction can delete all keys from `a` onward and then put `b` with
+    # `ignore_value`, which neither our checks nor etcd's detect. We write an empty value; in
+    # etcd, all members crash.
+    existing = keys.get(request.key) or KeyValue()
+    value = existing.value if request.ignore_value else request.value
+    lease = existing.lease if request.ignore_lease else request.lease
+    return value, lease
 
 
 def delete_range(

@@ -44,7 +44,7 @@ Left out: sending snapshots in chunks (the transport does that), priorities and 
 Modules, in reading order: `quorum`, `configuration`, `chunks`, `seeded_random`, `entry`,
 `messages`, `ready`, `overrides`, `config`, `log`, `progress`, `roles`, `raft`, `replication`,
 `rules`, `feature_rules`, `broken_rules`, `election`, `flow_control`, `send_after_sync`,
-`compaction`, `membership`, `transfer`, `reads`.
+`compaction`, `membership`, `transfer`, `reads`, `planted_bugs`.
 """
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES

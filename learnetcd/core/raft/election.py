@@ -181,12 +181,12 @@ def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> Non
     granted = sum(candidate.votes.values())
     raft.trace(VoteCounted(reply.sender, reply.granted, granted, votes_needed(raft)))
     match tally_votes(raft, candidate.votes):
-        case VoteResult.WON if candidate.pre_vote:
-            become_candidate(raft)
-            campaign(raft, "it won the pre-vote", raft.term, transfer=False)
-        case VoteResult.WON:
+        case VoteResult.WON if not candidate.pre_vote:
             become_leader(raft)
             replication.broadcast_append(raft)
+        case VoteResult.WON:
+            become_candidate(raft)
+            campaign(raft, "it won the pre-vote", raft.term, transfer=False)
         case VoteResult.LOST:
             raft.trace(ElectionLost(reply.term, candidate.pre_vote))
             become_follower(raft, raft.term, NO_MEMBER)

@@ -27,6 +27,7 @@ from learnetcd.core.raft import (
     election,
     flow_control,
     membership,
+    planted_bugs,
     reads,
     replication,
     send_after_sync,
@@ -55,7 +56,7 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.raft.ready import ReadReady, Ready
 from learnetcd.core.raft.roles import Candidate, Follower, Leader, Role
-from learnetcd.core.raft.rules import MemoryFacts, Rules
+from learnetcd.core.raft.rules import Rules
 from learnetcd.core.tracing import TraceEvent, Tracer, discard
 from learnetcd.core.tracing.elections import CandidateIgnored, OldTermIgnored
 
@@ -117,9 +118,9 @@ class Raft:
         on_disk = stored.hard_state
         self.term = on_disk.term
         # Raft Figure 2: votedFor is persistent. Otherwise a voter could crash and vote twice.
-        memory = MemoryFacts(on_disk.term, on_disk.vote)
-        forgets_vote = config.rules.remember_vote.allows(memory)
-        self.vote = NO_MEMBER if forgets_vote else on_disk.vote
+        self.vote = on_disk.vote
+        if planted_bugs.forgets_vote(self):
+            planted_bugs.forget_vote(self)
         self.handed_out = (on_disk.term, on_disk.vote, on_disk.commit_index)
         """The term, vote and commit index that were last submitted to the disk."""
         self.last_change_index = on_disk.commit_index

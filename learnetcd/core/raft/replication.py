@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft import compaction, flow_control, membership, reads, transfer
+from learnetcd.core.raft import compaction, flow_control, membership, planted_bugs, reads, transfer
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.raft.messages import (
@@ -34,7 +34,7 @@ from learnetcd.core.raft.messages import (
 from learnetcd.core.raft.progress import Mode, Progress
 from learnetcd.core.raft.quorum import joint_committed_index, majority
 from learnetcd.core.raft.roles import Follower, Leader
-from learnetcd.core.raft.rules import AppendFacts, CommitFacts, CountSelfFacts, TruncateFacts
+from learnetcd.core.raft.rules import AppendFacts, CommitFacts, TruncateFacts
 from learnetcd.core.tracing import Verdict
 from learnetcd.core.tracing.replication import (
     AppendNotNeeded,
@@ -69,18 +69,22 @@ class ProposalDroppedError(Exception):
 
 def propose(raft: Raft, payloads: Payloads) -> None:
     """Append payloads to the log as leader, or forward them to the leader."""
-    reason = rejection_reason(raft)
-    if not reason and isinstance(raft.role, Leader):
+    if reason := rejection_reason(raft):
+        drop_proposal(raft, reason)
+    if isinstance(raft.role, Leader):
         checked = tuple(membership.filter_config_changes(raft, payloads))
-        if append_as_leader(raft, checked):
-            broadcast_append(raft)
-            return
-        reason = "it has too much uncommitted data"
-    if reason:
-        raft.trace(ProposalDropped(reason))
-        raise ProposalDroppedError(reason)
-    raft.send(ForwardProposal(raft.id, raft.leader, 0, tuple(payloads)))
-    raft.trace(ProposalForwarded(raft.leader, len(payloads)))
+        if not append_as_leader(raft, checked):
+            drop_proposal(raft, "it has too much uncommitted data")
+        broadcast_append(raft)
+    else:
+        raft.send(ForwardProposal(raft.id, raft.leader, 0, tuple(payloads)))
+        raft.trace(ProposalForwarded(raft.leader, len(payloads)))
+
+
+def drop_proposal(raft: Raft, reason: str) -> None:
+    """Raise `ProposalDroppedError`."""
+    raft.trace(ProposalDropped(reason))
+    raise ProposalDroppedError(reason)
 
 
 def propose_forwarded(raft: Raft, message: ForwardProposal) -> None:
@@ -106,24 +110,31 @@ def rejection_reason(raft: Raft) -> str:
 
 def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
     """Append to the leader's log. Return False if the quota of uncommitted bytes is exhausted."""
-    assert isinstance(raft.role, Leader), "only a leader appends proposals"
     first = raft.log.last_index + 1
     entries = [Entry(first + i, raft.term, payload) for i, payload in enumerate(payloads)]
+    if not reserve_quota(raft, entries):
+        return False
+    raft.log.append(entries)
+    last = entries[-1].index
+    raft.trace(LeaderAppended(first, last, raft.term, empty=payloads[0] == b""))
+    if planted_bugs.counts_before_sync(raft, last):
+        planted_bugs.count_before_sync(raft, last)
+        return True
+    # The leader acknowledges the entries to itself. Like a follower's acknowledgment, this one
+    # waits for the fsync, so all disks can work in parallel (Thesis §10.2.1).
+    own_copy = AppendEntriesReply(raft.id, raft.id, raft.term, last)
+    raft.send_promise(own_copy)
+    return True
+
+
+def reserve_quota(raft: Raft, entries: Sequence[Entry]) -> bool:
+    """Count entries toward the limit of uncommitted bytes, unless they would exceed it."""
+    assert isinstance(raft.role, Leader), "only a leader appends proposals"
     size = sum(entry.size for entry in entries)
     used = raft.role.uncommitted_bytes
     if used > 0 and size > 0 and used + size > raft.config.max_uncommitted_bytes:
         return False
     raft.role.uncommitted_bytes += size
-    raft.log.append(entries)
-    last = entries[-1].index
-    raft.trace(LeaderAppended(first, last, raft.term, empty=payloads[0] == b""))
-    own_copy = AppendEntriesReply(raft.id, raft.id, raft.term, last)
-    # Thesis §10.2.1: the leader may write to its disk in parallel with its followers, as long as it
-    # counts its own copy only after that write completes.
-    if raft.config.rules.count_self.allows(CountSelfFacts(last, raft.log.durable_index)):
-        handle_append_response(raft, own_copy)
-    else:
-        raft.send_promise(own_copy)
     return True
 
 
@@ -200,20 +211,28 @@ def handle_append(raft: Raft, append: AppendEntries) -> None:
 
 
 def append_entries(raft: Raft, append: AppendEntries) -> None:
-    """Append the entries if the consistency check passes, and reject them otherwise."""
+    """Follow the steps of AppendEntries in Figure 2. `Raft.step` has compared the terms."""
     if exercise := raft.config.parts.append_entries:
         exercise(raft, append)
         return
     log, leader = raft.log, append.sender
+    # Step 2: reject the entries unless this log has the one before them.
     verdict = raft.config.rules.accept_append.verdict(collect_append_facts(raft, append))
     if not verdict.allowed:
         reject_append(raft, append, verdict)
         return
-    last_new = append.previous_index + len(append.entries)
+    # Step 3: remove an entry that conflicts with a new one, and all that follow it.
     position = find_first_new_entry(raft, append.entries)
     new_entries = append.entries[position:]
+    if new_entries and new_entries[0].index <= log.last_index:
+        first = new_entries[0]
+        conflict = raft.config.rules.truncate.verdict(collect_truncate_facts(raft, first))
+        raft.trace(EntriesRemoved(first.index, log.last_index, conflict))
+        log.remove_from(first.index)
+    # Step 4: append the entries that are not in the log yet.
     if new_entries:
         log.append(new_entries)
+    last_new = append.previous_index + len(append.entries)
     raft.trace(
         EntriesAccepted(
             leader,
@@ -224,8 +243,8 @@ def append_entries(raft: Raft, append: AppendEntries) -> None:
             already_there=not new_entries,
         )
     )
-    # Commit only as far as this message verified, because later entries in this log may differ from
-    # the leader's (Figure 2, step 5: "index of last new entry").
+    # Step 5: commit, but only as far as this message has verified the log. Any later entries may
+    # differ from the leader's.
     update_commit_index(raft, min(append.commit_index, last_new))
     raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))
 
@@ -246,19 +265,19 @@ def find_first_new_entry(raft: Raft, entries: Sequence[Entry]) -> int:
     Matching entries are kept. The message may be a delayed one, and the entries after them may have
     been acknowledged since (Figure 2, step 3: only a conflicting entry is removed).
     """
-    log = raft.log
     for position, entry in enumerate(entries):
-        if entry.index > log.last_index:
+        if entry.index > raft.log.last_index:
             return position
-        own_term = log.term_at(entry.index)
-        assert own_term is not None, f"entry {entry.index} is compacted but not committed"
-        verdict = raft.config.rules.truncate.verdict(
-            TruncateFacts(entry.index, own_term, entry.term)
-        )
-        if verdict.allowed:
-            raft.trace(EntriesRemoved(entry.index, log.last_index, verdict))
+        if raft.config.rules.truncate.allows(collect_truncate_facts(raft, entry)):
             return position
     return len(entries)
+
+
+def collect_truncate_facts(raft: Raft, entry: Entry) -> TruncateFacts:
+    """Collect the inputs for deciding whether an entry conflicts with the log."""
+    own_term = raft.log.term_at(entry.index)
+    assert own_term is not None, f"entry {entry.index} is compacted but not committed"
+    return TruncateFacts(entry.index, own_term, entry.term)
 
 
 def reject_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFacts]) -> None:

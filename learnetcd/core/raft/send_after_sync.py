@@ -21,12 +21,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft import membership
+from learnetcd.core.raft import membership, planted_bugs
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.raft.overrides import State
 from learnetcd.core.raft.ready import Save
-from learnetcd.core.raft.rules import PromiseFacts
 from learnetcd.core.tracing.replication import EntriesDurable
 from learnetcd.fast_dataclass import fast_dataclass
 
@@ -110,20 +109,11 @@ def handle_saved(raft: Raft, batch: int) -> None:
 
 def release_promises(raft: Raft) -> None:
     """Send the promises whose batches are durable, oldest first."""
-    rule = raft.config.rules.promise
     while raft.batches and raft.batches[0].number <= raft.saved_batch:
         for message in raft.batches.pop(0).promises:
             if message.receiver == raft.id:
                 raft.step(message)  # its own vote, or its own copy
             else:
                 raft.send(message)
-    # Only a broken rule releases promises early, so checking the first batch is enough.
-    if not raft.batches or not rule.allows(PromiseFacts(raft.batches[0].number, raft.saved_batch)):
-        return
-    for position, batch in enumerate(raft.batches):
-        if batch.promises and rule.allows(PromiseFacts(batch.number, raft.saved_batch)):
-            raft.outbox += [m for m in batch.promises if m.receiver != raft.id]
-            to_self = tuple(m for m in batch.promises if m.receiver == raft.id)
-            raft.batches[position] = Batch(
-                batch.number, batch.term, batch.last_index, batch.last_term, batch.snapshot, to_self
-            )
+    if planted_bugs.sends_before_sync(raft):
+        planted_bugs.send_before_sync(raft)
