@@ -32,7 +32,6 @@ DECIDED_IN: dict[type[TraceEvent], str] = {
     replication.EntriesRemoved: "learnetcd.core.raft.replication:append_entries",
     replication.NextIndexMovedBack: "learnetcd.core.raft.replication:handle_append_rejection",
     storage.EntryApplied: "learnetcd.core.mvcc.mutations:put",
-    storage.LogSynced: "learnetcd.core.raft.send_after_sync:handle_saved",
     storage.MemberStarted: "learnetcd.core.raft.raft:Raft.__init__",
     membership.ReadIndexGiven: "learnetcd.core.raft.reads:release_reads",
     clients.LocalReadAnswered: "learnetcd.core.member.api_v3.v3_reads:submit",

@@ -23,6 +23,7 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.stage.captions.single_step import leading_step
+from learnetcd.stage.captions.written import names_topic
 from learnetcd.stage.model import Beat
 from learnetcd.stage.steps import KINDS, RANKS, Step
 
@@ -48,6 +49,8 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
     storage.EntryApplied: 1,
 }
 """In a picture other than Raft's, these events come first."""
+
+AFTER_FSYNC = "learnetcd.core.raft.send_after_sync:handle_saved"
 
 HANDLERS: dict[type[messages.Message], str] = {
     messages.RequestVoteReply: "election:count_vote",
@@ -77,6 +80,10 @@ def code_of_beat(
         if beat.kind == "routine":
             steps = [step]
 
+    reported = TOPIC_EVENTS.get(beat.topic, ())
+    if not beat.topic and names_topic(beat.caption, "request"):  # "The leader sends x=1 again."
+        reported = (replication.EntriesAccepted, replication.AppendSent)
+
     def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
         """A sort key. Each element is a reason to pass over an event, the strongest first."""
         step, member, event = item
@@ -86,13 +93,12 @@ def code_of_beat(
             store_rank = STORE_EVENTS.get(type(event), len(STORE_EVENTS))
         return (
             pictured not in (0, member) and member_name(member) not in beat.caption,
-            type(event) not in TOPIC_EVENTS.get(beat.topic, ()),
+            type(event) not in reported,
             store_rank,
             KINDS.get(type(event)) != beat.kind,
             not is_cause,
             event.source in HOUSEKEEPING,
             RANKS.get(type(event), len(RANKS)),
-            not isinstance(event, replication.AppendSent),
             member not in beat.focus,
         )
 
@@ -105,6 +111,8 @@ def code_of_beat(
     if not events:
         return NO_CODE
     step, member, event = min(events, key=rank)
+    if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
+        return code_of_call(timeline, step.number, member, AFTER_FSYNC)
     return code_of_event(timeline, step.number, member, event)
 
 

@@ -36,6 +36,7 @@ ChangeKind = Literal[
     "reconnected",
     # Elections. The object is a term, or the name of the candidate or of the leader.
     "timed-out",
+    "forced",
     "campaigned",
     "pre-campaigned",
     "voted",

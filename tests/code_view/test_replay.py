@@ -3,6 +3,7 @@
 import pytest
 
 from learnetcd import compiled
+from learnetcd.code_view.replay import code_of_call
 from learnetcd.controller.controller import Controller
 from learnetcd.stage import Stage
 from learnetcd.widgets.browser_bridge import BrowserBridge
@@ -110,5 +111,8 @@ def test_a_planted_bug_is_shown_when_it_runs():
     stage = Stage.open("one-write", api="scene")
     stage.session.set_rule("sync-before-counting", on=False)
     stage.session.put(1, "x", "1")
-    view = stage.code(stage.beats()[2])
+    timeline = stage.session.history.timeline
+    (request,) = timeline.world.clients.latest(1)
+    symbol = "learnetcd.core.raft.replication:append_as_leader"
+    view = code_of_call(timeline, request.asked_in, 1, symbol)
     assert any("planted_bugs.count_before_sync" in line.text and line.ran for line in view.lines)

@@ -87,7 +87,12 @@ WORDS = {
 def named_event(caption: str, events: Iterable[BeatText]) -> BeatText | None:
     """The event that a caption names. Of several with the same topic, it is the last."""
     by_topic = {event.topic: event for event in events}
-    for topic, words in WORDS.items():
-        if topic in by_topic and re.search(rf"\b({words})", caption, re.IGNORECASE):
+    for topic in WORDS:
+        if topic in by_topic and names_topic(caption, topic):
             return by_topic[topic]
     return None
+
+
+def names_topic(caption: str, topic: str) -> bool:
+    """Whether an author's caption has one of the words for a topic."""
+    return bool(re.search(rf"\b({WORDS[topic]})", caption, re.IGNORECASE))

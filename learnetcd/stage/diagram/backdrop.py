@@ -81,6 +81,11 @@ class Backdrop(NamedTuple):
         ]
         return self._replace(cuts=cuts, sides=connected_components(ids, links))
 
+    @property
+    def has_one_way_cut(self) -> bool:
+        """Whether some link carries heartbeats, but not their replies, or the reverse."""
+        return any((b, a) not in self.cuts for a, b in self.cuts)
+
     def side_of(self, party: Party) -> tuple[int, ...]:
         """The members on this one's side of the partition; none for a client."""
         return next((side for side in self.sides if party in side), ())

@@ -16,6 +16,7 @@ PROCESS_CHANGES = frozenset({"crashed", "stopped", "started", "paused", "resumed
 ROLE_CHANGES = frozenset(
     {
         "timed-out",
+        "forced",
         "campaigned",
         "pre-campaigned",
         "elected",

@@ -46,7 +46,7 @@ def _condense_wait(transits: Sequence[Transit]) -> Iterator[Transit]:
     for end in transits:
         if end.phase in ENDS and end.id not in kept:
             alike.setdefault((end.sender, end.receiver, end.kind, end.phase), []).append(end.id)
-    repeats = {ids[-1]: len(ids) for ids in alike.values()}
+    repeats = {ids[0]: len(ids) for ids in alike.values()}
     for transit in transits:
         if transit.id in kept:
             yield transit

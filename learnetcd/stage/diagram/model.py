@@ -46,7 +46,7 @@ class Arrow(NamedTuple):
     origin: Origin = "dot"
     track: Track | None = None
     repeats: int = 1
-    """How many idle heartbeats it stands for. The ID and the step are those of the last one."""
+    """How many idle heartbeats it stands for. The ID and the step are those of one of them."""
     was_held: bool = False
 
     @property
@@ -59,6 +59,8 @@ class Arrow(NamedTuple):
             parts.append(f"({self.origin})")
         elif self.was_held and self.origin == "track":
             parts.append("(held)")
+        elif self.ending == "doomed":
+            parts.append("(blocked)")
         return " ".join(parts)
 
     @property

@@ -103,9 +103,7 @@ class _Builder:
                     self._draw(build_note(item), item.at_ms, self._backdrop.after(item))
                 case NetworkChange():
                     backdrop = self._backdrop.after(item)
-                    faults = backdrop.describe_network()
-                    divider = Divider(item.id, item.step, faults or "healed", bool(faults))
-                    self._draw(divider, item.at_ms, backdrop)
+                    self._draw(_divider(item, self._backdrop, backdrop), item.at_ms, backdrop)
 
     def end_folding(self) -> None:
         """Give later heartbeats rows of their own."""
@@ -156,7 +154,8 @@ class _Builder:
         arrow = self._in_flight.pop(end.id, None) or _arrow(end, "sent earlier")
         ending: Ending = "lost" if end.phase == "lost" else "arrives"
         arrow = arrow._replace(step=end.step, ending=ending, repeats=end.repeats)
-        shows_reply = arrow.origin == "dot" and (shows_replies or ending == "lost")
+        # Where some replies are lost, leaving out the others would suggest that all are.
+        shows_reply = arrow.origin == "dot" and (shows_replies or self._backdrop.has_one_way_cut)
         if end.id in self._needed or arrow.track:
             self._draw(arrow, end.at_ms, self._backdrop)
         elif shows_reply or not self._is_idle_reply(end):
@@ -169,6 +168,9 @@ class _Builder:
         """Draw an idle arrow, or count it on the row of an equal one."""
         kind = arrow._replace(id="", step=0, repeats=0)
         if kind not in self._folds:
+            for other in list(self._folds):
+                if other.kind in REPLIES and other.sender == arrow.receiver:
+                    del self._folds[other]  # later replies belong below this row
             self._folds[kind] = (self.beats[-1], len(self.beats[-1]))
             self.beats[-1].append(Row(self._backdrop, arrow.step, (arrow,)))
             return
@@ -186,6 +188,14 @@ class _Builder:
         self._latest_ms = at_ms
         self._backdrop = backdrop
         self.end_folding()
+
+
+def _divider(change: NetworkChange, before: Backdrop, after: Backdrop) -> Divider:
+    faults = after.describe_network()
+    text = faults or "healed"
+    if faults and before.cuts - after.cuts:
+        text = f"some links healed; now {faults}"
+    return Divider(change.id, change.step, text, is_fault=bool(faults))
 
 
 def _arrow(transit: Transit, origin: Origin) -> Arrow:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.labels import Label, join_labels
+from learnetcd.labels import Label, join_labels, option
+from learnetcd.labels.requests import brief_label
 from learnetcd.labels.responses import event_labels
 from learnetcd.simulator import decisions
 from learnetcd.simulator.clients import ClientRecord
@@ -63,7 +64,10 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         elif old.watches:
             report.add_change("watch-ended", client, causes=request)
         elif not new.watches:
-            label = client_from_record(new).response
+            label = Label(client_from_record(new).response)
+            world = report.span.after
+            if new.request_id != world.clients.last_id or world.clients.pending:
+                label = Label(label, option(f"to {brief_label(request_summary(new, world))}"))
             _send(report, f"response-{new.request_id}", new, client, label)
 
 

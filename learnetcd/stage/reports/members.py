@@ -53,10 +53,12 @@ def _report_role(report: Report, member: int, event: TraceEvent) -> None:
     peers = report.span.after.member_ids
     campaign = [f"campaign-{member}"]
     match event:
+        case elections.ElectionStarted() if isinstance(report.step.decision, decisions.Campaign):
+            report.add_change("forced", member, names=campaign)
         case elections.ElectionStarted(pre_vote=True):
             report.add_change("pre-campaigned", member, names=campaign)
         case elections.ElectionStarted(term=term):
-            if isinstance(report.step.decision, decisions.FireTimer | decisions.Campaign):
+            if isinstance(report.step.decision, decisions.FireTimer):
                 report.add_change("timed-out", member, str(term), names=campaign)
             else:
                 pre_votes = (f"vote-{member}-{peer}-{term}" for peer in peers)

@@ -14,7 +14,7 @@ from learnetcd.simulator.decisions import Drop, Hold
 from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, Divider, Note
 
 NOTES = {
-    "ElectionStarted": {"timed-out", "campaigned", "pre-campaigned"},
+    "ElectionStarted": {"timed-out", "forced", "campaigned", "pre-campaigned"},
     "VoteGranted": {"voted", "pre-voted"},
     "BecameLeader": {"elected"},
     "SteppedDown": {"stepped-down"},

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from learnetcd.pages.branches import Difference, Outcome
 from learnetcd.stage import Client
+from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.text import count
 from learnetcd_tui.canvas import Line, prose, side_by_side
 from learnetcd_tui.stage.caption import draw_sentence
 from learnetcd_tui.stage.diagram.cards import CLIENT_STYLES
-from learnetcd_tui.stage.diagram.rows import describe_network
 from learnetcd_tui.stage.grid import clip_text
 from learnetcd_tui.stage.logs import draw_entries
 
@@ -43,7 +43,7 @@ def _draw_end(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
     leaders = [member for member in end.members if member.role == "leader"]
     facts = [f"{leader.name} leads term {leader.term}" for leader in leaders] or ["no leader"]
     facts += [f"{member.name} {member.status}" for member in end.members if not member.up]
-    facts += filter(None, (describe_network(end), *end.marks))
+    facts += filter(None, (Backdrop.of(end).describe_network(), *end.marks))
     lines = [Line(f"At its end ({end.now_ms / 1000:.2f} s)", "title")]
     if end.violation:
         lines += prose(f"✗ {end.violation}", width, "wall")

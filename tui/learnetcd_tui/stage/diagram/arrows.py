@@ -85,7 +85,7 @@ class PlacedArrow:
             for (left, (_, inside)), (right, _) in pairwise(walls):
                 if inside not in side and arrow.receiver in side and low < right and left < high:
                     first, last = max(left, low), min(right, high)
-                    bridge = _bridge(last - first + 1, self._backdrop.name(inside))
+                    bridge = self._bridge(first, last)
                     grid.put(first, 0, bridge, style, self._target)
         if arrow.origin in TAILS:
             grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
@@ -119,7 +119,7 @@ class PlacedArrow:
         for party in (arrow.sender, arrow.receiver):
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
-        for forms in ([arrow.remark, arrow.short_remark], [self._hidden_end()]):
+        for forms in ([self._hidden_end()], [arrow.remark, arrow.short_remark]):
             fitting = (form for form in forms if width_of(label) + width_of(form) < room)
             if addition := next(fitting, ""):
                 label = Label(label, " ", addition)
@@ -128,6 +128,18 @@ class PlacedArrow:
         if width_of(label) + 3 <= room:
             return f" {label} "
         return clip_text(label, room, neighbors)
+
+    def _bridge(self, first: int, last: int) -> str:
+        """It names the members that it passes, unless the label would run into that."""
+        lanes = self._lanes
+        passed = [member for member in lanes.members if first < lanes.x(member) < last]
+        names = " ".join(map(self._backdrop.name, passed))
+        text = f" around {names} "
+        free = abs((first + last) // 2 - self._start) - width_of(text) // 2
+        label = f" {self._arrow.label} {self._arrow.remark} "
+        if not passed or width_of(text) >= last - first or width_of(label) >= free:
+            text = ""
+        return center_text(text, last - first + 1, "═")
 
     def _hidden_end(self) -> str:
         """`from S1` or `to S3`, if the arrow stops short of a member that is not its neighbor."""
@@ -166,8 +178,3 @@ class PlacedArrow:
     def _walls_up_to(self, end: int) -> list[int]:
         low, high = sorted((self._start, end))
         return [x for x in self._lanes.walls(self._backdrop) if low < x < high]
-
-
-def _bridge(length: int, member: str) -> str:
-    text = f" around {member} "
-    return center_text(text if len(text) + 2 <= length else "", length, "═")
