@@ -6,8 +6,9 @@ import sys
 
 import pytest
 
+from learnetcd import Cluster
 from tests.paths import ROOT
-from tests.tui.screen_helpers import SMALL, new_app
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import use
 
 IN_THE_TUI, IN_PYTHON = (ROOT / "docs/tutorial.md").read_text("utf-8").split("## A hook\n")
@@ -20,7 +21,7 @@ INSTRUCTION = re.compile(
     re.M | re.S | re.X,
 )
 TIMES = {"": 1, "twice": 2, "three times": 3, "four times": 4}
-KEYS = {"→": "right", "←": "left", "Enter": "enter", "Esc": "escape"}
+KEYS = {"→": "right", "←": "left", "↑": "up", "Enter": "enter", "Esc": "escape"}
 MAX_PRESSES = 20
 
 
@@ -54,6 +55,28 @@ async def follow(user):
 @pytest.mark.parametrize(("size", "is_new"), [(SMALL, True), ((120, 40), False)])
 def test_the_tui_shows_what_the_tutorial_quotes(size, is_new):
     use(new_app(is_new=is_new), follow, size)
+
+
+def test_the_keys_that_the_tutorial_only_mentions_do_what_it_says():
+    async def scenario(user):
+        await user.type(*ELECTION)
+        before = user.app.controller.session.history.timeline.world.digest()
+        for mistake, remedy in [(["right"], "left"), (["K"], "z"), (["P", "enter"], "z")]:
+            await user.type(*mistake)
+            assert user.app.controller.session.history.timeline.world.digest() != before
+            await user.type(remedy)
+            assert user.app.controller.session.history.timeline.world.digest() == before
+
+    use(new_app(), scenario)
+
+
+@pytest.mark.parametrize(("profile", "keeps_leading"), [("paper", True), ("etcd-3.5", False)])
+def test_an_isolated_leader_steps_down_only_under_etcds_rules(profile, keeps_leading):
+    cluster = Cluster(3, profile=profile)
+    leader = cluster.wait_for_leader()
+    cluster.isolate(leader)
+    cluster.run(ms=5000)
+    assert (leader.role == "leader") == keeps_leading
 
 
 def test_the_program_prints_what_the_tutorial_shows(tmp_path):

@@ -16,7 +16,7 @@ is served in time slices, so that it cannot delay heartbeats and other clients.
 
 Source: Go's net/http server.go (one goroutine reads ahead while another responds).
 
-Read next: `server.v3.grpc_connection`.
+Read next: `server.database`.
 """
 
 from __future__ import annotations
