@@ -49,7 +49,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     frame = _build_frame(members, world.cuts, meters, diverged_at, is_table=is_table)
     if violations := world_queries.violations(world):
         frame = replace(frame, violation=violation_text(violations[-1], frame))
-    drawn = [with_lost_entries(member, builder.truth) for member in frame.members]
+    drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]
     return replace(
         frame,
         members=with_membership(drawn, members, world),

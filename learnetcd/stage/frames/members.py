@@ -6,7 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
+from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.log import RaftLog
+from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.labels.entries import entry_label
 from learnetcd.session.ground_truth import GroundTruth
@@ -88,17 +90,26 @@ def _build_tile(entry: EntryView, commit_index: int) -> Tile:
     )
 
 
-def with_lost_entries(member: Member, truth: GroundTruth) -> Member:
-    """Set `was` on each tile that has taken the place of a committed entry."""
+def with_lost_entries(member: Member, members: Sequence[Member], truth: GroundTruth) -> Member:
+    """Set `was` on each tile that has taken the place of a committed entry.
+
+    While a majority still has that entry, an uncommitted rival has replaced nothing.
+    """
     if truth.is_intact:
         return member
     tiles = []
     for tile in member.log:
-        if lost := truth.lost_entry(tile.index, tile.term):
+        lost = truth.lost_entry(tile.index, tile.term)
+        if lost and (tile.state == "committed" or not _is_on_majority(lost, members)):
             tiles.append(replace(tile, was=entry_label(lost)))
         else:
             tiles.append(tile)
     return replace(member, log=tuple(tiles))
+
+
+def _is_on_majority(entry: Entry, members: Sequence[Member]) -> bool:
+    copies = [(tile.index, tile.term) for member in members for tile in member.log]
+    return copies.count((entry.index, entry.term)) >= majority(len(members))
 
 
 def with_membership(
