@@ -222,10 +222,12 @@ class RoomServer:
     async def announce_end(self) -> None:
         """Notify all pages that the class is over."""
         over = compress_chunk(format_event("over", "1"))
-        for page in list(self._pages):
+        pages = list(self._pages)
+        for page in pages:
             page.write(over)
+            page.finish()  # a browser may discard the last data of a response that is cut off
         with trio.move_on_after(SHUTDOWN_TIMEOUT_S):
-            for page in list(self._pages):
+            for page in pages:
                 await page.drain()
 
     def _subscribe(self, request: HttpRequest, browser: str) -> HttpResponse | Stream:
