@@ -173,7 +173,7 @@ def test_a_module_that_was_found_by_its_old_path_keeps_its_place():
     scenes = import_module("learnetcd.simulator.tape")
     assert scenes.__spec__.name == "learnetcd.simulator.live_recorder"
     assert reload(scenes) is scenes
-    assert resources.files("learnetcd.widgets").joinpath("cluster.js").is_file()
+    assert resources.files("learnetcd.widgets").joinpath("still.css").is_file()
 
 
 def test_an_old_page_can_be_started_as_a_program():

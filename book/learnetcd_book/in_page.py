@@ -6,7 +6,7 @@
     {"cluster": 1, "sandbox": {"do": "undo"}}                 a command for that cluster
     {"cluster": 1, "logs": "1 2 / 1", "code": "", "step": 0}    open a table of logs, or its run
     {"cluster": 1, "transcript": {"title": ..., "commands": [...]}}    open a chapter's transcript
-    {"cluster": 1, "hears": {"key": "n"}}                     the reader pressed a key
+    {"cluster": 1, "hears": {"stage": {"do": "next"}}}        the reader pressed a button
     {"exercise": "3.3"}                                       a draft (`exercises_in_page`)
 
 A web worker calls this module (`theme/worker.js`). Requests and replies are JSON, in the same

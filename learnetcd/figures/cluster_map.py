@@ -3,8 +3,7 @@
     cluster_map(session.view()).svg       members in a ring, messages in flight, logs below
     cluster_map(session.view()).text      S1 ◆ leader, term 2 ...: the same, for a screen reader
 
-The map is drawn from a `ClusterView` alone, using the symbols that all views share. The notebook
-widget (`learnetcd.widgets`) shows the same components separately.
+The map is drawn from a `ClusterView` alone, using the symbols that all views share.
 
 Left out: the possible next steps, the clients and the story, which are text.
 """

@@ -90,7 +90,6 @@ MOVED = {
     "session.outline": "session.etcd_status",
     "ctl.command": "cli.ctl",
     "client.asking": "client.failover",
-    "widgets.asking": "widgets.prompts",
     "widgets.seat": "widgets.browser_bridge",
     "widgets.told": "widgets.results",
     "recipes.demo.stage": "recipes.demo.demo_runner",

@@ -3,16 +3,14 @@
 This is how a `learnetcd.Cluster` is displayed. The programs of earlier versions use the widgets
 `Cluster` and `LiveCluster` directly, but new ones import those names from `learnetcd`.
 
-The widget offers two views of the same run. The player animates it step by step: Python sends the
-steps (`stage_script`), and the ES modules in `stage/` draw them. "Details" shows the rest:
-Python renders its panes as SVG and HTML (`panes`), and `cluster.js` swaps them in. Each step sends
-one message to the browser. Without a kernel, for example in a reopened notebook, a static picture
-is shown instead.
+The player animates a run step by step: Python sends the steps (`stage_script`) and the open tab
+(`controls`), and the ES modules in `stage/` draw them. Each step sends one message to the browser.
+Without a kernel, for example in a reopened notebook, a static picture is shown instead.
 
-Modules, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `styles`,
-`stage_script`, `stage_page`, `transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
+Modules, in reading order: `scripts`, `styles`, `stage_script`, `stage_page`, `controls`,
+`transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
 `playground_bridge`, `results`, `tables`, `cluster_methods`, `base`, `still`, `cluster`, `live`,
-`display`, `cell_errors`, `linked_stage`, `run_stage`, `prediction`, `raft_editor`.
+`display`, `cell_errors`, `linked_stage`, `run_bridge`, `run_stage`, `prediction`, `raft_editor`.
 """
 
 from typing import TYPE_CHECKING

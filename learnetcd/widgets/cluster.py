@@ -77,7 +77,7 @@ class Cluster(ClusterMethods, HasStill, Widget):
         """Send the current state to the browser."""
         with self.lock:
             self.shown = self.bridge.display_state()
-            if not self.shown.get("running"):
+            if not self.shown["is_loading"]:
                 self.update_still()
 
     @property

@@ -248,8 +248,7 @@ class ClusterMethods:
         """Explain a member `"S1"`, an entry `("S1", 5)`, a request `"c2"` or `"term 3"`."""
         with self.lock:
             controller = self.bridge.controller
-            controller.select(parse_target(what, index))
-            controller.do("why")
+            self.bridge.stage.act_on(parse_target(what, index), "why")
             explanation = controller.explanation
             notice = controller.notice
             self.show()
@@ -333,7 +332,7 @@ class ClusterMethods:
             controller.notice = ""
             controller.pause()
             controller.highlight_new_sentences(before)
-            controller.refresh_explanation()
+            self.bridge.stage.keyboard.answer = None
             self.show()
 
 

@@ -1,54 +1,51 @@
 """The stage bridge: executes the commands of the stage in a browser, and gives it its script.
 
-    {"do": "next"}                                        one beat further than the browser knows
-    {"do": "seek", "step": 12}                            the browser has moved to this step
-    {"do": "crash", "target": "member 2"}                 also restart, time_out, put, get and why
-    {"do": "drop", "target": "message 1-2-7-0"}           also hold and deliver
-    {"do": "toggle", "target": "link 1 3"}                cut or heal one link
-    {"do": "show", "picture": "raft"}                     the same run and step in another picture
-    {"do": "code", "words": "open"}                       send each beat's code, until "close"
-    {"do": "predict", "words": "B"}
-    {"do": "show_loss"}                                   record a run that loses an entry
-    {"do": "undo"}                                        return to the run before the last change
-    {"do": "run", "words": "etcdctl put x 1"}             a line at the prompt; also complete
-    {"do": "hint"}                                        in an incident; also reveal and start_over
-    {"do": "play", "words": "split"}                      open a scene, with its run ahead
-
-It shares its controller with the Inspect view, so both show the same run at the same step.
+{"do": "next"}                                        one beat further than the browser knows
+{"do": "seek", "step": 12}                            the browser has moved to this step
+{"do": "crash", "target": "member 2"}                 also restart, time_out, put, get and why
+{"do": "drop", "target": "message 1-2-7-0"}           also hold and deliver
+{"do": "toggle", "target": "link 1 3"}                cut or heal one link
+{"do": "show", "picture": "raft"}                     the same run and step in another picture
+{"do": "tab", "words": "disk"}                        open a page; without a name, close it
+{"do": "select", "target": "member 2"}                or a row's target; without one, deselect
+{"do": "key", "words": "K"}                           one of the TUI's keys
+{"do": "search", "target": "/", "words": "crash"}     what a key offers for this text
+{"do": "choose", "target": "/", "words": "crash", "index": 0}
+{"do": "predict", "words": "B"}
+{"do": "show_loss"}                                   record a run that loses an entry
+{"do": "undo"}                                        return to the run before the last change
+{"do": "run", "words": "etcdctl put x 1"}             a line at the prompt; also complete
+{"do": "hint"}                                        in an incident; also reveal and start_over
+{"do": "play", "words": "split"}                      open a scene, with its run ahead
 """
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any
 
-from learnetcd.controller import on_call
+from learnetcd.controller import key_defaults, on_call
 from learnetcd.controller.acts import what_if
 from learnetcd.controller.controller import NEW_BRANCH, Controller
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
+from learnetcd.pages import Subject
 from learnetcd.session.views import BranchView
-from learnetcd.stage import Stage, scripts
+from learnetcd.stage import Stage, scripts, to_json
+from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS, Keyboard
+from learnetcd.widgets.controls.pane import Pane, offer
 from learnetcd.widgets.prompt_bridge import PromptBridge
 from learnetcd.widgets.stage_script import build_film_script, build_poster, build_script
 
 PRELOADED_BEATS = 8
 """The browser gets this many beats on each side, which it can play without waiting for Python."""
 
-ACTIONS = (
-    "crash",
-    "restart",
-    "time_out",
-    "put",
-    "get",
-    "why",
-    "deliver",
-    "drop",
-    "hold",
-    "heal",
-    "predict",
-)
-"""The commands that are actions of the controller."""
+ACTIONS = ("crash", "restart", "time_out", "put", "get", "deliver", "drop", "hold")
+"""The actions of the controller that the menu of a member or a message offers."""
+
+LIST_KEYS = {"Scenes": "S", "Branches": "B", "Export": "x"}
+MESSAGE_KEYS = {"Deliver": "Enter", "Drop": "X"}
+"""The buttons under More and for a selected message, and the keys that they press."""
 
 
 class StageBridge:
@@ -65,8 +62,8 @@ class StageBridge:
         """For a failed exercise: the `moment` at which `yours` differs from the `reference`."""
         self.shows_poster = False
         """Whether the stage previews the scene's key moment, until the reader's first action."""
-        self._has_explanation = False
-        self._shows_code = False
+        self.pane = Pane()
+        self.keyboard = Keyboard(controller, self.pane)
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
         """A simulated run's first notice, hidden because it repeats the title and caption."""
@@ -79,17 +76,31 @@ class StageBridge:
     def execute(self, command: dict[str, Any]) -> None:
         """Execute a command, or explain in the notice why it can't be executed."""
         controller = self.controller
+        self.keyboard.picker = None
         if command.get("do") == "complete":  # typing leaves the run and its notice alone
             self.prompt.complete(str(command.get("words", "")))
             return
         controller.pause()
         self.shows_poster = False
         controller.notice = ""
-        self._has_explanation = False
+        self.keyboard.answer = None
+        before = self.stage.view().beat if controller.selected else None
         try:
             self._dispatch(command)
         except UserError as error:
             controller.notice = str(error)
+        if before and (after := self.stage.view().beat).last != before.last:
+            key_defaults.follow_move(controller, before.after, after.after)
+
+    def act_on(self, target: Target, action: str, text: str = "") -> None:
+        """Perform an action on a target, without changing what the keys and the pages follow."""
+        controller = self.controller
+        selected = controller.selected
+        controller.select(target)
+        controller.do(action, text)
+        controller.selected = selected
+        if selected and selected.member:
+            controller.member = selected.member
 
     def _dispatch(self, command: dict[str, Any]) -> None:
         controller = self.controller
@@ -105,27 +116,62 @@ class StageBridge:
             case {"do": "save", "words": str(text)}:
                 self.prompt.save(text)
             case {"do": "play", "words": str(scene)}:
-                self._play_scene(scene)
+                self.keyboard.perform("play", scene)
             case {"do": "undo"} if branch := self._diverged_branch():
                 controller.do("branch", branch.parent)
                 controller.do("seek", str(branch.parts_at))
             case {"do": "show_loss"}:
-                if command.get("words") != "selected":  # any entry may be lost
-                    controller.selected = None
-                controller.do("show_loss")
+                self.keyboard.perform("show_loss")
             case {"do": "show", "picture": str(picture)}:
                 self.stage.show(picture)
-            case {"do": "code", "words": str(state)}:
-                self._shows_code = state == "open"
             case {"do": "toggle", "target": str(target)}:
                 if not controller.warn_if_simulated_past("cut"):
                     _, *members = target.split()  # as in "link 1 3"
                     self.stage.toggle_link(*map(int, members))
-            case {"do": str(action)} if action in ACTIONS:
-                if "target" in command and action != "heal":
-                    controller.select(self._parse_target(command["target"]))
+            case {"do": "heal" | "predict" as action}:
                 controller.do(action, command.get("words", ""))
-                self._has_explanation = action == "why" and not controller.was_rejected
+            case {"do": str(action), "target": str(target)} if action in ACTIONS:
+                self.act_on(self._parse_target(target), action, command.get("words", ""))
+            case _:
+                self._dispatch_to_pane_or_keyboard(command)
+
+    def _dispatch_to_pane_or_keyboard(self, command: dict[str, Any]) -> None:
+        controller = self.controller
+        match command:
+            case {"do": "tab", "words": str(name)}:
+                self.pane.open(name)
+                if not name:
+                    controller.deselect()
+            case {"do": "why", "target": str(target)}:
+                controller.select(self._parse_target(target))
+                controller.do("why")
+                if not controller.was_rejected:
+                    self.pane.open("why")
+            case {"do": "select", "target": str(target)}:
+                controller.select(self._parse_target(target))
+            case {"do": "select", "row": dict(fields)}:
+                self._select_row(Target.from_json(fields))
+            case {"do": "select"}:
+                controller.deselect()
+            case {"do": "key", "words": str(name)}:
+                self.keyboard.press(name)
+            case {"do": "search", "target": str(key), "words": str(typed)}:
+                self.keyboard.picker = self.keyboard.search(key, typed)
+            case {"do": "choose", "target": str(key), "words": str(typed), "index": int(index)}:
+                self.keyboard.search(key, typed).choose(index)
+
+    def _select_row(self, target: Target) -> None:
+        """Follow a row that leads somewhere, and select any other."""
+        if target.kind == "section":
+            self.pane.open(target.name)
+        elif target.kind == "flight":
+            self.controller.select(Target.of_packet(self.stage.packet(target.name)))
+        elif target.kind in ("choice", "step"):
+            self.controller.activate(target)
+        else:
+            self.controller.select(target)
+            if target.kind == "record":
+                self.pane.open("record")
 
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
@@ -133,31 +179,45 @@ class StageBridge:
         if controller.on_call:
             return self._incident_script(controller.on_call)
         scene = controller.session.view().scene if self.offers_next_scene else ""
-        explained = controller.explained_target if self._has_explanation else None
+        picker = self.keyboard.picker
         return build_script(self.stage, PRELOADED_BEATS) | {
             "interactive": True,
             "has_script": self._has_unplayed_script(),
             "following": scripts.next_scene(scene),
             "contrast": self.contrast,
             "poster": self._poster(),
-            "code": self._code(),
+            "pane": self._pane_state() if self.pane.name else None,
+            "keys": list(BROWSER_KEYS),
+            "picker_keys": PICKER_KEYS,
+            "picker": picker.to_json() if picker else None,
+            "selected": to_json(controller.selected),
+            "status": self._status(),
             "goals": [asdict(goal) for goal in self.stage.goals()],
             "prompt": self._prompt_state(),
             "notice": self._notice(),
             "can_undo": self._diverged_branch() is not None,
-            "answer": self._explanation(),
-            "offers_loss": what_if.offers_loss(controller, explained),
             "question": self._question(),
         }
 
     def _poster(self) -> dict[str, Any] | None:
         return build_poster(self.stage) if self.shows_poster else None
 
-    def _code(self) -> dict[str, Any] | None:
-        if not self._shows_code:
-            return None
-        beat = self.stage.view().beat
-        return {"step": beat.last, "view": asdict(self.stage.code(beat))}
+    def _pane_state(self) -> dict[str, Any]:
+        controller = self.controller
+        subject = replace(Subject.of(controller), answer=self.keyboard.answer, has_keys=True)
+        state = self.pane.state(subject)
+        if self.pane.name == "why" and what_if.offers_loss(controller, controller.selected):
+            state["offers"].insert(0, offer("Show me a loss", do="show_loss"))
+        elif self.pane.name == "more":
+            state["offers"] = _key_offers(LIST_KEYS)
+        elif controller.selected_packet:
+            state["offers"] = [*_key_offers(MESSAGE_KEYS), *state["offers"]]
+        return state
+
+    def _status(self) -> list[str]:
+        controller = self.controller
+        marks = (controller.cluster_mode.value, controller.loading_progress, controller.watched)
+        return [mark for mark in marks if mark]
 
     def _prompt_state(self) -> dict[str, Any] | None:
         return self.prompt.state() if self.controller.prompt.is_available else None
@@ -167,12 +227,6 @@ class StageBridge:
         if notice in (self._greeting, NEW_BRANCH):  # the Undo button announces a new branch
             return ""
         return notice
-
-    def _explanation(self) -> dict[str, Any] | None:
-        explanation = self.controller.explanation
-        if explanation and self._has_explanation:
-            return asdict(explanation)
-        return None
 
     def _question(self) -> dict[str, Any] | None:
         card = self.controller.card
@@ -207,7 +261,7 @@ class StageBridge:
         """Play the next beat or, at the end of the run, the transcript's next command."""
         controller = self.controller
         if self._has_unplayed_script():
-            self._play_scene("")  # the current scene
+            self.keyboard.perform("play")  # the current scene
         is_at_end = controller.prompt.is_available and not controller.session.full().steps_ahead
         if is_at_end and self.prompt.run_next_command():
             return
@@ -219,16 +273,15 @@ class StageBridge:
             return False
         return len(self.stage.view().stops) == 1
 
-    def _play_scene(self, scene: str) -> None:
-        self.controller.do("play", scene)
-        if not self.controller.was_rejected:
-            self.controller.notice = ""
-
     def _parse_target(self, text: str) -> Target:
         if not text.startswith("message "):
             return parse_click_target(text)
         packet = self.stage.packet(text.removeprefix("message "))
         return Target.of_packet(packet)
+
+
+def _key_offers(keys: dict[str, str]) -> list[dict[str, Any]]:
+    return [offer(label, do="key", words=key) for label, key in keys.items()]
 
 
 def _incident_film(attempt: on_call.OnCall, is_solved: bool) -> dict[str, Any]:
@@ -240,19 +293,13 @@ def _incident_film(attempt: on_call.OnCall, is_solved: bool) -> dict[str, Any]:
 
 
 def parse_click_target(text: str) -> Target:
-    """Parse the name of a clicked object: `entry 1 3`, `message 1 2 7`, `branch main`."""
+    """Parse the name of a clicked object: `entry 1 3`, `client 2`."""
     kind, _, rest = text.partition(" ")
-    if kind == "branch":
-        return Target("branch", name=rest)
     numbers = [int(number) for number in rest.split()]
     match kind, numbers:
-        case "event", [member, number, ordinal, step]:
-            return Target("event", index=step, event=(member, number, ordinal))
-        case "message", [sender, receiver, number]:
-            return Target("message", link=(sender, receiver), index=number)
         case (("entry" | "revision" | "lease"), [member, index]):
             return Target(kind, member=member, index=index)
-        case (("client" | "choice" | "step" | "term"), [index]):
+        case (("client" | "term"), [index]):
             return Target(kind, index=index)
         case (("member" | "vote" | "timer"), [member]):
             return Target(kind, member=member)

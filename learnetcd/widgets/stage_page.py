@@ -55,7 +55,7 @@ def render_stage_page(
         start = min(stage.opening_step(), last)
     else:
         start = 0
-    script = build_switchable_script(stage, MAX_BEATS, start, last)
+    script = build_switchable_script(stage, MAX_BEATS, start, last, has_code=True)
     end = script["stops"][-1]["step"]
     if end < last:
         script["notice"] = f"The run is longer: this page ends at step {end}."
@@ -72,7 +72,7 @@ def render_page(script: dict[str, Any], *, light: bool) -> str:
     theme = ' data-theme="light"' if light else ""
     return PAGE.format(
         title=html.escape(script["title"]),
-        style=stage_style_sheet("code"),
+        style=stage_style_sheet(),
         theme=theme,
         stage=scripts.script("stage/stage.js"),
         # User text must not be able to end the script element.

@@ -72,7 +72,7 @@ def build_script_since(stage: Stage, step: int, max_beats: int) -> dict[str, Any
 
 
 def build_recorded_script(
-    stage: Stage, max_beats: int, first_step: int, last_step: int
+    stage: Stage, max_beats: int, first_step: int, last_step: int, *, has_code: bool = False
 ) -> dict[str, Any]:
     """At most `max_beats` beats of a run, from one step to another. The session does not move."""
     session = stage.session
@@ -82,6 +82,9 @@ def build_recorded_script(
     beats_ahead = sum(stop.step < last_step for stop in view.stops[view.number :])
     count = min(max_beats, beats_ahead)
     script = build_script(stage, reach=count)
+    if has_code:
+        beats = stage.beats(view.number, view.number + count)
+        script["code"] = [to_json(stage.code(beat)) for beat in beats]
     session.seek(original_step)
     # That script reaches in both directions. Drop the earlier beats, and number the rest from 0.
     return script | {
@@ -93,15 +96,15 @@ def build_recorded_script(
 
 
 def build_switchable_script(
-    stage: Stage, max_beats: int, first_step: int, last_step: int
+    stage: Stage, max_beats: int, first_step: int, last_step: int, *, has_code: bool = False
 ) -> dict[str, Any]:
     """A recorded script, with that of the other picture, so that a page can switch by itself."""
-    script = build_recorded_script(stage, max_beats, first_step, last_step)
+    script = build_recorded_script(stage, max_beats, first_step, last_step, has_code=has_code)
     if not script["switch"]:
         return script
     stage.show(script["switch"]["picture"])
     end_step = script["stops"][-1]["step"]
-    other = build_recorded_script(stage, MAX_OTHER_BEATS, first_step, end_step)
+    other = build_recorded_script(stage, MAX_OTHER_BEATS, first_step, end_step, has_code=has_code)
     stage.show(script["picture"])
     other["switch"] = to_json(PictureSwitch(script["picture"], LABELS[script["picture"]]))
     return script | {"other": other}

@@ -1,15 +1,13 @@
-"""The page's style sheet, including the colors used by all figures.
+"""The player's style sheet, with its colors.
 
-The colors have the same names and values as in figures (`learnetcd.figures.svg`). A
-standalone figure follows the browser's light or dark setting, but notebooks and the book have their
-own theme switch, which the style sheets follow through the attribute `data-theme`.
+Notebooks and the book have their own theme switch, which the style sheet follows through the
+attribute `data-theme`. Without one, it follows the browser's light or dark setting.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from learnetcd.figures.svg import COLOURS, FONT
 from learnetcd.stage.palette import PALETTE, Color
 from learnetcd.widgets.scripts import source_of
 
@@ -22,16 +20,9 @@ STAGE_COLORS = PALETTE | {
 
 
 def style_sheet() -> str:
-    """Return the widget's CSS: the colors, then the rules of the Inspect view and of the stage."""
-    color_rules = "".join(
-        f".learnetcd .{name},.learnetcd .learnetcd-figure .{name},"
-        f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
-        for name in COLOURS
-    )
-    panes = ("goals", "code", "details", "prompt", "raft_editor", "client_graph", "on_call")
-    stage = stage_style_sheet(*panes)
-    root = _theme_rules(".learnetcd", COLOURS) + f".learnetcd{{--font:{FONT};}}"
-    return "\n".join([root, color_rules, source_of("cluster.css"), stage])
+    """Return the widget's CSS."""
+    parts = ("goals", "diagram", "picker", "prompt", "raft_editor", "client_graph", "on_call")
+    return stage_style_sheet(*parts)
 
 
 def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
@@ -39,9 +30,10 @@ def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
     return "\n".join([_theme_rules("body", colors), style_sheet()])
 
 
-def stage_style_sheet(*panes: str) -> str:
-    """The palette as variables, then the style sheets of the stage and of some of its panes."""
-    sheets = (source_of(f"stage/{name}.css") for name in ("stage", "log_grid", *panes))
+def stage_style_sheet(*parts: str) -> str:
+    """The palette as variables, then the style sheets of the stage and of some of its parts."""
+    names = ("stage", "log_grid", "pane", "code", *parts)
+    sheets = (source_of(f"stage/{name}.css") for name in names)
     return "\n".join([_theme_rules(".le-stage", STAGE_COLORS), *sheets])
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.stage import Stage
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd_book import frames
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
@@ -49,24 +50,17 @@ def test_the_whole_book_is_small_and_has_no_broken_link(tmp_path: Path):
 
 
 def test_a_recorded_run_is_what_the_widget_would_show_at_each_step():
-    """Step by step, change by change and effect by effect; piece for piece as Python sends it."""
     scene = chapter_by_number(3).scene("first-leader")
-    run = frames.record_run(guiding.played(scene), "needs a kernel")
-    for label, action in ((".", "step"), ("n", "next_change"), ("e", "effect")):
-        session = guiding.played(scene)  # afresh: a session stops again where it has stopped before
-        bridge = BrowserBridge(session)
-        for number, frame in enumerate(run["walks"][action]):
-            if number > 0:
-                bridge.press(label)
-            state = bridge.display_state()
-            assert [frame[name] for name in ("title", "step", "said")] == [
-                state[name] for name in ("title", "step", "said")
-            ]
-            for pane in state["panes"]:
-                name, index = pane["name"], frame["bodies"][pane["name"]]
-                if name != "head":  # which tells how fast it would run
-                    assert run["pieces"][name][index] == pane["body"]
-        assert session.view().step == session.view().length
+    script = frames.record_stage(Stage(guiding.played(scene)), has_code=True)["stage"]
+    bridge = BrowserBridge(guiding.played(scene)).stage
+    bridge.execute({"do": "tab", "words": "code"})
+    assert len(script["beats"]) > 5
+    for beat, code in zip(script["beats"], script["code"], strict=True):
+        shown = bridge.script()
+        assert shown["beats"][shown["number"] - shown["first"]] == beat
+        listings = [block["code"] for block in shown["pane"]["page"]["blocks"] if "code" in block]
+        assert listings == ([code] if code["lines"] else [])
+        bridge.execute({"do": "next"})
 
 
 def test_building_into_a_nonempty_folder_is_rejected(

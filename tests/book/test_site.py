@@ -43,7 +43,7 @@ def send_request(**request: object) -> dict[str, object]:
 
 def test_a_run_resumes_from_the_share_code_of_a_reply():
     code = send_request(cluster=1, tries="3.2", code="", step=0)["code"]
-    stepped = send_request(cluster=1, hears={"key": "n"})
+    stepped = send_request(cluster=1, hears={"stage": {"do": "key", "words": "n"}})
     again = send_request(cluster=2, code=stepped["code"], step=10**9, title="again")
     assert again["code"] == stepped["code"] != code
     assert again["shown"]["step"] == stepped["shown"]["step"] > 0
@@ -62,7 +62,7 @@ settle
 " Ann writes x.
 """
     stage = Stage(played(parse("not-in-the-library", source)))
-    run = json.loads(json.dumps(frames.record_stage(stage, "", frames.PaneTexts())))
+    run = json.loads(json.dumps(frames.record_stage(stage)))
     assert [beat["caption"] for beat in run["stage"]["beats"]] == ["Does it stay?", "Ann writes x."]
     step = run["stage"]["stops"][0]["step"]
     request = {name: run[name] for name in ("code", "title", "storyboard")}

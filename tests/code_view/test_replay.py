@@ -83,13 +83,10 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
 
     def has_code(message):
         bridge.handle_message(message)
-        state = bridge.display_state()
-        return bool(state["stage"]["code"]), bool(state["code"])
+        return "handle_vote_request" in str(bridge.display_state())
 
-    assert has_code({"stage": {"do": "code", "words": "open"}}) == (True, False)
-    assert has_code({"code": True}) == (True, True)
-    assert has_code({"stage": {"do": "code", "words": "close"}}) == (False, True)
-    assert has_code({"code": False}) == (False, False)
+    assert has_code({"stage": {"do": "tab", "words": "code"}})
+    assert not has_code({"stage": {"do": "tab", "words": ""}})
 
 
 @pytest.mark.parametrize(

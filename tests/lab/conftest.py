@@ -13,6 +13,7 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 from learnetcd_book.workspace import build_version
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
 from tests.lab.published import FOLDER
+from tests.paths import ROOT
 from tests.processes import free_port_range
 from tests.waiting import TIMEOUT_S
 
@@ -112,6 +113,14 @@ def stop(server: subprocess.Popen) -> None:
     except subprocess.TimeoutExpired:
         server.kill()
         server.wait()
+
+
+def axe_script() -> Path:
+    """The accessibility checker, which is installed on first use."""
+    script = ROOT / "node_modules" / "axe-core" / "axe.min.js"
+    if not script.is_file():
+        subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=ROOT, check=True)
+    return script
 
 
 def free_port() -> int:

@@ -43,6 +43,7 @@ class StagePage:
         widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
         page.add_script_tag(content=widget + CONNECT)
         self.stage = page.locator(".le-stage")
+        self.panel = self.stage.get_by_role("tabpanel")
         self.caption = self.stage.get_by_role("status")
         expect(self.stage.locator(".member, .board").first).to_be_visible()
 
@@ -56,6 +57,16 @@ class StagePage:
         for name in names:
             self.button(name).click()
             self.wait()
+
+    def type(self, *keys: str) -> None:
+        """Press keys, and wait for Python's response to each."""
+        for key in keys:
+            self.page.keyboard.press(key)
+            self.wait()
+
+    def open_tab(self, name: str) -> None:
+        self.stage.get_by_role("tab", name=name).click()
+        self.wait()
 
     def wait(self) -> None:
         self.page.wait_for_function("window.unanswered === 0")

@@ -1,7 +1,6 @@
 """axe-core, with all of its default rules, finds nothing serious on any kind of page."""
 
 import re
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,11 +8,9 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, Response, expect
 
 from learnetcd.bench.site import serve_folder
+from tests.lab.conftest import axe_script
 from tests.lab.published import BASE_URL, CHAPTER, INCIDENT
-from tests.paths import ROOT
 from tests.waiting import TIMEOUT_S
-
-AXE = ROOT / "node_modules" / "axe-core" / "axe.min.js"
 
 AUDIT = """async (selector) => {
   await new Promise(requestAnimationFrame);
@@ -44,14 +41,12 @@ KINDS = {
 @pytest.fixture(scope="module")
 def context(browser: Browser, published: Path) -> Iterator[BrowserContext]:
     """One visitor of the site, so that later pages restore Python from its snapshot."""
-    if not AXE.is_file():
-        subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=ROOT, check=True)
     with (
         serve_folder(published) as (address, _),
         browser.new_context(base_url=address, reduced_motion="reduce") as context,
     ):
         context.set_default_timeout(1000 * TIMEOUT_S)
-        context.add_init_script(path=AXE)
+        context.add_init_script(path=axe_script())
         yield context
 
 

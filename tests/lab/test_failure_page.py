@@ -25,4 +25,6 @@ def test_nothing_covers_the_failure_and_its_traceback_keeps_its_lines(page: Page
     page.keyboard.press("ArrowRight")
     expect(page.get_by_role("dialog")).to_have_count(0)
     page.get_by_role("button", name="Why?").click()
-    expect(page.locator(".note p")).to_contain_text(["votes.append(voter)", "called from line"])
+    expect(page.locator(".pane-body p")).to_contain_text(
+        ["votes.append(voter)", "called from line"]
+    )

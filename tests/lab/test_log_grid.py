@@ -32,7 +32,7 @@ def test_figure_7_fits_a_phone_and_a_projector(page: Page, width: int):
     expect(grid.get_by_text("can win")).to_have_count(4)
     expect(grid.locator(".member, .number")).to_have_text(FIGURE_7.split())
     page.wait_for_function(IS_LEGIBLE)
-    view.press("Close")
+    view.press("Close the pane")
     expect(grid.get_by_text("can win")).to_have_count(0)
 
 

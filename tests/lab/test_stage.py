@@ -61,7 +61,7 @@ def test_the_stage_is_small_readable_and_steady(
         expect(view.stage).to_contain_class("narrow")
     controls = view.stage.locator(".top button:visible, .controls button")
     boxes = [control.bounding_box() for control in controls.all()]
-    assert len(boxes) <= 5
+    assert len(boxes) <= 6
     assert min(box["height"] for box in boxes) >= 44
     for _ in range(4):
         view.press("Next")
@@ -275,9 +275,9 @@ def test_members_links_and_messages_have_menus(still_page: Page):
     view.press("S1, follower, term 0", "Crash S1", "S1, crashed, term 0", "Restart S1")
     expect(view.stage.locator(".member .cross")).to_have_count(0)
     view.press("S3, candidate, term 1", "Why is it a candidate?")
-    expect(view.stage.get_by_role("dialog")).to_contain_text("S3")
+    expect(view.panel).to_contain_text("S3")
 
-    view.press("Close", "S2, follower, term 0")
+    view.press("Close the pane", "S2, follower, term 0")
     view.stage.get_by_label("Key and value").fill("<b>=1")
     still_page.keyboard.press("Enter")
     expect(view.stage.locator(".client .code")).to_have_text("put <b>=1")
@@ -289,9 +289,7 @@ def test_the_keyboard_alone_can_step_explain_and_crash(still_page: Page):
     view.stage.focus()
     for key in ("ArrowRight", "PageDown", "ArrowRight", "ArrowRight", "ArrowLeft", "?"):
         still_page.keyboard.press(key)
-    why, controls = view.stage.get_by_role("dialog"), view.stage.locator(".controls")
-    expect(why).to_contain_text("majority")
-    assert why.bounding_box()["y"] > controls.bounding_box()["y"]
+    expect(view.panel).to_contain_text("majority")
     still_page.keyboard.press("Escape")
     view.button("S2, leader, term 1").focus()
     still_page.keyboard.press("Enter")
@@ -299,18 +297,17 @@ def test_the_keyboard_alone_can_step_explain_and_crash(still_page: Page):
     still_page.keyboard.press("Enter")
     expect(view.button("S2, crashed, term 1")).to_be_focused()
     still_page.keyboard.press("C")  # a key of the terminal that prompts for text
-    expect(still_page.locator(".learnetcd input")).to_be_visible()
+    expect(still_page.get_by_role("combobox")).to_be_focused()
 
 
-def test_inspect_and_the_scrubber_stay_at_the_same_step(still_page: Page):
+def test_python_and_the_scrubber_stay_at_the_same_step(still_page: Page):
     view = StagePage(still_page, scene("one-write"))
     stops = Stage(view.session).view().stops
     view.stage.get_by_role("slider").fill("20")  # further than the browser has beats
     expect(view.stage.locator(".position")).to_have_text(f"21 of {len(stops)}")
-    view.press("Back", "Details")
-    expect(still_page.locator(".pane-head .here")).to_contain_text(f"step {stops[19].step} of")
-    still_page.keyboard.press("End")
-    still_page.get_by_role("button", name="Back to the picture").click()
+    view.press("Back")
+    assert view.session.view().step == stops[19].step
+    view.type("End")
     expect(view.stage.locator(".position")).to_have_text(f"{len(stops)} of {len(stops)}")
 
 

@@ -26,7 +26,7 @@ def test_each_step_shows_its_line_and_its_reason(width, page, tmp_path):
     page.get_by_role("button", name="Remove this line").click()
     expect(page.locator(".decisive")).to_contain_text("up_to_date = True")
     page.locator(".le-stage").press("End")
-    expect(page.get_by_role("status").first).to_contain_text("S2 removed entry 2 (x=1")
+    expect(page.locator(".sentence [role=status]")).to_contain_text("S2 removed entry 2 (x=1")
     expect(page.locator(".tile > .was")).to_have_text("x=1")
     page.get_by_role("button", name="Back to the original").click()
     expect(page.locator(".position")).to_have_text(step)

@@ -10,7 +10,6 @@ from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Submit
 from learnetcd.stage import Stage
-from learnetcd.widgets.v3_pane import v3_store
 from tests.tui.tabs_host import page_text, subject_of
 
 KEY = key_of("Secret", "default", "db")
@@ -38,16 +37,13 @@ def session():
     return session
 
 
-def test_the_store_panes_show_the_object_its_changes_and_its_writers(session):
+def test_the_store_tab_shows_the_object_its_changes_and_its_writers(session):
     controller = Controller(session)
     controller.do("choose_member", "1")
     subject = subject_of(controller)
     screen = page_text("store", subject)
-    page = v3_store(session.view().members[0], None)
     for part in ("Secret default/db", "old → new", "kubectl-edit", "not encrypted"):
         assert part in screen
-        assert part in page
-    assert "resourceVersion 3" in page
     assert "update Secret default/db" in page_text("state", subject)
     assert "c1 watches /registry/secrets/" in screen
     assert "notified of 3" in screen

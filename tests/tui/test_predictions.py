@@ -8,7 +8,6 @@ from test_narrate import narration_output
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
-from learnetcd.widgets.prompts import render_prediction
 from learnetcd_tui.saved_state import SavedScore
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.session_player import SessionPlayer
@@ -72,10 +71,9 @@ def test_predictions_work_in_narration_mode_and_in_a_notebook():
     assert "  B S2" in output
     assert any(line.startswith("Correct: S2.") for line in output)
     cluster = Cluster(3)
-    cluster._handle_message(cluster, {"key": "A"}, [])
-    assert 'data-words="B"' in cluster.bridge.render_prompt()
-    cluster._handle_message(cluster, {"act": "predict", "words": "B"}, [])
-    assert "Correct: S2." in cluster.bridge.render_prompt()
+    for key in "AB":
+        cluster._handle_message(cluster, {"stage": {"do": "key", "words": key}}, [])
+    assert "Correct: S2." in cluster.shown["stage"]["question"]["verdict"]
     cluster.close()
 
 
@@ -134,13 +132,10 @@ def test_n_suggests_an_action_when_nothing_changes():
     assert "Try a write" in screen
 
 
-@pytest.mark.parametrize(
-    ("letter", "style", "css_class"), [("b", "good", "commit"), ("c", "wall", "fault")]
-)
-def test_only_a_wrong_answer_has_the_color_of_a_fault(letter: str, style: str, css_class: str):
+@pytest.mark.parametrize(("letter", "style"), [("b", "good"), ("c", "wall")])
+def test_only_a_wrong_answer_has_the_color_of_a_fault(letter: str, style: str):
     controller = answered(letter)
     spans = [
         span for line in draw_caption(SessionPlayer(controller).state()) for span in line.spans
     ]
     assert [span.style for span in spans if "correct: s2" in span.text.lower()] == [style]
-    assert f'class="{css_class}"' in str(render_prediction(controller.card))

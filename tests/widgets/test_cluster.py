@@ -1,23 +1,20 @@
 """A cluster in a notebook, without a browser: what is typed, what is told, what is shown."""
 
+import json
 import re
 import threading
-import xml.etree.ElementTree as ElementTree
 
 import pytest
 
 from learnetcd.controller.controller import ACTIONS
-from learnetcd.controller.keys import KEYS
 from learnetcd.errors import UserError
+from learnetcd.pages import catalog
 from learnetcd.session.session import Session, StepSize
 from learnetcd.widgets import Cluster
-from learnetcd.widgets.browser_bridge import (
-    BROWSER_HANDLED_ACTIONS,
-    KEYS_BY_BROWSER_NAME,
-    WIDGET_KEYS,
-    parse_click_target,
-)
+from learnetcd.widgets.controls import pane
+from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, LEFT_TO_BROWSER, PICKER_KEYS
 from learnetcd.widgets.styles import style_sheet
+from tests.paths import ROOT
 
 
 def send_message(cluster: Cluster, **message: object) -> None:
@@ -25,12 +22,25 @@ def send_message(cluster: Cluster, **message: object) -> None:
     cluster._handle_message(cluster, message, [])
 
 
-def pane(cluster: Cluster, name: str) -> str:
-    return next(item["body"] for item in cluster.shown["panes"] if item["name"] == name)
+def command(cluster, do, **fields):
+    send_message(cluster, stage={"do": do, **fields})
+    return json.loads(json.dumps(cluster.shown["stage"]))
 
 
-def pane_text(cluster: Cluster, name: str) -> str:
-    return "".join(ElementTree.fromstring(f"<div>{pane(cluster, name)}</div>").itertext())
+def press(cluster, key):
+    return command(cluster, "key", words=key)
+
+
+def submit(cluster, key, text):
+    return command(cluster, "choose", target=key, words=text, index=0)
+
+
+def page_text(cluster, name):
+    return str(command(cluster, "tab", words=name)["pane"]["page"])
+
+
+def rows_of(script):
+    return [row for block in script["pane"]["page"]["blocks"] for row in block.get("rows", [])]
 
 
 @pytest.fixture
@@ -47,8 +57,7 @@ def test_a_method_call_is_narrated_and_shown(c: Cluster):
     result = c.forward("change")
     assert "S2 starts an election for term 1" in str(result)
     assert "[Raft §5.2]" in repr(result)
-    assert "candidate" in pane_text(c, "ring")
-    assert "S2 becomes a candidate" in c.shown["said"]
+    assert c.shown["stage"]["beats"][-1]["after"]["members"][1]["role"] == "candidate"
 
 
 def test_widget_methods_match_the_session(c: Cluster):
@@ -66,60 +75,31 @@ def test_widget_methods_match_the_session(c: Cluster):
     assert c.session.digest() == session.digest()
 
 
-def test_a_prediction_has_a_button_per_answer_and_is_graded_by_the_run(c: Cluster):
-    send_message(c, key="A")
-    buttons = ElementTree.fromstring(f"<div>{pane(c, 'ask')}</div>").iter("button")
-    answers = [
-        button.get("data-words") for button in buttons if button.get("data-act") == "predict"
-    ]
-    assert answers == ["A", "B", "C", "D"]
-    send_message(c, act="predict", words="B")
-    assert "Correct: S2." in pane_text(c, "ask")
-    assert "1 of 1 correct" in pane_text(c, "ask")
-    send_message(c, key="Escape")
-    assert pane_text(c, "ask") == ""
-
-
 def test_while_a_question_is_open_its_letters_answer_it_as_in_the_terminal(c: Cluster):
-    send_message(c, key="A")
-    assert "a" in c.shown["keys"]
-    send_message(c, key="b")
-    assert "Correct: S2." in pane_text(c, "ask")
-    send_message(c, key="B")
-    assert "Compare or switch branches" in pane_text(c, "ask")
+    assert len(press(c, "A")["question"]["options"]) == 4
+    assert "Correct: S2." in press(c, "b")["question"]["verdict"]
+    assert "branches" in press(c, "B")["picker"]["title"]
 
 
 def test_the_v3_store_is_queried_shown_and_explained_as_in_the_terminal():
     cluster = Cluster(scene="v3-history", api="v3")
-    send_message(cluster, key="k")
-    assert cluster.shown["opened"] == "v3"
-    send_message(cluster, key="k")
-    assert cluster.shown["opened"] == "keyspace"
-    send_message(cluster, key="c")
-    assert "a v3 request" in pane_text(cluster, "ask")
-    send_message(
-        cluster, act="ask_v3", words="txn if version(color)=0 then put color=red else get color"
-    )
+    assert "v3 request" in press(cluster, "c")["picker"]["title"]
+    submit(cluster, "c", "txn if version(color)=0 then put color=red else get color")
     cluster.run_until("answered c4")
-    assert "S1: revision 4" in pane_text(cluster, "v3")
-    assert "last transaction: else branch" in pane_text(cluster, "v3")
-    send_message(cluster, target="client 4")
-    assert "the version of color is 3, which is not equal to 0" in pane_text(cluster, "why")
-    send_message(cluster, target="revision 1 3")
-    assert "a read of color returns this value at revision 3" in pane_text(cluster, "why")
+    assert "revision 4" in page_text(cluster, "store")
+    command(cluster, "why", target="client 4")
+    assert "the version of color is 3, which is not equal to 0" in page_text(cluster, "why")
+    command(cluster, "why", target="revision 1 3")
+    assert "a read of color returns this value at revision 3" in page_text(cluster, "why")
     cluster.close()
 
 
 def test_a_watched_expression_is_shown_evaluated_and_waited_for(c: Cluster):
-    send_message(c, key="E")
-    assert "<input" in pane(c, "ask")
-    send_message(c, act="watch", words="S2.term == 1")
-    assert "S2.term == 1 = False" in pane_text(c, "head")
+    assert submit(c, "E", "S2.term == 1")["status"] == ["S2.term == 1 = False"]
     assert c.run_until("S2.term == 1")
-    assert "S2.term == 1 = True" in pane_text(c, "head")
+    assert c.shown["stage"]["status"] == ["S2.term == 1 = True"]
     assert c.evaluate("S2.term") == "1"
-    send_message(c, key="u")
-    assert "S2.term == 1" in pane_text(c, "ask")
+    assert press(c, "u")["picker"]["choices"][0]["text"] == "S2.term == 1"
 
 
 def test_faults_and_read_comparisons_are_available_as_methods(c: Cluster):
@@ -232,101 +212,88 @@ def test_a_recording_opens_with_its_past(c: Cluster, tmp_path):
 # --- what the browser tells ---------------------------------------------------------------------
 
 
-def test_each_key_is_handled_or_left_to_the_browser():
-    for key in KEYS:
-        assert (key in WIDGET_KEYS) != (key.action in BROWSER_HANDLED_ACTIONS)
-    assert {".", ",", "n", " ", "PageDown", "P", "?", "F1", "Escape", "1"} <= set(
-        KEYS_BY_BROWSER_NAME
-    )
+def test_the_manual_lists_the_keys_that_are_left_to_the_browser():
+    manual = (ROOT / "docs/notebooks.md").read_text("utf-8")
+    (line,) = re.findall("The player leaves these keys.*", manual)
+    assert re.findall("`(.+?)`", line.lower()) == [label.lower() for label in LEFT_TO_BROWSER]
 
 
-def test_keys_and_buttons_step(c: Cluster):
-    send_message(c, key="n")
-    assert c.view().step > 0
-    assert "RequestVote" in pane_text(c, "flight")
-    assert pane_text(c, "next").startswith("▸deliver S2→S1 RequestVote")
+def test_every_other_key_has_an_action_a_page_or_a_picker():
+    others = BROWSER_KEYS.keys() - {"Enter", *PICKER_KEYS, *pane.PAGE_KEYS}
+    assert {BROWSER_KEYS[name].action for name in others} <= set(ACTIONS)
+
+
+def test_a_row_of_next_takes_its_step(c: Cluster):
+    press(c, "n")
     step = c.view().step
-    send_message(c, target="choice 0")
+    first, *_ = rows_of(command(c, "tab", words="next"))
+    assert first["text"].startswith("deliver S2→S1 RequestVote")
+    command(c, "select", row=first["target"])
     assert c.view().step == step + 1
-    send_message(c, key=",")
-    assert c.view().step < step + 1
-    send_message(c, target="step 0")
-    assert c.view().step == 0
 
 
-def test_a_key_that_needs_an_argument_prompts_for_it(c: Cluster):
+def test_the_menu_leads_to_the_prompt_of_a_key(c: Cluster):
     c.run_until("leader")
-    send_message(c, key="2")
-    send_message(c, key="P")
-    assert "put at S2: x=1" in pane_text(c, "ask")
-    send_message(c, act="put", words="x=1")
-    assert pane_text(c, "ask") == ""
-    assert "put x=1 → S2" in pane_text(c, "clients")
-    send_message(c, key="P")
-    send_message(c, key="Escape")
-    assert pane_text(c, "ask") == ""
-    send_message(c, act="put", words="")
-    assert "Type a key and a value, as in x=1." in pane_text(c, "head")
+    picker = submit(c, "/", "write a key at S3")["picker"]
+    assert picker["title"].startswith("Put at S3")
+    assert submit(c, picker["key"], "")["picker"] is None
+    assert "put x=1 → S3" in page_text(c, "clients")
 
 
-def test_the_scene_list_and_help_open_in_the_widget(c: Cluster):
-    send_message(c, key="S")
-    assert "cut-leader" in pane_text(c, "ask")
-    send_message(c, act="scene", words="cut-leader")
+def test_scenes_and_branches_are_chosen_from_lists(c: Cluster):
+    c.run_until("leader")
+    digest = c.session.digest()
+    submit(c, "S", "cut-leader")
     assert c.view().scene == "cut-leader"
-    send_message(c, key="F1")
-    assert "step: deliver one message or fire one timer" in pane_text(c, "ask")
+    submit(c, "B", "")
+    assert c.session.digest() == digest
 
 
-def test_a_clicked_element_is_explained(c: Cluster):
+def test_neither_a_members_menu_nor_a_question_changes_what_keys_act_on(c: Cluster):
+    c.run_until("leader")
+    command(c, "put", target="member 1", words="x=1")
+    c.why("S3")
+    press(c, "K")
+    assert [member.name for member in c.view().members if not member.alive] == ["S2"]
+
+
+def test_a_clicked_entry_is_explained_until_it_commits(c: Cluster):
     c.run_until("leader")
     c.put(2, "x", "1")
-    send_message(c, target="entry 2 1")
-    assert "x=1 is not committed." in pane_text(c, "why")
-    send_message(c, target="member 3")
-    assert "Actions now apply to S3." in pane_text(c, "head")
-    send_message(c, target="member 3")
-    assert pane_text(c, "why").startswith("S3")
-    with pytest.raises(UserError):
-        parse_click_target("nonsense 1")
+    assert "x=1 is not committed." in str(command(c, "why", target="entry 2 1")["pane"])
+    c.run_until("quiet")
+    assert "x=1 is committed" in str(c.shown["stage"]["pane"])
 
 
 def test_a_misconception_is_struck_through(c: Cluster):
     c.run_until("leader")
     c.get(2, "x")
-    send_message(c, target="client 1")
-    assert "<s>every member returns the latest value</s>" in pane(c, "why")
+    styles = {row["text"]: row["style"] for row in rows_of(command(c, "why", target="client 1"))}
+    assert styles["every member returns the latest value"] == "down"
 
 
-def test_a_running_cluster_advances_with_each_pulse(c: Cluster):
-    send_message(c, key=" ")
-    assert c.shown["running"] is True
-    before = c.session.view().now_ms
-    c.bridge.pulsed_at -= 1
-    send_message(c, pulse=True)
-    assert c.session.view().now_ms > before
-    send_message(c, key=" ")
-    assert c.shown["running"] is False
+def test_a_closed_pane_builds_no_page(c: Cluster, monkeypatch):
+    assert press(c, "d")["pane"]["name"] == "disk"
+    monkeypatch.delattr(catalog, "build")
+    monkeypatch.delattr(pane, "diagram_to_json")
+    assert press(c, "d")["pane"] is None
+    assert command(c, "next")["pane"] is None
 
 
 def test_unchanged_state_is_not_sent_again(c: Cluster):
     sent = []
     c.observe(lambda change: sent.append(1), "shown")
     send_message(c, pulse=True)
-    send_message(c, key="no such key")
+    press(c, "no such key")
     assert sent == []
-    send_message(c, key="n")
+    press(c, "n")
     assert sent == [1]
-
-
-def test_every_prompting_key_has_a_controller_action():
-    assert {key.action for key in WIDGET_KEYS if key.prompt} <= set(ACTIONS)
 
 
 def test_concurrent_steps_from_threads_are_serialized(c: Cluster):
     def step():
         for _ in range(10):
-            send_message(c, key="e")
+            press(c, "e")
 
     threads = [threading.Thread(target=step) for _ in range(4)]
     for thread in threads:
@@ -342,27 +309,6 @@ def test_concurrent_steps_from_threads_are_serialized(c: Cluster):
 # --- what is shown ------------------------------------------------------------------------------
 
 
-def test_every_pane_is_well_formed_whatever_clients_wrote(c: Cluster):
-    c.run_until("leader")
-    c.put(2, "<script>", '"><img src=x>')
-    c.run_until("quiet")
-    send_message(c, target="client 1")
-    for item in c.shown["panes"]:
-        root = ElementTree.fromstring(f"<div>{item['body']}</div>")
-        assert not root.findall(".//script")
-        assert not root.findall(".//img")
-
-
-def test_buttons_and_inputs_have_labels(c: Cluster):
-    c.run_until("leader")
-    for item in c.shown["panes"]:
-        root = ElementTree.fromstring(f"<div>{item['body']}</div>")
-        for button in root.iter("button"):
-            assert "".join(button.itertext()).strip()
-        for field in root.iter("input"):
-            assert field in [child for label in root.iter("label") for child in label]
-
-
 def test_the_mime_bundle_has_a_text_fallback(c: Cluster):
     c.run_until("leader")
     data, _ = c._repr_mimebundle_()
@@ -371,9 +317,9 @@ def test_the_mime_bundle_has_a_text_fallback(c: Cluster):
     assert repr(c) == data["text/plain"]
 
 
-def test_the_style_sheet_has_the_figure_colors_and_no_external_urls():
+def test_the_style_sheet_has_the_palette_and_no_external_urls():
     sheet = style_sheet()
-    assert "--paper:#" in sheet
+    assert "--ground:#" in sheet
     assert "http" not in sheet
     assert "@import" not in sheet
     assert re.findall(r"http[^\"]*", str(Cluster._esm)) == ["http://www.w3.org/2000/svg"]  # a name

@@ -109,8 +109,8 @@ class User:
         way = self.random.choice(["key", "click", "prompt", "terminal"])
         api = self.session.user_api if way in ("key", "click") else "v3"
         if way == "key":
-            self.bridge.press(str(self.member()))
-            self.bridge.submit("put", f"{key}=1")
+            self.on_stage(do="key", words=str(self.member()))
+            self.on_stage(do="choose", target="P", words=f"{key}=1", index=0)
         elif way == "click":
             self.on_stage(do="put", target=f"member {self.member()}", words=f"{key}=1")
         else:
@@ -140,7 +140,7 @@ class User:
 
     def step(self):
         if self.random.random() < 0.5:
-            self.bridge.press(self.random.choice(".n"))
+            self.on_stage(do="key", words=self.random.choice(".n"))
         else:
             self.on_stage(do="next")
 

@@ -17,9 +17,10 @@ def is_open(url: str) -> bool:
 def test_a_request_is_queued_until_the_cluster_is_stepped(tmp_path):
     choose_ports(tmp_path / "x", 3)
     live = LiveCluster(folder=tmp_path / "x", seed=1)
-    assert live.urls[0] in next(pane["body"] for pane in live.shown["panes"])
+    assert live.urls[0] in live.shown["stage"]["notice"]
     curl = Curl(f"{live.urls[0]}/v2/keys/msg", "PUT", b"value=hello")
     wait_until(lambda: live.bridge.pulse())
+    live.bridge.stage.pane.open("clients")
     live.show()
     assert curl.status is None
     assert "it is queued at S1" in str(live.shown)

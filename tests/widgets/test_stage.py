@@ -31,10 +31,10 @@ def current(script: dict[str, Any]) -> dict[str, Any]:
     return script["beats"][script["number"] - script["first"]]
 
 
-def test_the_stage_and_inspect_show_the_same_step():
+def test_the_stage_shows_a_step_within_a_beat():
     bridge = BrowserBridge(Session.open(members=3, profile="paper", seed=7))
     assert current(command(bridge, do="next"))["last"] == bridge.display_state()["step"] > 0
-    bridge.press("e")  # stops within a beat
+    command(bridge, do="key", words="e")  # stops within a beat
     assert current(command(bridge, do="show"))["last"] == bridge.display_state()["step"]
 
 
@@ -54,6 +54,9 @@ def test_the_browser_gets_the_beats_around_the_current_one():
         {"do": "restart", "target": "member 1"},
         {"do": "toggle", "target": "link 1 9"},
         {"do": "seek", "step": 99},
+        {"do": "tab", "words": "cloud"},
+        {"do": "choose", "target": "S", "words": "qqqq", "index": 0},
+        {"do": "choose", "target": "P", "words": "=", "index": 0},
         {"do": "why", "target": "cloud 9"},
     ],
 )
@@ -61,7 +64,7 @@ def test_an_impossible_command_leaves_a_notice_and_changes_nothing(fields: dict[
     bridge = BrowserBridge(Session.open(members=3))
     script = command(bridge, **fields)
     assert script["notice"]
-    assert script["answer"] is None
+    assert script["pane"] is None
     assert bridge.display_state()["step"] == 0
     assert command(bridge, do="show")["notice"] == ""
 

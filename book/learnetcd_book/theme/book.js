@@ -2,72 +2,29 @@
 // It serves the widget's requests from a recorded run, in place of Python. Each run is a separate file
 // (written by `frames.py`), which is loaded when the reader expands it.
 
-const PULSES_A_STEP = 5; // while a run plays: one step a second
-
-// The widget's model, as in a notebook: the displayed state, its listeners, and a handler for key presses.
+// The widget's model, as in a notebook: the displayed state, its listeners, and a handler for commands.
 function recorded(run) {
-  const { step: steps } = run.walks;
   const listeners = new Set();
-  let frame, shown;
-  let pulses = 0;
+  let shown;
   let script = run.stage;
 
-  const show = (next, { running = false, opened = "", refused = false, step = next.step } = {}) => {
-    const isAhead = !frame || next.step >= frame.step;
-    frame = next;
-    const body = (name) => {
-      if (refused && name === "ask") return run.refusal;
-      return run.pieces[name][(running ? frame.running[name] : undefined) ?? frame.bodies[name]];
-    };
-    const panes = run.panes.map((pane) => ({ ...pane, body: body(pane.name) }));
-    const { title } = frame;
+  const show = (step) => {
     const number = script.stops.findIndex((stop) => stop.step >= step);
-    const stage = { ...script, number: number < 0 ? script.stops.length - 1 : number };
-    const sentence = refused ? run.needs : isAhead ? frame.said : frame.where;
-    shown = { stage, title, step, said: sentence, running, opened, panes, live: false, keys: run.keys, greyed: run.greyed };
+    shown = { stage: { ...script, number: number < 0 ? script.stops.length - 1 : number }, step };
     for (const listener of listeners) listener();
   };
 
-  const after = (frames, step) => frames.find((one) => one.step > step) ?? frames.at(-1);
-  const before = (frames, step) => frames.findLast((one) => one.step < step) ?? frames[0];
-  const at = (step) => after(steps, step - 1); // a mark may lie between two stops
-  const marks = run.marks.map(at);
-  const isAtEnd = () => frame.step === steps.at(-1).step;
-  const refuse = () => show(frame, { refused: true });
-  const goOn = (frames) => (isAtEnd() ? refuse() : show(after(frames, frame.step)));
-  const acts = {
-    step: () => goOn(steps),
-    next_change: () => goOn(run.walks.next_change),
-    effect: () => goOn(run.walks.effect),
-    back: () => show(before(steps, frame.step)),
-    first: () => show(steps[0]),
-    last: () => show(steps.at(-1)),
-    landmark_before: () => show(before([steps[0], ...marks], frame.step)),
-    landmark_after: () => show(after([...marks, steps.at(-1)], frame.step)),
-    safety: () => show(frame, { opened: "safety" }),
-    run: () => (isAtEnd() ? refuse() : show(frame, { running: !shown.running })),
-  };
-
-  show(steps[0]);
+  show(script.stops[script.number ?? 0].step);
   return {
     get: () => shown,
     on: (_, listener) => listeners.add(listener),
     off: (_, listener) => listeners.delete(listener),
-    send({ key, target, pulse, stage }) {
-      const [kind, step] = target?.split(" ") ?? [];
-      if (stage) {
-        if (stage.do === "seek") show(at(stage.step), { step: stage.step });
-        else if (stage.picture && stage.picture === script.other?.picture) {
-          script = { ...script.other, other: script };
-          show(frame, { step: shown.step });
-        }
-      } else if (pulse) {
-        pulses = (pulses + 1) % PULSES_A_STEP;
-        if (pulses === 0) show(after(steps, frame.step), { running: !isAtEnd() });
-      } else if (kind === "step") show(at(Number(step)));
-      else if (key in run.acts) acts[run.acts[key]]();
-      else if (key === "Escape") show(frame);
-      else refuse();
+    send({ stage }) {
+      if (stage.do === "seek") show(stage.step);
+      else if (stage.picture && stage.picture === script.other?.picture) {
+        script = { ...script.other, other: script };
+        show(shown.step);
+      }
     },
   };
 }

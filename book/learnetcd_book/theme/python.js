@@ -76,12 +76,19 @@ function alive(first, request, told = () => {}) {
   let shown;
   let open = 0; // the value of `starts` when it was opened
   let opening;
+  let tab = ""; // the tab that the reader has opened while Python was starting
   first.on("change:shown", tell);
   const openRun = async () => {
     let { step, picture } = request();
     let reply = await ask({ cluster, ...request() });
     // The recording may have moved on while Python was opening the run.
-    while (step !== request().step || picture !== request().picture) {
+    let sentTab = "";
+    while (step !== request().step || picture !== request().picture || sentTab !== tab) {
+      if (sentTab !== tab) {
+        sentTab = tab;
+        reply = await ask({ cluster, hears: { stage: { do: "tab", words: tab } } });
+        continue;
+      }
       const isSeek = step !== request().step;
       if (isSeek) ({ step } = request());
       else ({ picture } = request());
@@ -103,6 +110,7 @@ function alive(first, request, told = () => {}) {
     if (!reply) return; // nothing new
     const { code } = reply;
     shown = reply.shown;
+    tab = shown.stage?.pane?.name ?? "";
     const next = { ...request(), code, step: shown.step, picture: shown.stage?.picture };
     request = () => next;
     tell();
@@ -113,10 +121,14 @@ function alive(first, request, told = () => {}) {
   const early = (state) => {
     if (!isStarting || !state.stage) return state;
     const notice = isQueuing ? QUEUED : "";
-    return { ...state, said: notice || state.said, stage: { prompt: {}, ...state.stage, interactive: true, notice } };
+    return { ...state, stage: { prompt: {}, ...state.stage, interactive: true, notice } };
   };
   const sendEarly = (message) => {
     if (message.stage?.do === "complete") return tell();
+    if (message.stage?.do === "tab" && !isQueuing) {
+      tab = message.stage.words;
+      return tell();
+    }
     isQueuing ||= !["seek", "show"].includes(message.stage?.do);
     if (!isStarting || !isQueuing) return first.send(message);
     hear(message).catch(() => {}); // `started` reports the failure
@@ -139,9 +151,7 @@ function alive(first, request, told = () => {}) {
 
 // A model that shows one sentence, for a run that has no recording.
 function saying(said) {
-  const body = `<p class="notice">${said.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</p>`;
-  const panes = [{ name: "head", title: "", folded: false, body }];
-  const shown = { title: said, step: 0, said, panes, running: false, opened: "", live: false, keys: [], greyed: "" };
+  const shown = { step: 0, said };
   return { get: () => shown, on() {}, off() {}, send() {} };
 }
 
@@ -179,10 +189,12 @@ async function live(details) {
     model = alive(saying(STARTS), () => ({ code, title, step: Number(step ?? LAST) }), told);
   }
   details.querySelector("summary").after(verdict); // above the cluster, so that it stays visible
+  if (name || tries) model.shareLink = link;
   model.started.then(
     () => {
       details.classList.add("alive");
-      details.append(link);
+      // An incident has no pane, and the page of a shared run is about its link.
+      if (!model.shareLink || model.get("shown").stage?.incident) details.append(link);
     },
     ({ message }) => {
       verdict.textContent = message;

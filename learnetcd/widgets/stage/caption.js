@@ -4,6 +4,9 @@
 import { containsFocus, FocusGroup } from "./focus.js";
 import { html } from "./shapes.js";
 
+/** How far a noun's background may reach beyond its line. */
+const OVERHANG = 6;
+
 export class Caption {
   element = html("p", { role: "status" });
   /** Each noun, with the elements of the picture that it names. @type {Map<Element, string[]>} */
@@ -23,6 +26,14 @@ export class Caption {
     });
     this.element.replaceChildren(...parts);
     this.#focusGroup.update();
+    this.fit();
+  }
+
+  /** The caption's row has a fixed height, so a long caption gets smaller type and a further line. */
+  fit() {
+    const { element } = this;
+    element.removeAttribute("data-long");
+    element.toggleAttribute("data-long", element.scrollHeight > element.clientHeight + OVERHANG);
   }
 
   /** Highlight the nouns for what the reader points at, and return the elements to highlight with them.

@@ -20,6 +20,9 @@ const BASE_FONT = 16;
 const BACKWARD_SPEED = 3;
 /** Small boards are enlarged. */
 const BOARD_ZOOMS = [1.3, 1.15];
+/** Beside the pane, a board shrinks until it fits with its words whole. */
+const PANE_ZOOMS = [1, 0.93, 0.86, 0.8, 0.72, 0.65, 0.58];
+const SMALLEST_ZOOM = 0.5;
 const MIN_ZOOMED_WIDTH = 540;
 /** What a narrow picture of three members needs. */
 const NARROW_HEIGHT = 410;
@@ -29,6 +32,8 @@ const WIDE_HEIGHT = 230;
 const WIDE_HEIGHT_PER_MEMBER = 15;
 /** What the cluster needs with the logs or the meters beside it. */
 const WIDTH_WITH_PANEL = 460;
+/** Beside the pane, it is scaled down until its messages have room for their labels. */
+const BESIDE_PANE = { width: 575, stackedHeight: 470 };
 /** On a projector, the cluster's share of the window. It leaves room for the logs and for a question. */
 const STEADY_SHARE = 0.42;
 
@@ -47,12 +52,25 @@ function plan(beat) {
   return beat.after.log_grid ? { ...planned, ...gridSchedule(planned.hops, beat.speed) } : planned;
 }
 
+/** Whether a line ends in the middle of an ordinary word. @type {(layout: BoardLayout, board: Board) => boolean} */
+function breaksWord({ blocks }, board) {
+  const words = new Set(JSON.stringify(board).match(/\b[a-z]{2,14}\b/gi));
+  return blocks.some(({ spans }) =>
+    spans.some(({ text }, index) => {
+      const [start] = text.match(/[a-z]+$/i) ?? [];
+      const [end] = spans[index + 1]?.text.match(/^[a-z]+/i) ?? [];
+      return start && end && words.has(start + end);
+    }),
+  );
+}
+
 export class Picture {
   element = div("picture");
   #canvas = this.element.appendChild(html("div"));
   #targets = new FocusGroup(this.#canvas, "[data-target]");
   /** @type {string[]} */
   layers = [];
+  speed = 1;
   isInteractive = false;
   showsVerdicts = false;
   /** The things that can be clicked although the picture is not interactive. @type {string[]} */
@@ -114,7 +132,7 @@ export class Picture {
     const advance = () => {
       const passed = prefersStillness()
         ? planned.end
-        : (performance.now() - began) * (beat.speed ?? 1) * (backward ? BACKWARD_SPEED : 1);
+        : (performance.now() - began) * this.speed * (beat.speed ?? 1) * (backward ? BACKWARD_SPEED : 1);
       const elapsed = Math.min(passed, planned.end);
       this.#shown = { beat, schedule: planned, time: backward ? planned.end - elapsed : elapsed };
       this.element.ariaBusy = String(elapsed < planned.end);
@@ -131,6 +149,10 @@ export class Picture {
 
   get isMoving() {
     return this.element.ariaBusy === "true";
+  }
+
+  get #isBesidePane() {
+    return Boolean(this.element.closest(".has-pane:not(.narrow, .has-code)"));
   }
 
   draw() {
@@ -207,6 +229,12 @@ export class Picture {
     const extraMembers = Math.max(0, members - 3);
     let scale = Math.max(1, (WIDE_HEIGHT + extraMembers * WIDE_HEIGHT_PER_MEMBER) / height);
     const hasPanel = this.layers.includes("logs") || this.layers.includes("votes");
+    if (this.#isBesidePane) {
+      const stacked = Math.max(1, (BESIDE_PANE.stackedHeight + extraMembers * HEIGHT_PER_MEMBER) / height);
+      const wide = Math.max(scale, BESIDE_PANE.width / width);
+      if (wide > 1.1 * stacked) return { width: width * stacked, height: height * stacked };
+      return { width: width * wide, height: Math.min(height, 0.79 * width) * wide }; // too low to be stacked
+    }
     if (hasPanel && !isStacked(width, height)) scale = Math.max(scale, WIDTH_WITH_PANEL / width);
     if (this.element.closest(".has-prompt")) {
       const needed = NARROW_HEIGHT + extraMembers * HEIGHT_PER_MEMBER;
@@ -257,6 +285,17 @@ export class Picture {
     const key = `${width} ${this.title}`;
     const old = this.#fitted?.key === key ? this.#fitted : undefined;
     if (old?.boards === boards && old.height === height) return old.zoom;
+    if (this.#isBesidePane) {
+      /** @type {(board: Board, zoom: number) => boolean} */
+      const fits = (board, zoom) => {
+        const layout = this.#layOut(board, zoom);
+        return layout.leastHeight <= height / zoom && !breaksWord(layout, board);
+      };
+      const smaller = PANE_ZOOMS.filter((zoom) => zoom <= (old?.zoom ?? zoom));
+      const zoom = smaller.find((tried) => boards.every((board) => fits(board, tried))) ?? SMALLEST_ZOOM;
+      this.#fitted = { key, height, boards, zoom, needed: 0 };
+      return zoom;
+    }
     const zooms = BOARD_ZOOMS.filter(
       (zoom) => width / zoom >= MIN_ZOOMED_WIDTH && zoom <= (old?.zoom ?? zoom),
     );

@@ -1,4 +1,4 @@
-// Popups: menus, explanations and questions. A menu lies over the picture, and the others open below the stage.
+// Popups: menus and questions. A menu lies over the picture, and the others open below the stage.
 
 import { activeElementNear, containsFocus } from "./focus.js";
 import { clamp } from "./geometry.js";
@@ -60,14 +60,6 @@ export function menu(target, frame, send) {
   return [];
 }
 
-/** @type {(answer: NonNullable<Script["answer"]>) => HTMLElement[]} */
-export const explanation = ({ title, lines }) => [
-  html("strong", {}, title),
-  ...lines.map(([sign, sentence, citation]) =>
-    html("p", {}, `${{ "+": "✓ ", "-": "✕ " }[sign] ?? ""}${sentence} `, html("cite", {}, citation)),
-  ),
-];
-
 /** @type {(question: NonNullable<Script["question"]>, choose: (option: number) => void) => HTMLElement[]} */
 export const prediction = ({ text, options, verdict }, choose) => [
   html("strong", {}, text),
@@ -97,9 +89,7 @@ export class Popup {
   /** @type {Element | null} */
   #opener = null;
 
-  /** @param {() => void} onDismiss Called when the content goes away. */
-  constructor(onDismiss = () => {}) {
-    this.onDismiss = onDismiss;
+  constructor() {
     this.element.onkeydown = (event) => {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       if (!step || isShortcut(event)) return;
@@ -121,7 +111,6 @@ export class Popup {
    */
   open(label, content, beside) {
     const { element } = this;
-    this.onDismiss();
     if (!containsFocus(element)) this.#opener = beside ?? activeElementNear(element);
     const closer = button("✕", () => this.close(), "close");
     closer.ariaLabel = "Close";
@@ -152,7 +141,6 @@ export class Popup {
   close() {
     const hadFocus = containsFocus(this.element);
     this.element.hidden = true;
-    this.onDismiss();
     if (!hadFocus) return;
     // A message that was dropped is gone, and the keyboard must stay on the stage.
     const isLasting = this.#opener?.isConnected && !this.#opener.matches(".message");

@@ -12,7 +12,7 @@ import { followTheme } from "./theme.js";
  * @param {HTMLElement} parent @param {Script & {edits?: Edit[]}} walk @param {EditorHost} [host] */
 export function openWalk(parent, walk, host) {
   const stage = new Stage();
-  const pane = /** @type {HTMLElement} */ (stage.element.querySelector(".le-code"));
+  const pane = /** @type {HTMLElement} */ (stage.element.querySelector(".le-pane"));
   const status = html("p", { className: "outcome", role: "status" });
   /** @type {Editor} */
   let editor;

@@ -8,12 +8,14 @@
 
 import { Badge } from "./badge.js";
 import { Caption } from "./caption.js";
-import { CodePane } from "./code.js";
+import { clamp } from "./geometry.js";
 import { Goals } from "./goals.js";
-import { consume, isShortcut } from "./keys.js";
+import { consume, isShortcut, suppressShortcuts } from "./keys.js";
 import { NARROW } from "./layout.js";
+import { carriesCode, Pane } from "./pane.js";
+import { Picker } from "./picker.js";
 import { Picture, prefersStillness } from "./picture.js";
-import { explanation, menu, Popup, prediction } from "./popups.js";
+import { menu, Popup, prediction } from "./popups.js";
 import { Prompt } from "./prompt.js";
 import { Scrubber } from "./scrubber.js";
 import { button, div, html, span } from "./shapes.js";
@@ -25,6 +27,10 @@ const READING_MS_PER_WORD = 90;
 const COMMAND_READING_MS = 350;
 /** After a longer jump, only the last beat is played. */
 const MOST_BEHIND = 6;
+/** Below this width, the buttons make room for the scrubber and the caption. */
+const COMPACT = 860;
+const SLOWEST = 0.25;
+const FASTEST = 8;
 
 export class Stage {
   /** @type {Script | undefined} */
@@ -59,15 +65,16 @@ export class Stage {
       box?.style.setProperty("--board-height", `${height}px`);
   });
   #badge = new Badge(() => this.#press(() => this.#switchPicture()));
-  #code = new CodePane(() => this.#showCode(false));
+  #pane;
+  #picker = new Picker({ send: (command) => this.#send?.(command), leave: () => this.#focus() });
   #goals = new Goals();
-  #popup = new Popup(() => this.showVerdicts(false));
+  #popup = new Popup();
   #prompt = new Prompt({
     send: (command) => {
       if (command.do === "run") this.#press(() => this.#catchUp());
       this.#send?.(command);
     },
-    leave: () => this.element.focus({ preventScroll: true }),
+    leave: () => this.#focus(),
   });
   #promptOffer = button("Type etcdctl", () => this.#openPrompt(), "plain");
   #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
@@ -78,15 +85,18 @@ export class Stage {
   #reason = html("p", { className: "reason", ariaLive: "polite" });
   #notice = html("p", { className: "banner", role: "alert" });
   #marks = html("p", { className: "marks" });
-  #why = button("Why?", () => this.#explain(), "plain");
-  #codeOffer = button("Code", () => this.#showCode(true), "plain");
+  #why = this.#tabButton("Why?", "why");
+  #codeOffer = this.#tabButton("Code", "code");
+  #details = this.#tabButton("Details", "diagram");
+  #actions = button("Actions", () => this.#request({ do: "key", words: "/" }), "plain");
+  #single = button("", () => this.#request({ do: "key", words: "." }), "single");
   #back = button("Back", () => this.#press(() => this.back()), "back");
   #next = button("Next", () => this.#step(), "next");
   #play = button("Play", () => this.toggle(), "play");
   #undo = button(
     "Undo",
     () => {
-      this.element.focus({ preventScroll: true });
+      this.#focus();
       this.#press(() => this.#send?.({ do: "undo" }));
     },
     "plain",
@@ -94,34 +104,54 @@ export class Stage {
   #startOver = button(
     "Start over",
     () => {
-      if (this.#prompt.element.hidden) this.element.focus({ preventScroll: true });
+      if (this.#prompt.element.hidden) this.#focus();
       else this.#prompt.focus();
       this.#press(() => this.seek(0));
     },
     "plain",
   );
-  #header = div("top", this.#title, this.#rules, this.#hint, this.#promptOffer, this.#undo, this.#startOver);
+  #header = div(
+    "top",
+    this.#title,
+    this.#rules,
+    this.#hint,
+    this.#promptOffer,
+    this.#undo,
+    this.#startOver,
+    this.#actions,
+  );
+  #scene = div(
+    "scene",
+    this.#goals.element,
+    this.#notice,
+    this.#picture.element,
+    this.#marks,
+    this.#popup.element,
+    this.#picker.element,
+  );
   element = html(
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header,
-    div("scene", this.#goals.element, this.#notice, this.#picture.element, this.#marks, this.#popup.element),
-    div("sentence", this.#caption.element, this.#reason, div("offers", this.#why, this.#codeOffer)),
-    div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
+    this.#scene,
+    div(
+      "sentence",
+      this.#caption.element,
+      this.#reason,
+      div("offers", this.#why, this.#codeOffer, this.#details),
+    ),
+    div("controls", this.#back, this.#next, this.#single, this.#play, this.#scrubber.element),
     this.#prompt.element,
-    this.#code.element,
   );
   #observer = new ResizeObserver(([{ contentRect }]) =>
     // In the next frame, because this changes the size that is being observed.
-    requestAnimationFrame(
-      () => contentRect.width && this.element.classList.toggle("narrow", contentRect.width < NARROW),
-    ),
+    requestAnimationFrame(() => contentRect.width && this.#arrange(contentRect.width)),
   );
 
-  /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void, following?: string,
+  /** @param {{send?: (command: Command) => void, shareLink?: HTMLElement, onRest?: () => void, following?: string,
    *   hostStartsOver?: boolean, printed?: string, menu?: typeof menu}} host
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
-  constructor({ send, inspect, onRest, following, hostStartsOver, printed = "", menu: ownMenu } = {}) {
+  constructor({ send, shareLink, onRest, following, hostStartsOver, printed = "", menu: ownMenu } = {}) {
     this.#menu = ownMenu ?? menu;
     this.#prompt.printed = printed;
     this.#hostStartsOver = hostStartsOver;
@@ -129,13 +159,22 @@ export class Stage {
     this.#onRest = onRest;
     this.#send = send;
     this.#undo.hidden = this.#startOver.hidden = this.#promptOffer.hidden = true;
-    if (inspect) this.#header.append(button("Details", () => this.#press(inspect), "plain inspect"));
+    this.#actions.hidden = this.#single.hidden = true;
+    this.#pane = new Pane({
+      open: (name) => this.#openTab(name),
+      send: (command) => this.#request(command),
+      leave: () => this.#focus(),
+      shareLink,
+    });
+    this.#scene.append(this.#pane.element);
     if (document.fullscreenEnabled) {
       const toggle = () =>
         document.fullscreenElement ? document.exitFullscreen() : this.element.requestFullscreen();
       this.#header.append(button("Full screen", toggle, "plain enlarge"));
     }
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
+    suppressShortcuts(this.element, (event) => !isShortcut(event) && Boolean(this.#actionOf(event.key)));
+    this.#picture.element.onkeyup = (event) => this.#selectFocused(event);
     this.element.onpointerover = ({ target }) => this.#pointAt(target);
     this.element.onmouseleave = () => this.#pointAt(null);
     this.element.addEventListener("focusin", () => {
@@ -161,6 +200,14 @@ export class Stage {
     this.#rules.textContent = script.rules ? `Rules: ${script.rules}` : "";
     const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
     this.#hint.textContent = script.interactive && !beat.board ? hint : "";
+    const selected = beat.after.members.find(({ id }) => id === script.selected?.member);
+    if (selected) this.#hint.textContent = `${selected.name} is selected`;
+    const isFilm = !script.interactive && script.beats.some(({ code }) => code);
+    this.element.classList.toggle("has-code", isFilm);
+    if (script.pane !== undefined) this.#setTab(script.pane?.name ?? "");
+    else if (isFilm && !isSameRun) this.#setTab("code");
+    else if (script.choices) this.#setTab("");
+    if (script.picker !== undefined) this.#picker.show(script.picker);
     if (!isSameRun) this.#goals.show(script.goals ?? []);
     if (script.prompt?.is_open) this.#prompt.element.hidden = false;
     this.element.style.setProperty("--members", String(beat.after.members.length));
@@ -201,9 +248,7 @@ export class Stage {
     this.notify(
       hasJustLeft ? "This run has left the scene's story. Undo returns to it." : (script.notice ?? ""),
     );
-    if (script.answer)
-      this.#popup.open("Explanation", [...explanation(script.answer), ...this.#lossButton("selected")]);
-    else if (old?.question && !script.question) this.#popup.close();
+    if (old?.question && !script.question) this.#popup.close();
   }
 
   /** Show the beat that makes the scene's point, and offer to start from the beginning. @param {Poster} poster */
@@ -220,20 +265,22 @@ export class Stage {
     const words = [violation, notice].filter(Boolean).join(" ");
     if (this.#notice.textContent !== words) this.#notice.textContent = words;
     this.#notice.classList.toggle("violation", Boolean(violation));
-    this.#marks.replaceChildren(...(this.beat?.after.marks ?? []).map((mark) => html("span", {}, mark)));
+    this.#marks.replaceChildren(
+      ...(this.beat?.after.marks ?? []).map((mark) => html("span", {}, mark)),
+      ...(this.script?.status ?? []).map((mark) => span("run-status", mark)),
+    );
   }
 
   /** At a table of logs, add the answers to the picture, or remove them. @param {boolean} areShown */
   showVerdicts(areShown) {
     this.#picture.showsVerdicts = areShown;
-    this.element.classList.toggle("has-verdicts", areShown && Boolean(this.beat?.verdicts));
     if (this.beat?.verdicts) this.#picture.draw();
   }
 
   next() {
     const { script, beat, number } = this;
     if (!script || !beat) return;
-    const isComplete = beat.last === script.stops[number].step; // Inspect can stop within a beat
+    const isComplete = beat.last === script.stops[number].step; // a single step can stop within a beat
     if (this.#beatAt(number + 1) && (isComplete || !script.interactive)) {
       this.#enter(number + 1, true);
       this.#report(number + 1);
@@ -286,7 +333,7 @@ export class Stage {
 
   close() {
     clearTimeout(this.#timer);
-    for (const part of [this.#picture, this.#scrubber, this.#prompt]) part.close();
+    for (const part of [this.#picture, this.#scrubber, this.#prompt, this.#pane]) part.close();
     this.#observer.disconnect();
   }
 
@@ -367,7 +414,7 @@ export class Stage {
   #settle() {
     clearTimeout(this.#timer);
     const words = `${this.beat?.caption} ${this.#reason.textContent}`.trim().split(" ");
-    const reading = READING_MS + READING_MS_PER_WORD * words.length;
+    const reading = (READING_MS + READING_MS_PER_WORD * words.length) / this.#picture.speed;
     if (this.#behind) {
       const delay = this.#prompt.hasFocus ? COMMAND_READING_MS : reading;
       this.#timer = setTimeout(() => this.#enter(this.number + 1, true, this.#behind - 1), delay);
@@ -379,7 +426,8 @@ export class Stage {
     this.#hasEnded ||= this.isPlaying && this.#isAtEnd && this.#stopsAtEnd;
     if (question || this.#hasEnded) this.pause();
     if (this.#hasEnded && !question) this.#timer = setTimeout(() => this.#offerMore(), reading);
-    if (question) this.#popup.open("Question", prediction(question, this.#predict.bind(this)));
+    if (question && this.#picker.element.hidden)
+      this.#popup.open("Question", prediction(question, this.#predict.bind(this)));
     if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
     this.#onRest?.();
   }
@@ -417,8 +465,8 @@ export class Stage {
     this.element.classList.toggle("poster", Boolean(this.#poster));
     const canSwitch = this.script.interactive || this.script.other;
     if (this.beat) this.#badge.show(this.beat, (canSwitch && this.script.switch?.label) || "");
-    if (this.beat) this.#code.show(this.script, this.beat);
-    this.element.classList.toggle("has-code", !this.#code.element.hidden);
+    this.element.classList.toggle("has-pane", Boolean(this.#pane.name));
+    if (this.beat) this.#pane.show(this.script, this.beat, this.beat.code ?? this.script.code?.[this.number]);
     const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
     this.#promptOffer.textContent = `Type ${tools}`;
     const offersPrompt = this.script.prompt && (this.#isAtEnd || this.#poster);
@@ -428,8 +476,12 @@ export class Stage {
     const offersStartOver = Boolean(this.script.prompt?.is_exercise) && !this.#hostStartsOver;
     this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
     this.#undo.hidden = offersStartOver || !this.script.can_undo;
-    this.#why.hidden = !(this.beat?.why || this.script.interactive) || Boolean(this.script.is_guided);
-    this.#codeOffer.hidden = this.#why.hidden || !this.script.interactive || !this.#code.element.hidden;
+    const { interactive, is_guided, step_label = "One message" } = this.script;
+    this.#why.hidden = !(this.beat?.why || interactive) || Boolean(is_guided);
+    this.#codeOffer.hidden = !(interactive || carriesCode(this.script)) || Boolean(is_guided);
+    this.#details.hidden = this.#actions.hidden = !interactive;
+    this.#single.hidden = !interactive || Boolean(this.#poster);
+    this.#single.textContent = step_label;
     const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
     const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
@@ -441,6 +493,7 @@ export class Stage {
     this.#hasEnded = false;
     this.pause();
     this.#popup.close();
+    this.#picker.close();
     if (this.#poster) this.seek(this.number); // the action applies to what the reader sees
     action();
   }
@@ -454,38 +507,74 @@ export class Stage {
     });
   }
 
-  /** @param {boolean} isOpen */
-  #showCode(isOpen) {
+  #focus() {
     this.element.focus({ preventScroll: true });
-    this.#press(() => this.#send?.({ do: "code", words: isOpen ? "open" : "close" }));
   }
 
-  #explain() {
-    const { beat } = this;
-    if (!beat || (!beat.why && this.#why.hidden)) return;
-    this.#hasEnded = false;
-    this.pause();
-    if (beat.verdicts) {
-      this.#popup.open("Explanation", [
-        html("p", { className: "verdicts" }, beat.why),
-        ...this.#lossButton("any"),
-      ]);
-      return this.showVerdicts(true);
-    }
-    const lines = (beat.why || "This step has no further explanation.").split("\n");
-    this.#popup.open("Explanation", [
-      ...explanation({
-        title: "",
-        lines: lines.map((line, index) => ["", line, index === lines.length - 1 ? beat.citation : ""]),
-      }),
-      ...this.#lossButton("any"),
-    ]);
+  /** On a phone, the pane goes below the controls. @param {number} width */
+  #arrange(width) {
+    const isNarrow = width < NARROW;
+    this.element.classList.toggle("compact", width < COMPACT);
+    this.element.classList.toggle("narrow", isNarrow);
+    this.#caption.fit();
+    const parent = isNarrow ? this.element : this.#scene;
+    if (this.#pane.element.parentElement !== parent) parent.append(this.#pane.element);
   }
 
-  /** @param {"selected" | "any"} entry */
-  #lossButton(entry) {
-    const show = () => this.#press(() => this.#send?.({ do: "show_loss", words: entry }));
-    return this.script?.offers_loss ? [button("Show me a loss", show)] : [];
+  /** A button that opens a tab. Pressed with the keyboard, it also moves the focus there.
+   * @param {string} label @param {string} name */
+  #tabButton(label, name) {
+    /** @param {MouseEvent} event */
+    const onclick = ({ detail }) => {
+      this.#openTab(name);
+      if (detail) this.#focus();
+      else this.#pane.focus();
+      if (this.element.matches(".narrow")) this.#pane.element.scrollIntoView({ block: "nearest" });
+    };
+    return html("button", { type: "button", className: `plain to-${name}`, onclick }, label);
+  }
+
+  /** Without a name, close the pane. @param {string} name */
+  #openTab(name) {
+    this.#press(() => {
+      if (this.#behind) this.#catchUp();
+      this.#setTab(name);
+      this.#update();
+      if (this.script?.interactive) this.#send?.({ do: "tab", words: name });
+    });
+  }
+
+  /** @param {string} name */
+  #setTab(name) {
+    if (name === this.#pane.name) return;
+    this.#pane.name = name;
+    this.showVerdicts(name === "why");
+  }
+
+  /** Send a command about what the reader sees. A key that needs text opens its field first. @param {Command} command */
+  #request(command) {
+    const key = command.do === "key" ? (command.words ?? "") : "";
+    this.#press(() => {
+      if (this.#behind) this.#catchUp();
+      if (key === "/" || this.script?.picker_keys?.includes(key)) this.#picker.open(key);
+      else this.#send?.(command);
+    });
+  }
+
+  /** @param {number} factor */
+  #changeSpeed(factor) {
+    this.#picture.speed = clamp(this.#picture.speed * factor, SLOWEST, FASTEST);
+    this.notify(`Speed: ${this.#picture.speed}x.`);
+  }
+
+  /** As in the TUI, ↑ and ↓ choose what the next key acts on. @param {KeyboardEvent} event */
+  #selectFocused({ key, target: focused }) {
+    if (!["ArrowUp", "ArrowDown"].includes(key) || !this.script?.keys) return;
+    const target = /** @type {Element} */ (focused).getAttribute("data-target") ?? "";
+    this.#request({
+      do: "select",
+      target: /^(member|entry|client|message) /.test(target) ? target : undefined,
+    });
   }
 
   /** @param {number} option */
@@ -512,6 +601,7 @@ export class Stage {
     });
     if (items.length) this.#popup.open(thing.ariaLabel ?? "", items, thing);
     else if (!target.startsWith("message")) this.#send?.({ do: "why", target });
+    if (this.#pane.name && target.startsWith("member")) this.#send?.({ do: "select", target });
   }
 
   /** @param {KeyboardEvent} event */
@@ -521,18 +611,34 @@ export class Stage {
     if (isShortcut(event)) return;
     if (target.matches(".write input") && key !== "Escape") return event.stopPropagation();
     const isPress = key === " " || key === "Enter";
-    if (isPress && target.matches("button")) return event.stopPropagation(); // the browser clicks it
+    if (isPress && target.matches("button, a")) return event.stopPropagation(); // the browser clicks it
+    const action = this.#actionOf(key);
     if (isPress && target.matches("[data-target]")) this.#select(target);
-    else if (key === " ") this.toggle();
-    else if (key === "Escape" && this.#popup.isOpen) this.#popup.close();
-    else if (key === "Escape" && this.script?.code) this.#showCode(false);
-    else if (["ArrowRight", "PageDown", ".", "n"].includes(key)) this.#step();
-    else if (["ArrowLeft", "PageUp", ","].includes(key)) this.#press(() => this.back());
-    else if (key === "Home") this.#press(() => this.seek(0));
-    else if (key === "End") this.#press(() => this.seek((this.script?.stops.length ?? 1) - 1));
-    else if (key === "?") this.#explain();
-    else if (key === "$" && this.script?.prompt) this.#openPrompt();
+    else if (action) action();
     else return;
     consume(event);
+  }
+
+  /** What a key does now, if anything. @type {(key: string) => (() => void) | undefined} */
+  #actionOf(key) {
+    const { script } = this;
+    if (!script) return;
+    const option = [..."ABCDEFGH"].indexOf(key.toUpperCase());
+    if (script.question?.options[option] && !script.question.verdict) return () => this.#predict(option);
+    if (script.keys?.includes(key) || script.picker_keys?.includes(key))
+      return () => this.#request({ do: "key", words: key });
+    if (["ArrowRight", "PageDown", ".", "n"].includes(key)) return () => this.#step();
+    if (["ArrowLeft", "PageUp", ","].includes(key)) return () => this.#press(() => this.back());
+    if (key === " ") return () => this.toggle();
+    if (key === "Home") return () => this.#press(() => this.seek(0));
+    if (key === "End") return () => this.#press(() => this.seek(script.stops.length - 1));
+    if (["+", "=", "-"].includes(key)) return () => this.#changeSpeed(key === "-" ? 0.5 : 2);
+    if (key === "$" && script.prompt) return () => this.#openPrompt();
+    if (key === "Escape" && this.#popup.isOpen) return () => this.#popup.close();
+    if (script.is_guided || script.choices || this.element.matches(".bare")) return; // its pane stays as it is
+    if (key === "Escape" && script.selected) return () => this.#request({ do: "select" });
+    if (key === "Escape" && this.#pane.name) return () => this.#openTab("");
+    const following = { why: this.#codeOffer.hidden ? "" : "code", code: "" }[this.#pane.name] ?? "why";
+    if (key === "?") return () => this.#openTab(following);
   }
 }

@@ -281,7 +281,6 @@ interface Script {
   counts_from?: number;
   /** The user has changed the past, and can return to the earlier run. */
   can_undo?: boolean;
-  offers_loss?: boolean;
   /** The run has departed from the scene's script, so the rest of its story will not be told. */
   has_left_scene?: boolean;
   /** Whether Python is there to continue the run and to change it. */
@@ -292,8 +291,19 @@ interface Script {
   following?: string;
   /** While a prediction is open: the things that answer it, such as `member 2`. */
   choices?: string[];
-  /** While the user has the code open: the code of the beat that ends at this step. */
-  code?: { step: number; view: CodeView } | null;
+  /** The code of each beat, for a page without Python. */
+  code?: CodeView[];
+  /** Python's open page, or null if the pane is closed. */
+  pane?: PaneState | null;
+  selected?: Target | null;
+  /** The keys that Python handles, and those that open the picker. */
+  keys?: string[];
+  picker_keys?: string[];
+  picker?: PickerState | null;
+  /** What the smallest step is called, if it is not one message. */
+  step_label?: string;
+  /** Such as a watched value, or how much of a recording has loaded. */
+  status?: string[];
   contrast?: Contrast | null;
   /** The script of an incident has no beats of its own. */
   incident?: Incident;
@@ -301,7 +311,6 @@ interface Script {
   /** Without it, the stage offers no prompt. */
   prompt?: Partial<PromptState> | null;
   notice?: string;
-  answer?: { title: string; lines: [sign: string, sentence: string, citation: string][] } | null;
   question?: { text: string; options: string[]; verdict: string } | null;
 }
 
@@ -386,6 +395,8 @@ interface Command {
   words?: string;
   step?: number;
   picture?: string;
+  index?: number;
+  row?: Target;
 }
 
 interface Point {
@@ -540,6 +551,8 @@ interface Model {
   send(message: object): void;
   /** What to show when a response is late, if Python is not a notebook's kernel. */
   busyNotice?: string;
+  /** On the site: a link to the run at its current step. */
+  shareLink?: HTMLElement;
   // biome-ignore lint/suspicious/noExplicitAny: a model of Jupyter, which has no types here
   widget_manager?: { get_model(id: string): Promise<any> };
 }

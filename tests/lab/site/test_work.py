@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import shutil
 from pathlib import Path
 from zipfile import ZipFile
@@ -51,23 +50,17 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
 def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, page: Page):
     page.goto(f"{site}/work.html")
     page.get_by_text("Step through first-leader here").click()
-    page.get_by_role("button", name="Details").click()
-    cluster = page.locator(".learnetcd").first
+    cluster = page.locator(".le-stage").first
 
-    # A step in Inspect waits for Python.
-    cluster.get_by_role("button", name="step", exact=True).click()
-    expect(cluster.locator("[aria-live]")).to_contain_text(
-        "S2 becomes a candidate", timeout=PYTHON_MS
-    )
-    kill = cluster.get_by_role("button", name="crash", exact=True)
+    # A tab and a single step wait for Python.
+    cluster.get_by_role("button", name="Details").click()
+    cluster.get_by_role("button", name="One message").click()
+    expect(cluster.get_by_role("tabpanel")).to_contain_text("vote?", timeout=PYTHON_MS)
     expect(page.locator(bench.LIVE_SELECTOR)).to_be_visible()
-    expect(cluster.locator(".pane-head")).to_contain_text("step 2 of 25")
-    cluster.focus()
-    page.keyboard.press("2")
-    expect(kill).to_have_attribute("title", re.compile("crash S2"))  # this replaces the button
-    kill.click()
-    expect(cluster.get_by_role("button", name="S2, down, term 1")).to_be_visible()
+    page.keyboard.type("2K")
+    expect(cluster.get_by_role("button", name="S2, crashed, term 1")).to_be_visible()
 
+    cluster.get_by_role("tab", name="More").click()
     link = page.get_by_text("Link to this run").get_attribute("href")
     assert link
 

@@ -1,0 +1,67 @@
+"""The rows of the sequence diagram as JSON values, which `stage/diagram.js` draws."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from learnetcd.controller.target import Target
+from learnetcd.labels import Label, label_forms
+from learnetcd.pages import Subject
+from learnetcd.stage import to_json
+from learnetcd.stage.diagram.history import History
+from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
+from learnetcd.stage.frames import message_id
+
+MIN_ROWS = 24
+"""The diagram scrolls back at least this far, which is about two screens."""
+
+
+def diagram_to_json(subject: Subject) -> dict[str, Any]:
+    """The rows up to the current beat, and the causes of the selected mark."""
+    selected = _mark_id(subject.selected)
+    history = History(subject.run, subject.view)
+    diagram = history.diagram(MIN_ROWS, subject.selected_index("row") or None)
+    rows = [*diagram.rows, *diagram.pending]
+    texts = {_text_of(mark) for row in rows for mark in row.marks}
+    forms = {text: [str(text), *label_forms(text, texts)] for text in texts}
+    return {
+        "rows": [_row_to_json(row, forms) for row in rows],
+        "selected": selected,
+        "chain": sorted(diagram.chain(selected)) if selected else [],
+    }
+
+
+def _mark_id(selected: Target | None) -> str:
+    match selected:
+        case Target(kind="row" | "flight"):
+            return selected.name
+        case Target(kind="message"):
+            return message_id(*selected.link, selected.index, selected.copy)
+        case _:
+            return ""
+
+
+def _row_to_json(row: Row, forms: dict[str, list[str]]) -> dict[str, Any]:
+    return {
+        "lifelines": [lifeline._asdict() for lifeline in row.backdrop.lifelines],
+        "marks": [_mark_to_json(mark) | {"forms": forms[_text_of(mark)]} for mark in row.marks],
+        "waited_ms": row.waited_ms,
+    }
+
+
+def _mark_to_json(mark: Mark) -> dict[str, Any]:
+    fields = {"id": mark.id, "step": mark.step, "target": to_json(Target.of_mark(mark))}
+    if isinstance(mark, Note):
+        return fields | {"shape": "note", "party": mark.party, "tone": mark.tone}
+    if isinstance(mark, Arrow):
+        names = ("kind", "sender", "receiver", "origin", "ending")
+        fields |= {name: getattr(mark, name) for name in names}
+        return fields | {"shape": "arrow", "track": mark.track.number if mark.track else 0}
+    return fields | {"shape": "divider", "tone": "fault" if mark.is_fault else "plain"}
+
+
+def _text_of(mark: Mark) -> str:
+    if isinstance(mark, Arrow):
+        remark = "(held)" if mark.ending == "held" else mark.remark
+        return Label(mark.label, " ", remark) if remark else mark.label
+    return mark.text

@@ -1,0 +1,78 @@
+"""The pane of tabs beside the picture: which page is open, and its content as JSON values.
+
+The pages are those of the TUI (`learnetcd.pages`). Diagram is a further tab, because the picture
+in a browser is the ring. `stage/pane_types.d.ts` describes the result as `PaneState`.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from learnetcd.controller.target import Target
+from learnetcd.errors import unknown_name_error
+from learnetcd.pages import Subject, catalog
+from learnetcd.stage import to_json
+from learnetcd.widgets.controls.diagram import diagram_to_json
+
+DIAGRAM = "diagram"
+TITLES = {name: section.title for name, section in catalog.SECTIONS.items()} | {DIAGRAM: "Diagram"}
+
+PAGE_KEYS = {
+    section.key: name for name, section in catalog.SECTIONS.items() if len(section.key) == 1
+} | {"p": DIAGRAM}
+"""The page that each key opens."""
+
+MEMBER_PAGES = ("store", "disk", "state", "tasks")
+"""These show one member, and offer the others."""
+
+
+class Pane:
+    """The pane of one player. While it is closed, it computes nothing."""
+
+    def __init__(self, name: str = "") -> None:
+        self.name = name
+        """The open tab or section; empty if the pane is closed."""
+
+    def open(self, name: str) -> None:
+        """Open a page, or close the pane if the name is empty."""
+        if name and name not in TITLES:
+            raise unknown_name_error("tab", name, TITLES)
+        self.name = name
+
+    def toggle(self, name: str) -> None:
+        """Open a page, or close the pane if that page is open."""
+        self.open("" if name == self.name else name)
+
+    def state(self, subject: Subject) -> dict[str, Any]:
+        """The open page."""
+        why, code, *others = catalog.tabs_of(subject)
+        tabs = [why, code, DIAGRAM, *others]
+        if subject.controller is None and self.name not in tabs:
+            self.name = why
+        state: dict[str, Any] = {
+            "name": self.name,
+            "title": TITLES[self.name],
+            "tab": self.name if self.name in tabs else catalog.SECTIONS[self.name].parent,
+            "tabs": {name: TITLES[name] for name in tabs},
+            "step": subject.view.beat.last,
+            "member": subject.member if self.name in MEMBER_PAGES else 0,
+            "offers": self._selection_offers(subject.selected),
+        }
+        if self.name == DIAGRAM:
+            return state | {"diagram": diagram_to_json(subject)}
+        return state | {"page": to_json(catalog.build(self.name, subject))}
+
+    def _selection_offers(self, selected: Target | None) -> list[dict[str, Any]]:
+        if selected is None or (selected.kind == "member" and self.name != "why"):
+            return []
+        offers = [offer("Deselect", do="select")]
+        if self.name not in ("why", "code", "record"):
+            offers.insert(0, offer("Explain", do="tab", words="why"))
+        if self.name == "why" and selected.kind == "client":
+            offers.insert(0, offer("Show its HTTP request", do="tab", words="clients"))
+        return offers
+
+
+def offer(label: str, **command: str) -> dict[str, Any]:
+    """A button below the page, and the command that it sends."""
+    return {"label": label, "command": command}

@@ -1,0 +1,211 @@
+// The sequence diagram, from the rows of `learnetcd/stage/diagram/`. Time runs downward.
+
+import { consume, isShortcut } from "./keys.js";
+import { clickable, cross, div, group, line, patch, rectangle, shape, span, text } from "./shapes.js";
+import { widthOf } from "./typesetting.js";
+
+const ROW = 27;
+const MIN_LANE = 64;
+const HEAD = 8;
+/** Between a receiver and the nearest bent arrow, and between two of those. */
+const FIRST_TRACK = 18;
+const TRACK = 7;
+/** The font size of the pane's text at which one unit is one pixel. */
+const BASE_FONT = 14;
+
+/** How far an arrow that has not arrived is drawn. */
+const PART_OF_THE_WAY = 0.72;
+/** @type {Record<string, string>} */
+const FATES = { lost: "lost", travels: "on its way", held: "held", doomed: "cannot arrive", bends: "sent" };
+
+/** @typedef {{x: (party: Party) => number, name: (party: Party) => string, lane: number, width: number}} Lanes */
+
+export class Diagram {
+  /** @type {{diagram: DiagramState, beat: Beat} | undefined} */
+  shown;
+  #names = div("lane-names");
+  #canvas = div("");
+  element = div("diagram", this.#names, this.#canvas);
+
+  /** @param {(row?: Target) => void} select Without a row, it deselects. */
+  constructor(select) {
+    /** @param {Event} event */
+    const toggle = ({ target }) => {
+      const mark = /** @type {Element} */ (target).closest("[data-target]");
+      const isNew = mark && mark.getAttribute("aria-pressed") !== "true";
+      select(isNew ? JSON.parse(mark.getAttribute("data-target") ?? "") : undefined);
+    };
+    this.#canvas.onclick = toggle;
+    this.#canvas.onkeydown = (event) => {
+      if (![" ", "Enter"].includes(event.key) || isShortcut(event)) return;
+      consume(event);
+      toggle(event);
+    };
+  }
+
+  /** @param {HTMLElement} area What the diagram should fill. */
+  draw(area) {
+    if (!this.shown || !area.clientWidth) return;
+    const { diagram, beat } = this.shown;
+    const { rows } = diagram;
+    const zoom = Number.parseFloat(getComputedStyle(area).fontSize) / BASE_FONT;
+    const names = partiesOf(rows, beat);
+    const parties = [...names.keys()];
+    const lane = Math.max(MIN_LANE, area.clientWidth / zoom / parties.length);
+    /** @type {Lanes} */
+    const lanes = {
+      lane,
+      width: lane * parties.length,
+      x: (party) => (parties.indexOf(party) + 0.5) * lane,
+      name: (party) => names.get(party) ?? "",
+    };
+    const height = ROW * Math.max(2, rows.length + 0.5);
+    const attributes = {
+      viewBox: `0 0 ${lanes.width} ${height}`,
+      class: diagram.selected ? "has-selection" : "",
+      role: "group",
+      "aria-label": "Sequence diagram",
+    };
+    this.element.style.width = `${Math.floor(lanes.width * zoom)}px`;
+    this.#names.replaceChildren(...[...names.values()].map((name) => span("", name)));
+    const lines = parties.map((party) =>
+      line({ x: lanes.x(party), y: 0 }, { x: lanes.x(party), y: height }, "lifeline"),
+    );
+    const layers = [
+      lines,
+      rows.map((row, number) => backdrop(row, number, lanes, beat)),
+      marks(diagram, lanes),
+    ];
+    patch(this.#canvas, [
+      shape(
+        "svg",
+        attributes,
+        layers.map((shapes) => shape("g", {}, shapes)),
+      ),
+    ]);
+  }
+}
+
+/** The name of each lane: the clients, and then the members. @type {(rows: DiagramRow[], beat: Beat) => Map<Party, string>} */
+function partiesOf(rows, beat) {
+  const mentioned = rows
+    .flatMap((row) => row.marks)
+    .flatMap((mark) => {
+      if (mark.shape === "arrow") return [mark.sender, mark.receiver];
+      return mark.shape === "note" ? [mark.party] : [];
+    });
+  /** @type {Map<Party, string>} */
+  const names = new Map();
+  for (const party of mentioned) if (typeof party === "string") names.set(party, party);
+  const members = [
+    ...rows.flatMap(({ lifelines }) => lifelines),
+    ...beat.after.members.map(({ id, name }) => ({ member: id, name })),
+  ];
+  for (const { member, name } of members.sort((one, other) => one.member - other.member))
+    names.set(member, name);
+  return names;
+}
+
+/** @type {(forms: string[], width: number) => string} */
+const fit = (forms, width) => forms.find((form) => widthOf(form) <= width) ?? forms[forms.length - 1];
+
+/** @param {number} number */
+const rowCenter = (number) => ROW * (number + 0.6);
+
+/** What is behind the marks: a tint for the current beat, each member's state, and any wait.
+ * @type {(row: DiagramRow, number: number, lanes: Lanes, beat: Beat) => Shape} */
+function backdrop({ lifelines, marks, waited_ms }, number, lanes, beat) {
+  const middle = { x: lanes.width / 2, y: 0 };
+  const states = lifelines.map(({ member, process, leads }) => {
+    const x = lanes.x(member);
+    const look = process === "running" ? leads && "is-leader" : `is-${process}`;
+    return look && line({ x, y: -ROW / 2 }, { x, y: ROW / 2 }, look);
+  });
+  return group({ x: 0, y: rowCenter(number) }, "", [
+    marks.some(({ step }) => step >= beat.first) &&
+      group(middle, "current", [rectangle(lanes.width, ROW, 0)]),
+    ...states.map((state) => state || undefined),
+    waited_ms > 0 && text(middle.x, 0, `${(waited_ms / 1000).toFixed(1)} s later`, "dim"),
+  ]);
+}
+
+/** @type {(diagram: DiagramState, lanes: Lanes) => Shape[]} */
+function marks({ rows, selected, chain }, lanes) {
+  // A bent arrow runs down to the last row with its ID. Its first part draws that, behind the rows in between.
+  const lastRows = new Map(rows.flatMap((row, number) => row.marks.map(({ id }) => [id, number])));
+  return rows.flatMap((row, number) =>
+    row.marks.map((mark) => {
+      const y = rowCenter(number);
+      const descent = ROW * ((lastRows.get(mark.id) ?? number) - number);
+      const { label, look, shapes } =
+        mark.shape === "arrow" ? arrow(mark, y + 7, lanes, descent) : note(mark, row, y, lanes);
+      const isAnchor = selected ? mark.id === selected : number === rows.length - 1;
+      const attributes = {
+        key: `${mark.id} ${mark.shape === "arrow" ? mark.origin : ""}`,
+        class: `occurrence ${look}${chain.includes(mark.id) ? " cause" : ""}`,
+        ...clickable(
+          JSON.stringify(mark.target),
+          chain.includes(mark.id) && mark.id !== selected ? `Cause: ${label}` : label,
+        ),
+        "aria-pressed": String(mark.id === selected),
+        "data-anchor": isAnchor ? "bottom" : undefined,
+      };
+      return shape("g", attributes, [shape("title", {}, label), ...shapes]);
+    }),
+  );
+}
+
+/** @typedef {{label: string, look: string, shapes: (Shape | false)[]}} DrawnMark */
+
+/** @type {(mark: Exclude<DiagramMark, DiagramArrow>, row: DiagramRow, y: number, lanes: Lanes) => DrawnMark} */
+function note(mark, row, y, lanes) {
+  const { forms, tone } = mark;
+  if (mark.shape === "divider") {
+    const shapes = [
+      line({ x: 0, y }, { x: lanes.width, y }, "dashed"),
+      pill(forms, lanes.width / 2, y, lanes.width),
+    ];
+    return { label: forms[0], look: `is-${tone}`, shapes };
+  }
+  const x = lanes.x(mark.party);
+  const room = row.marks.length > 1 ? lanes.lane : 1.9 * lanes.lane;
+  const half = Math.min(room, widthOf(fit(forms, room - 10)) + 10) / 2;
+  const shapes = [pill(forms, Math.max(half, Math.min(x, lanes.width - half)), y, room)];
+  return { label: `${lanes.name(mark.party)} ${forms[0]}`, look: `is-${tone}`, shapes };
+}
+
+/** @type {(forms: string[], x: number, y: number, room: number) => Shape} */
+function pill(forms, x, y, room) {
+  const words = fit(forms, room - 10);
+  return group({ x, y }, "note-box", [rectangle(widthOf(words) + 8, ROW - 6, 5), text(0, 0, words)]);
+}
+
+/** @type {(mark: DiagramArrow, y: number, lanes: Lanes, descent: number) => DrawnMark} */
+function arrow({ kind, sender, receiver, forms, origin, ending, track }, y, lanes, descent) {
+  const [from, to] = [lanes.x(sender), lanes.x(receiver)];
+  const direction = Math.sign(to - from);
+  const turn = to - direction * (FIRST_TRACK + TRACK * track);
+  let end = to - direction * lanes.lane * (1 - PART_OF_THE_WAY);
+  if (ending === "arrives") end = to - direction * 2;
+  else if (ending === "bends") end = turn;
+  else if (origin === "track") end = turn + direction * HEAD;
+  const path = `M${origin === "track" ? turn : from},${y}H${end}${ending === "bends" ? `v${descent}` : ""}`;
+  const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : Math.abs(to - from);
+  const center = { x: (origin === "track" ? turn : to) - (direction * room) / 2, y: y - 7 };
+  const shown = fit(forms, room - 4);
+  const hasHead = ending !== "lost" && ending !== "bends";
+  return {
+    label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${forms[0]}`, FATES[ending]]
+      .filter(Boolean)
+      .join(", "),
+    look: `is-${kind} ends-${ending}`,
+    shapes: [
+      group(center, "hit-area", [rectangle(room, ROW - 2, 5)]),
+      shape("path", { class: "shaft", d: path }),
+      origin === "dot" && shape("circle", { cx: from, cy: y, r: 3.5 }),
+      hasHead && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
+      ending === "lost" && cross({ x: end, y }, 4),
+      text(center.x, y - 10, shown),
+    ],
+  };
+}

@@ -1,0 +1,206 @@
+// The pane of tabs beside the picture. Python sends the open page (`../controls/pane.py`). Without Python, the pane has
+// the tabs that the script carries: each beat's reason, and its code.
+
+import { renderBlocks } from "./blocks.js";
+import { codePage, codeTitle } from "./code.js";
+import { Diagram } from "./diagram.js";
+import { activeElementNear, containsFocus, FocusGroup } from "./focus.js";
+import { consume, isShortcut } from "./keys.js";
+import { button, div, html } from "./shapes.js";
+
+/** Shown until Python has said which tabs the run has. */
+const USUAL_TABS = {
+  why: "Why",
+  code: "Code",
+  diagram: "Diagram",
+  store: "Store",
+  disk: "Disk",
+  more: "More",
+};
+
+export class Pane {
+  /** The open tab or section; empty if the pane is closed. */
+  name = "";
+  #host;
+  #drawn = "";
+  /** The page and the step for which the body was last scrolled. */
+  #scrolled = { name: "", step: -1 };
+  #tabs = html("div", { role: "tablist", ariaLabel: "Details" });
+  #header = div("pane-header");
+  #body = html("div", { className: "pane-body", role: "tabpanel", tabIndex: 0 });
+  #footer = div("pane-footer");
+  #rows = new FocusGroup(this.#body, "button, [data-target]");
+  #diagram = new Diagram((row) => this.#host.send({ do: "select", row }));
+  #closer = button("✕", () => this.#host.open(""), "plain");
+  element = div(
+    "le-pane",
+    div("pane-tabs", this.#tabs, this.#closer),
+    this.#header,
+    this.#body,
+    this.#footer,
+  );
+  #observer = new ResizeObserver(() => {
+    if (this.#diagram.element.isConnected) this.#diagram.draw(this.#body);
+    this.#rows.update();
+    this.#scrollToAnchor();
+  });
+
+  /** @param {{open: (name: string) => void, send: (command: Command) => void, leave: () => void,
+   *   shareLink?: HTMLElement}} host */
+  constructor(host) {
+    this.#host = host;
+    this.element.hidden = true;
+    this.#closer.ariaLabel = "Close the pane";
+    this.#tabs.onkeydown = (event) => this.#onTabKey(event);
+    // After a click, the arrow keys still step through the run.
+    this.#tabs.onclick = ({ detail }) => detail && host.leave();
+    this.#observer.observe(this.#body);
+  }
+
+  /** @param {Script} script @param {Beat} beat @param {CodeView} [code] */
+  show(script, beat, code) {
+    const hadFocus = containsFocus(this.element);
+    this.element.hidden = !this.name;
+    if (!this.name) return hadFocus && this.#host.leave();
+    const state = script.pane?.name === this.name ? script.pane : localState(this.name, script, beat, code);
+    // Python may be ahead of the picture, and its page would then give away what follows.
+    const isEarly = state.step > beat.last && this.#scrolled.name === state.name;
+    this.element.ariaBusy = String(state.step !== beat.last || !(state.page || state.diagram));
+    const drawn = JSON.stringify([state, script.selected]);
+    if (drawn !== this.#drawn && !isEarly) {
+      this.#drawn = drawn;
+      const focused = activeElementNear(this.element)?.getAttribute("value");
+      this.#draw(state, script, beat);
+      if (hadFocus && !containsFocus(this.element)) this.#restoreFocus(focused);
+    }
+    this.element.dispatchEvent(new Event("beat"));
+  }
+
+  focus() {
+    this.#tabButtons.find(({ tabIndex }) => tabIndex === 0)?.focus({ preventScroll: true });
+  }
+
+  close() {
+    this.#observer.disconnect();
+  }
+
+  get #tabButtons() {
+    return [...this.#tabs.querySelectorAll("button")];
+  }
+
+  /** @param {PaneState} state @param {Script} script @param {Beat} beat */
+  #draw(state, script, beat) {
+    const { name, step, page, diagram } = state;
+    const { send, shareLink } = this.#host;
+    this.#drawTabs(state);
+    this.#header.replaceChildren(...this.#heading(state), ...this.#memberButtons(state, script, beat));
+    this.#footer.replaceChildren(
+      ...state.offers.map(({ label, command }) => button(label, () => send(command))),
+    );
+    if (shareLink && name === "more") this.#footer.append(shareLink);
+    if (diagram && !state.offers.length)
+      this.#footer.append("Select an arrow or a note to see what caused it.");
+    this.#body.ariaLabel = state.title;
+    if (diagram) {
+      if (!this.#diagram.element.isConnected) this.#body.replaceChildren(this.#diagram.element);
+      this.#diagram.shown = { diagram, beat };
+      this.#diagram.draw(this.#body);
+    } else if (page) this.#body.replaceChildren(...renderBlocks(page, (row) => send({ do: "select", row })));
+    else this.#body.replaceChildren(html("p", { className: "awaited" }, "Waiting for Python…"));
+    this.#rows.update();
+
+    const isNew = name !== this.#scrolled.name;
+    if (isNew || page?.starts_over) this.#body.scrollTop = 0;
+    if (isNew || page?.starts_over || step !== this.#scrolled.step) this.#scrollToAnchor();
+    this.#scrolled = { name: page || diagram ? name : "", step };
+  }
+
+  /** The buttons stay in place, so that a response does not interrupt a click. @param {PaneState} state */
+  #drawTabs({ tabs, tab: open }) {
+    if (this.#tabs.textContent !== Object.values(tabs).join("")) {
+      const buttons = Object.entries(tabs).map(([value, title]) =>
+        html("button", { type: "button", role: "tab", value, onclick: () => this.#host.open(value) }, title),
+      );
+      this.#tabs.replaceChildren(...buttons);
+    }
+    for (const tab of this.#tabButtons) {
+      tab.ariaSelected = String(tab.value === open);
+      tab.tabIndex = tab.value === open ? 0 : -1;
+    }
+  }
+
+  /** @param {PaneState} state */
+  #heading({ name, title, tab, tabs, page }) {
+    const listing = page?.blocks.find((block) => block.kind === "code");
+    if (listing) return [codeTitle(listing.code)];
+    if (name === tab) return page?.heading ? [html("strong", {}, page.heading)] : [];
+    return [
+      button(tabs[tab], () => this.#host.open(tab), "plain up"),
+      html("strong", {}, page?.heading || title),
+    ];
+  }
+
+  /** A second click on the selected member lets the page follow the caption again.
+   * @param {PaneState} state @param {Script} script @param {Beat} beat */
+  #memberButtons({ member: shown }, { selected }, beat) {
+    const members = shown ? beat.after.members.filter(({ membership }) => membership !== "not started") : [];
+    return members.map(({ id, name }) => {
+      const isSelected = selected?.kind === "member" && selected.member === id;
+      const select = () => this.#host.send({ do: "select", target: isSelected ? undefined : `member ${id}` });
+      const chip = button(name, select, id === shown ? "chip shown" : "chip");
+      return Object.assign(chip, { value: name, ariaPressed: String(isSelected) });
+    });
+  }
+
+  /** @param {string | null} [value] */
+  #restoreFocus(value) {
+    const same = [...this.element.querySelectorAll("button")].find((one) => one.value === value);
+    (same ?? this.#body).focus({ preventScroll: true });
+  }
+
+  /** `scrollIntoView` would also scroll the notebook. */
+  #scrollToAnchor() {
+    const body = this.#body;
+    const anchor = [...body.querySelectorAll("[data-anchor]")].at(-1);
+    if (!anchor) return;
+    const [area, box] = [body, anchor].map((element) => element.getBoundingClientRect());
+    if (anchor.matches("[data-anchor=top]")) body.scrollTop += box.top - area.top;
+    else if (box.top < area.top || box.bottom > area.top + 0.9 * area.height)
+      body.scrollTop += box.bottom - area.top - 0.8 * area.height;
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onTabKey(event) {
+    const tabs = this.#tabButtons;
+    const current = tabs.findIndex(containsFocus);
+    const index = { ArrowLeft: current - 1, ArrowRight: (current + 1) % tabs.length, Home: 0, End: -1 }[
+      event.key
+    ];
+    if (index === undefined || isShortcut(event)) return;
+    consume(event);
+    tabs.at(index)?.click();
+    this.focus();
+  }
+}
+
+/** What the script alone says about a tab. @type {(name: string, script: Script, beat: Beat, code?: CodeView) => PaneState} */
+function localState(name, script, beat, code) {
+  /** @type {Record<string, string>} */
+  let tabs = { why: "Why" };
+  if (script.interactive) tabs = script.pane?.tabs ?? USUAL_TABS;
+  else if (carriesCode(script)) tabs.code = "Code";
+  const state = { name, title: tabs[name], tab: name, tabs, step: beat.last, member: 0, offers: [] };
+  if (name === "why") return { ...state, page: reasonPage(beat) };
+  return name === "code" && carriesCode(script) ? { ...state, page: codePage(code) } : state;
+}
+
+/** @param {Script} script */
+export const carriesCode = (script) => Boolean(script.code) || script.beats.some(({ code }) => code);
+
+/** @type {(beat: Beat) => Page} */
+function reasonPage({ why, caption, citation }) {
+  /** @type {PageBlock[]} */
+  const blocks = (why || caption).split("\n").map((text) => ({ kind: "paragraph", text, style: "" }));
+  if (citation) blocks.push({ kind: "paragraph", text: citation, style: "comment" });
+  return { blocks, starts_over: true };
+}

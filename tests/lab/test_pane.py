@@ -1,0 +1,122 @@
+"""The pane of tabs in a real browser."""
+
+import pytest
+from playwright.sync_api import expect
+
+from learnetcd.session.opening import new_cluster
+from learnetcd.session.session import Session
+from learnetcd.stage import Stage
+from learnetcd.widgets.controls.pane import TITLES
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal.pages import played
+from tests.lab.conftest import PAGE_ERRORS, axe_script
+from tests.lab.stage_page import StagePage
+from tests.lab.test_class import LAID_OUT
+from tests.lab.test_lab import save_screenshot
+
+FITS = "element => element.scrollWidth <= element.clientWidth"
+
+VIOLATIONS = """async () => {
+  const { violations } = await axe.run(".le-pane, .le-picker");
+  return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+}"""
+
+
+@pytest.fixture(autouse=True)
+def laptop(page):
+    page.emulate_media(reduced_motion="reduce")
+    page.set_viewport_size({"width": 900, "height": 600})
+    yield
+    assert PAGE_ERRORS == []
+
+
+def with_put(page, text="x=1", theme="light"):
+    """A player whose leader, S2, has just received a put."""
+    stage = Stage(Session(new_cluster()))
+    for _ in range(6):
+        stage.next()
+    view = StagePage(page, stage.session, theme)
+    view.stage.press("P")
+    view.stage.get_by_role("combobox").fill(text)
+    view.type("Enter")
+    return view
+
+
+@pytest.mark.parametrize("width", [390, 900])
+def test_the_code_is_one_click_away_and_follows_the_beats(page, width):
+    page.set_viewport_size({"width": width, "height": 1100})
+    view = StagePage(page, Stage.open("first-leader", api="scene").session)
+    expect(view.panel).to_be_hidden()
+    view.press("Next", "Why?")
+    view.open_tab("Code")
+    view.type("ArrowRight")
+    expect(view.stage.locator(".code-title")).to_contain_text("handle_vote_request")
+    expect(view.panel.locator(".decisive").first).to_contain_text("it has not voted in this term")
+    expect(view.panel.locator(".decisive").last).to_be_in_viewport()
+    is_below = view.panel.bounding_box()["y"] > view.button("Next").bounding_box()["y"]
+    assert is_below == (width == 390)
+    view.type("Escape")
+    expect(view.panel).to_be_hidden()
+
+
+@pytest.mark.parametrize(("width", "theme"), [(360, "dark"), (900, "light")])
+def test_every_page_fits_is_accessible_and_shows_user_text_as_text(page, width, theme):
+    page.set_viewport_size({"width": width, "height": 1100})
+    view = with_put(page, '/services/web/<img>/port="><img/src=x>', theme)
+    view.press("Next", "Next", "Next")
+    page.add_script_tag(path=axe_script())
+    with_key = set()
+    for name, title in TITLES.items():
+        page.evaluate("words => model.send({stage: {do: 'tab', words}})", name)
+        expect(view.panel).to_have_accessible_name(title)
+        save_screenshot(page, f"pane {name} {width}")
+        assert view.panel.evaluate(FITS), name
+        assert page.evaluate(VIOLATIONS) == []
+        assert page.locator("img").count() == 0
+        if "/web/<img>/port" in view.panel.text_content():
+            with_key.add(name)
+    assert with_key >= {"diagram", "store", "disk", "clients"}
+    view.press("Actions")
+    assert page.evaluate(VIOLATIONS) == []
+    assert view.stage.evaluate(FITS)
+
+
+def test_the_pane_neither_moves_next_nor_breaks_a_word(page):
+    view = StagePage(page, played(chapter_by_number(2).scene("store-last")))
+    view.press("Next")
+    before = view.button("Next").bounding_box()
+    view.press("Code")
+    page.evaluate(LAID_OUT)
+    assert view.button("Next").bounding_box() == before
+    assert {"receive", "append"} <= set(view.stage.locator(".board text").all_text_contents())
+
+
+def test_the_keyboard_alone_reaches_the_bytes_of_a_followers_record(page):
+    view = with_put(page)
+    view.type("PageDown")
+    view.button("Details").focus()
+    view.type("Enter", "ArrowRight", "ArrowRight")
+    expect(view.stage.get_by_role("tab", name="Disk", selected=True)).to_be_focused()
+    view.type("Tab", "Tab", "Tab", "Tab", "Enter")
+    expect(view.button("S3")).to_be_focused()
+    expect(view.stage.locator(".pane-header")).to_contain_text("S3's")
+    view.type("Tab", "Tab", "ArrowUp", "Enter")
+    expect(view.panel).to_have_accessible_name("Record")
+    expect(view.panel).to_be_focused()
+    view.type("Escape", "Escape")
+    expect(view.stage).to_be_focused()
+
+
+def test_selecting_a_commit_lights_its_causes_and_explains_it_without_moving_the_run(page):
+    view = with_put(page)
+    view.press("Next", "Next", "Next", "Next", "Details")
+    step = view.session.view().step
+    view.panel.get_by_role("button", name="commits x=1").click()
+    view.wait()
+    save_screenshot(page, "causes of a commit")
+    causes = view.panel.locator(".cause > title").all_text_contents()
+    assert {"You to S2: put x=1", "S2 to S1: x=1", "S1 saves x=1"} <= set(causes)
+    assert not any("S3" in cause for cause in causes)
+    view.press("Explain")
+    expect(view.panel).to_contain_text("a quorum has stored it")
+    assert view.session.view().step == step
