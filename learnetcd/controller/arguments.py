@@ -65,6 +65,9 @@ MESSAGE_LOSS_EXAMPLES = (
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
 """The words that may follow `v3` in a scene command."""
 
+FULL_WIDTH_EQUALS = "\N{FULLWIDTH EQUALS SIGN}"
+"""What Chinese and Japanese input methods type for `=`."""
+
 SCENE_VERBS = tuple(form.example.partition(" ")[0] for form in FORMS)
 """The first word of each scene command."""
 
@@ -75,6 +78,9 @@ def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     assert match is not None, "the pattern matches any text"
     key = match["key"].strip()
     value = match["value"]
+    if value is None and FULL_WIDTH_EQUALS in key:
+        corrected = key.replace(FULL_WIDTH_EQUALS, "=", 1)
+        raise UserError(f"{FULL_WIDTH_EQUALS} is a full-width equals sign. Type {corrected}.")
     _check_key(key, text, has_value=value is not None)
     return key, parse_value(value or ""), match["options"].split()
 

@@ -196,7 +196,7 @@ def test_a_list_shows_foreign_text_as_text_and_takes_a_whole_paste():
         await user.click("Esc close")
 
     use(TerminalApp(), scenario, SMALL)
-    assert results == ["[b]24\x1b", r">two lines\x1b", None]
+    assert results == ["[b]24\x1b", ">two lines\x1b", None]
 
 
 def test_an_export_and_a_branch_are_previewed_before_enter_acts(tmp_path):

@@ -127,3 +127,37 @@ def test_renamed_glossary_term_is_found_by_its_old_name():
 def test_the_search_indexes_refer_only_to_existing_entries():
     assert {name for names in TERMS.values() for name in names} <= set(scene_names())
     assert {name for names in SEE_ALSO.values() for name in names} <= set(GLOSSARY)
+
+
+def test_a_command_runs_as_it_was_typed_pasted_or_recalled():
+    lines = ["put\xa0a\xa01", "put b 'x\u3000y\tz\x1b[2J'"]
+    controller = Controller(Session.open())
+
+    async def scenario(user):
+        await user.type("$")
+        for line in lines:
+            await user.paste(line)
+            assert "\x1b" not in user.screen
+            await user.type("enter")
+        assert list(controller.prompt.history) == lines
+        await user.type("up", "\u3000")
+        assert user.app.focused.value == lines[-1] + "\u3000"
+
+    use(Application(controller), scenario)
+
+
+def test_a_pasted_value_keeps_its_full_width_space():
+    controller = Controller(Session.open())
+
+    async def scenario(user):
+        await user.type("P")
+        await user.paste("名字=张\u3000三")
+        await user.type("enter")
+
+    use(Application(controller), scenario)
+    (record,) = controller.session.history.timeline.world.clients.latest(1)
+    assert record.request.message.value.decode() == "张\u3000三"
+
+
+def test_a_full_width_equals_sign_is_named():
+    assert "full-width equals sign. Type 名字=张三" in narrated("P 名字\uff1d张三")

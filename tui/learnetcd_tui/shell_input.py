@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from unicodedata import category
 
+from rich.cells import cell_len
+from rich.text import Text
 from textual import events
 from textual.binding import Binding
 from textual.widgets import Input
-
-from learnetcd.text import printable
 
 
 class ShellInput(Input):
@@ -44,7 +45,24 @@ class ShellInput(Input):
 
     def on_paste(self, event: events.Paste) -> None:
         """Join the lines, of which `Input` would insert only the first."""
-        event.text = printable(re.sub(r"[\r\n\t]+", " ", event.text.strip("\r\n")))
+        event.text = re.sub(r"[\r\n]+", " ", event.text.strip("\r\n"))
+
+    def on_key(self, event: events.Key) -> None:
+        """Also accept the spaces and joiners of other scripts, which `Input` would ignore."""
+        character = event.character
+        if character and not event.is_printable and category(character) in ("Zs", "Cf"):
+            event.stop()
+            self.replace(character, *self.selection)
+
+    @property
+    def _value(self) -> Text:
+        """What `Input` draws. The value itself stays as it was typed."""
+        return Text(
+            mask_controls(self.value.replace("\t", " ")), no_wrap=True, overflow="ignore", end=""
+        )
+
+    def _position_to_cell(self, position: int) -> int:
+        return cell_len(self._value.plain[:position])
 
     def action_next_word(self) -> None:
         """Move to the end of the word."""
@@ -57,3 +75,10 @@ class ShellInput(Input):
     def _word_end(self) -> int:
         rest = re.sub(r"^ *[^ ]*", "", self.value[self.cursor_position :])
         return len(self.value) - len(rest)
+
+
+def mask_controls(text: str) -> str:
+    """Draw each control character but a tab as one `?`, so that a cursor keeps its place."""
+    return "".join(
+        one if one.isprintable() or one == "\t" or category(one) == "Zs" else "?" for one in text
+    )

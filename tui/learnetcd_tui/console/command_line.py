@@ -35,14 +35,14 @@ class CommandLine(ShellInput):
     def complete(self) -> list[str]:
         """Complete the word before the cursor. If that is ambiguous, return the candidates."""
         cursor = self.cursor_position
-        lines = [printable(line) for line in self._controller.prompt.complete(self.value[:cursor])]
+        lines = list(self._controller.prompt.complete(self.value[:cursor]))
         if len(lines) == 1:
             (line,) = lines
             self.replace(line if line.endswith("/") else f"{line} ", 0, cursor)
             return []
         if lines:
             self.replace(commonprefix(lines), 0, cursor)  # noqa: RUF071 (not paths)
-        return [line.rpartition(" ")[2] for line in lines]
+        return [printable(line.rpartition(" ")[2]) for line in lines]
 
     def action_recall(self, by: int) -> None:
         """Move through the history, at whose end is the unfinished line."""
@@ -50,7 +50,7 @@ class CommandLine(ShellInput):
         if not self._recalled:
             self._draft = self.value
         self._recalled = max(0, min(len(history), self._recalled + by))
-        self.set_text(printable(history[-self._recalled]) if self._recalled else self._draft)
+        self.set_text(history[-self._recalled] if self._recalled else self._draft)
 
     def on_paste(self, event: events.Paste) -> None:
         """Leave it to the console, which runs each line."""
@@ -69,4 +69,5 @@ class WordSuggester(Suggester):
         if value.endswith(" "):
             return None
         lines = self._controller.prompt.complete(value)
-        return printable(commonprefix(lines)) or None  # noqa: RUF071 (not paths)
+        shared = commonprefix(lines)  # noqa: RUF071 (not paths)
+        return shared if shared and shared.isprintable() else None

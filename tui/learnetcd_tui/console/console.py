@@ -200,7 +200,7 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
             if self._editor:  # the previous line has opened it
                 self._editor.post_message(events.Paste("\n".join(lines[number:])))
                 return
-            self._input.insert_text_at_cursor(printable(line.replace("\t", " ")))
+            self._input.insert_text_at_cursor(line)
 
     def on_input_changed(self, event: Input.Changed) -> None:
         """Typing returns to the end of the transcript."""

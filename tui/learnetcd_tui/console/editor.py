@@ -19,7 +19,7 @@ from textual.widgets.text_area import Document
 
 from learnetcd.prompt.kubeadm.editing import OpenFile
 from learnetcd.text import printable, printable_lines
-from learnetcd_tui.shell_input import ShellInput
+from learnetcd_tui.shell_input import ShellInput, mask_controls
 
 KEYS = "^O Save and exit   ^X Exit   ^W Search   ^K Cut line   ^U Paste   (^ is Ctrl)"
 COMMAND = "This is nano. Enter returns to the text, :wq saves, :q! discards: "
@@ -56,7 +56,7 @@ class FileArea(TextArea):
     def get_line(self, line_index: int) -> Text:
         """Show a control character as `?`, so that the cursor's columns stay right."""
         line = super().get_line(line_index)
-        line.plain = "".join(c if c.isprintable() or c == "\t" else "?" for c in line.plain)
+        line.plain = mask_controls(line.plain)
         return line
 
     def action_cut_line(self) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from rich.text import Text
 from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import Binding
@@ -15,6 +16,7 @@ from learnetcd.stage.log_grid import LogGrid
 from learnetcd.text import printable
 from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.drawing import Drawing
+from learnetcd_tui.shell_input import mask_controls
 from learnetcd_tui.stage.log_grid import draw_log_grid
 
 INSTRUCTIONS = (
@@ -30,9 +32,13 @@ class TableEditor(TextArea):
 
     is_rejected = False
 
+    def get_line(self, line_index: int) -> Text:
+        """Hide control characters only when a line is drawn."""
+        return Text(mask_controls(self.document.get_line(line_index)), end="", no_wrap=True)
+
     def on_paste(self, event: events.Paste) -> None:
         """Clean the text before `TextArea` inserts it."""
-        event.text = _printable_table(event.text)
+        event.text = _as_rows(event.text)
         if self.is_rejected and "\n" in event.text:
             self.select_all()
 
@@ -58,7 +64,7 @@ class TableDialog(Dialog[str]):
         self.problem = problem
         self.grid = grid
         self.starts_selected = not (pasted or problem)
-        text = _printable_table(pasted) or draft
+        text = _as_rows(pasted) or draft
         self.editor = TableEditor(text, compact=True, soft_wrap=False, highlight_cursor_line=False)
         self.editor.is_rejected = bool(problem)
         self.editor.cursor_blink = False
@@ -120,9 +126,9 @@ class TableDialog(Dialog[str]):
         return row < len(rows) - 1 or not rows[row].strip()
 
 
-def _printable_table(text: str) -> str:
-    """Tabs stay, because they separate the cells of a spreadsheet."""
-    rows = ["\t".join(map(printable, row.split("\t"))) for row in text.splitlines()]
+def _as_rows(text: str) -> str:
+    """Normalize the line endings."""
+    rows = text.splitlines()
     if len(rows) > 1:
         rows.append("")  # on an empty row, Enter submits the table
     return "\n".join(rows)
