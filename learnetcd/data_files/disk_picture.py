@@ -35,9 +35,6 @@ from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
 from learnetcd.data_files.wal_index import WalIndex
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text, Tile
-from learnetcd.text import shorten
-
-LABEL_WIDTH = 10
 
 
 class _Extent(NamedTuple):
@@ -206,7 +203,7 @@ class DiskPicture:
             kind = self._damage(item).kind
             label = "corrupt" if kind == "corruption" else kind.split()[0]  # one short word
             return tile(label, "bad", "dashed")
-        label = shorten(self._describe(item).label, LABEL_WIDTH)
+        label = self._describe(item).label
         if self._wal.indexes[item] > self._files.known_commit_index:
             return tile(label, "active")
         return tile(label, "good", "filled")

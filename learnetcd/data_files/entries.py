@@ -19,6 +19,7 @@ from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.data_files.membership import is_forced, parse_member
 from learnetcd.data_files.redaction import Redaction, without_credentials
 from learnetcd.etcd.disk.mapping import from_entry
+from learnetcd.labels import Label, key_label
 from learnetcd.labels.requests import message_label, v3_label
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import text_to_bytes
@@ -184,7 +185,6 @@ def _label(request: object, verb: str, redaction: Redaction) -> str:
     """`counter=4` for a put, and otherwise the verb."""
     if verb == "put":
         for key, value in requested_writes(request):
-            _, _, name = redaction.key(key).rstrip(b"/").rpartition(b"/")
             shown_value = redaction.value(key, value or b"")
-            return f"{format_bytes(name)}={value_text(shown_value)}"
+            return Label(key_label(redaction.key(key)), "=", value_text(shown_value))
     return verb

@@ -15,6 +15,7 @@ from dataclasses import replace
 from functools import partial
 
 from learnetcd.core.kubernetes import objects
+from learnetcd.core.kubernetes.keys import parse_key
 from learnetcd.core.kubernetes.values import Encrypted, decode
 from learnetcd.core.kubernetes.writes import object_name_from_key
 from learnetcd.core.mvcc.rules import format_bytes
@@ -22,12 +23,11 @@ from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.data_files.key_index import NO_POSITION, KeyIndex
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import format_key
+from learnetcd.labels import Label, key_label, value_label
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Tile
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import count, format_lease_id, text_to_bytes
 
-LABEL_WIDTH_PER_COLUMN = 5
-MIN_LABEL_WIDTH = 25
 MAX_SHOWN_BYTES = 64 * 1024
 
 
@@ -108,13 +108,13 @@ class StorePicture:
         revisions = list(dict.fromkeys(map(self.number_of, items)))
         columns = {item: revisions.index(self.number_of(item)) for item in items}
         replaced_at = {index.previous[item]: columns[item] for item in items}
-        label_width = max(MIN_LABEL_WIDTH, LABEL_WIDTH_PER_COLUMN * len(items))
         rows: dict[bytes, Row] = {}
         tiles: dict[tuple[str, int], Tile] = {}
         lines = []
         for item, column in columns.items():
             key = index.keys[item].key
-            label = _row_label(self._redaction.key(key), label_width)
+            shown_key = self._redaction.key(key)
+            label = _row_label(shown_key)
             row = rows.setdefault(key, Row(f"key {len(rows)}", label, is_code=True))
             is_selected = item == items[selected]
             # If a revision has several versions of one key, prefer the selected one.
@@ -166,6 +166,14 @@ class StorePicture:
         return tile(text, "good", "outline")
 
 
+def _row_label(key: bytes) -> Label:
+    """An object's kind and name, or a key."""
+    if name := parse_key(key):
+        path = "/".join(filter(None, (name.namespace, name.name)))
+        return Label(value_label(name.kind), " ", key_label(path))
+    return key_label(key)
+
+
 def end_sentence(text: str) -> str:
     """Add a period, unless the text ends with a shortened value."""
     return text if text.endswith("...") else f"{text}."
@@ -183,13 +191,3 @@ def value_lines(value: bytes) -> list[str]:
     if len(value) > MAX_SHOWN_BYTES:
         lines.append(f"  ... and {format_size(len(value) - MAX_SHOWN_BYTES)} more")
     return lines
-
-
-def _row_label(key: bytes, width: int) -> str:
-    """An object's name or a key. A long one loses its middle."""
-    text = object_name_from_key(key) or format_key(key)
-    if len(text) <= width:
-        return text
-    head = width // 3
-    tail = width - head - 1
-    return f"{text[:head]}…{text[-tail:]}"

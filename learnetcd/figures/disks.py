@@ -73,25 +73,28 @@ def _draw_disk_row(member: MemberView) -> list[Markup]:
     _, symbol = ROLES[member.role]
     parts = [draw_text(8, 16, f"{symbol} {member.name}", member.role.removeprefix("pre-"))]
     synced, unsynced = _records(member)
+    labels = [record.label for record in (*synced, *unsynced)]
     x: float = LEFT
     room = (WIDTH - LEFT - 30) / max(1, len(synced) + len(unsynced))
     for record in synced:
-        shape, width = _draw_record(record, x, room)
+        shape, width = _draw_record(record, x, room, labels)
         parts.append(shape)
         x += width
     parts.append(line((x + 3, -7), (x + 3, 39), "durable", 4))
     x += 12
     for record in unsynced:
-        shape, width = _draw_record(record, x, room)
+        shape, width = _draw_record(record, x, room, labels)
         parts.append(shape)
         x += width
     text = truncate_to_width(after_crash_text(member), WIDTH - LEFT - 10, 12)
     return [*parts, draw_text(LEFT, 51, text, "dim", size=12)]
 
 
-def _draw_record(record: RecordView, x: float, room: float) -> tuple[Markup, float]:
+def _draw_record(
+    record: RecordView, x: float, room: float, neighbors: list[str]
+) -> tuple[Markup, float]:
     """Draw a record at `x`, and also return the width that it occupies."""
-    text = _short_label(record.text)
+    text = record.label or record.text
     width = min(width_of(text, 13) + 12, room)
     bounds = {"x": x, "width": width, "height": 32, "rx": 4}
     if record.synced:
@@ -99,13 +102,6 @@ def _draw_record(record: RecordView, x: float, room: float) -> tuple[Markup, flo
     else:
         frame = outlined("rect", "dim", 0.03, **bounds, stroke_dasharray="4 3")
     label = draw_text(
-        x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13
+        x + width / 2, 16, truncate_to_width(text, width - 6, 13, neighbors), at="middle", size=13
     )
     return group(frame, label, tip=record.text), width + 6
-
-
-def _short_label(text: str) -> str:
-    """Shorten `entry 1@1 x=1` to `x=1`, and a hard state record to its term and vote."""
-    if text.startswith("entry "):
-        return text.split(" ", 2)[2]
-    return text.partition(" commit")[0]

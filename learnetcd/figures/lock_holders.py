@@ -15,7 +15,6 @@ named in its value.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -29,6 +28,7 @@ from learnetcd.figures.svg import (
     line,
     picture,
 )
+from learnetcd.labels import Label
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
 
@@ -89,7 +89,7 @@ def lock_events(run: Session, lock: str) -> list[LockEvent]:
         for client in view.clients:
             if client.id not in answered and client.outcome in ("done", "refused"):
                 answered.add(client.id)
-                events += _writes_by_holders(view, client.text, lock, holder_names(events))
+                events += _writes_by_holders(view, client.label, lock, holder_names(events))
     if not holder_names(events) or len(events) > MAX_EVENTS:
         raise UserError(
             f"The lock {lock} has {len(events)} events and {len(holder_names(events))} holders in "
@@ -102,7 +102,7 @@ def _writes_by_holders(
     view: ClusterView, request: str, lock: str, holders: Sequence[str]
 ) -> Iterator[LockEvent]:
     """Yield an event for each put in a request that writes a holder's name to another key."""
-    for key, writer in re.findall(r"\bput (\S+)=(\S+)", request):
+    for key, writer in Label(request).pairs:
         if key != lock and writer in holders:
             succeeded = value_of(view, key) == writer
             yield LockEvent(view.now_ms, value_of(view, lock), writer, key, succeeded)

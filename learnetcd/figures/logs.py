@@ -98,11 +98,12 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     color = member.role.removeprefix("pre-")
     name = element("g", draw_text(8, 16, f"{shape} {member.name}", color), font_weight="bold")
     entries = {entry.index: entry for entry in member.entries(columns[0], columns[-1])}
+    labels = [entry.label for entry in entries.values()]
     cells = []
     for column, index in enumerate(columns):
         x = column_left_edge(column)
         if entry := entries.get(index):
-            cells.append(draw_entry(member, entry, x))
+            cells.append(draw_entry(member, entry, x, labels))
         elif index < member.first_index and index <= member.snapshot_index:
             cells.append(draw_text(x + CELL / 2 - 3, 16, "≡≡≡", "dim", at="middle"))
         else:
@@ -116,11 +117,11 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     ]
 
 
-def draw_entry(member: MemberView, entry: EntryView, x: float) -> Markup:
+def draw_entry(member: MemberView, entry: EntryView, x: float, neighbors: list[str]) -> Markup:
     """Draw an entry and its mark in a box, with the term below it."""
     width = CELL - 6
     color = "fault" if entry.conflicts else MARK_COLORS[entry.mark]
-    label = truncate_to_width(entry.text.strip("()"), width - 15, 13)
+    label = truncate_to_width(entry.label or entry.text, width - 15, 13, neighbors)
     parts = [
         *_draw_entry_box(entry, color, width),
         draw_text((width - 10) / 2, 16, label, at="middle", size=13),

@@ -240,7 +240,8 @@ class Diagram:
         if message.label in FAINT_MESSAGES or not message.ended_step:
             return Markup()
         x, y = self._end(message)
-        text = truncate_to_width(message.label, self.gap - 24, SMALL)
+        neighbors = (other.label for other in self.span.messages)
+        text = truncate_to_width(message.label, self.gap - 24, SMALL, neighbors)
         if message.fate == "lost":
             return draw_backed_text(x, y + 0.36 * ROW, text, "fault", "middle", SMALL)
         side = self._sender_side(message)

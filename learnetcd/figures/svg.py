@@ -28,8 +28,9 @@ from functools import cache, lru_cache
 from html import escape
 from math import hypot
 
+from learnetcd.labels import fit_label, width_in_cells
 from learnetcd.stage.palette import PALETTE, Color
-from learnetcd.text import printable_lines, shorten
+from learnetcd.text import printable_lines
 
 COLOURS = {
     "paper": PALETTE["ground"],
@@ -111,12 +112,14 @@ def escape_text(words: str) -> str:
 
 def width_of(words: str, size: float = SIZE) -> float:
     """Return the rendered width of some text."""
-    return 0.602 * size * len(words)
+    return 0.602 * size * width_in_cells(words)
 
 
-def truncate_to_width(words: str, width: float, size: float = SIZE) -> str:
-    """Truncate text to a width, ending it with an ellipsis."""
-    return shorten(words, int(width / width_of("x", size)))
+def truncate_to_width(
+    words: str, width: float, size: float = SIZE, neighbors: Iterable[str] = ()
+) -> str:
+    """`fit_label`, for a width in pixels."""
+    return fit_label(words, max(1, int(width / width_of("x", size))), neighbors)
 
 
 # --- the elements of a picture --------------------------------------------------------------------

@@ -1,6 +1,7 @@
 """Labels: the user's keys and values, in the space that a picture has for them.
 
-Modules, in reading order: `label`, `fitting`, `requests`, `entries`, `responses`, `reported`.
+Modules, in reading order: `label`, `fitting`, `wrapping`, `requests`, `entries`, `responses`,
+`reported`.
 """
 
 from learnetcd.labels.fitting import fit_label, label_forms, width_in_cells
@@ -14,6 +15,7 @@ from learnetcd.labels.label import (
     pair_label,
     value_label,
 )
+from learnetcd.labels.wrapping import wrap_label
 
 __all__ = [
     "Label",
@@ -27,4 +29,5 @@ __all__ = [
     "pair_label",
     "value_label",
     "width_in_cells",
+    "wrap_label",
 ]

@@ -14,6 +14,7 @@ becomes an ellipsis.
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from collections.abc import Callable, Collection, Iterable, Iterator
 from enum import IntEnum, auto
 from functools import lru_cache
@@ -31,7 +32,7 @@ WORD_LENGTH = 8
 VALUE_LENGTH = 16
 """How much of a value matters more than the directories of its key."""
 
-FORM_WIDTHS = (64, 48, 40, 32, 28, 24, 21, 18, 16, 14, 12, 10, 9, 8, 7, 6, 5, 4, 3)
+FORM_WIDTHS = (64, 48, 38, 30, 25, 21, 17, 14, 11, 9, 7, 5, 3)
 
 
 class Rank(IntEnum):
@@ -65,14 +66,34 @@ def fit_label(
     """As much of a label as fits, given the labels beside it. Plain text loses its end."""
     if measure(whole := printable(text)) <= width:
         return whole
+    # A transaction would be unreadable as a piece of each of its many parts.
+    if not isinstance(text, Label) or text.verb == "txn":
+        return _without_end(whole, width, measure)
     others = frozenset(other.parts for other in neighbors if isinstance(other, Label))
-    return _shorten(Label(text).parts, width, others, measure)
+    return _shorten(text.parts, width, others, measure)
 
 
-def label_forms(label: str, neighbors: Collection[str] = ()) -> list[str]:
+def label_forms(label: str, neighbors: Collection[str] = (), min_width: int = 0) -> list[str]:
     """The shorter forms of a label, longest first, for a view that measures text by itself."""
-    widths = [width for width in FORM_WIDTHS if width < width_in_cells(label)]
+    widths = [width for width in FORM_WIDTHS if min_width <= width < width_in_cells(label)]
     return list(dict.fromkeys(fit_label(label, width, neighbors) for width in widths))
+
+
+def forms_by_label(labels: Collection[str], min_width: int = 0) -> dict[str, list[str]]:
+    """The forms of one picture's labels. To keep pages small, short ones get none."""
+    forms = {}
+    for label in sorted(labels):
+        content = "".join(part.text for part in Label(label).parts if part.role != "words")
+        is_long = width_in_cells(content) > max(min_width, WORD_LENGTH)
+        if is_long or Label(label).abbreviated != label:
+            forms[str(label)] = label_forms(label, labels, min_width)
+    return forms
+
+
+def _without_end(text: str, width: float, measure: Measure) -> str:
+    ends = range(len(text))
+    fitting = bisect_right(ends, width, key=lambda end: measure(text[:end] + ELLIPSIS))
+    return text[: fitting - 1] + ELLIPSIS if fitting else ""
 
 
 @lru_cache(maxsize=4096)
@@ -112,7 +133,9 @@ def _choices(parts: tuple[Part, ...], neighbors: frozenset[tuple[Part, ...]]) ->
     label = Label(*parts)
     others = [label, *(Label(*other) for other in neighbors)]
     keys = _texts(others, "key")
-    values = _texts([other for other in others if other.key == label.key], "value")
+    # Labels with different keys already differ. A value without a key may belong to any.
+    rivals = [other for other in others if not label.key or other.key in (label.key, "")]
+    values = _texts(rivals, "value")
     choices = []
     start = 0
     for is_own, group in groupby(parts, lambda part: part.role == "words"):
@@ -152,7 +175,8 @@ def _value_choices(value: str, others: set[str]) -> Iterator[Choice]:
     shared = {_shared_length(value, other) for other in others - {value}}
     for length in sorted(shared):
         yield from _difference_choices(value, min(length, len(value) - 1))
-    characters = _forward(0, len(value))
+    # A period comes with the next character, because it would look like part of an ellipsis.
+    characters = [range(*match.span()) for match in re.finditer(r"\.?.", value)]
     yield Rank.NAME, characters[:2]
     yield Rank.CONTENT, characters[:VALUE_LENGTH]
     yield Rank.REST, characters

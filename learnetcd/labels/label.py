@@ -61,6 +61,12 @@ class Label(str):
         return next((part.text for part in self.parts if part.role == "key"), "")
 
     @property
+    def pairs(self) -> list[tuple[str, str]]:
+        """Each key that has a value, with that value."""
+        triples = zip(self.parts, self.parts[1:], self.parts[2:], strict=False)
+        return [(key.text, value.text) for key, sign, value in triples if sign == Part("=")]
+
+    @property
     def without_options(self) -> Label:
         """`put x=1` for `put x=1 (lease 7)`."""
         return Label(*(part for part in self.parts if part.role != "option"), verb=self.verb)

@@ -169,11 +169,10 @@ def _transaction_label(request: kv.TxnRequest) -> Label:
         return Label(object_label(write.verb, write.name), condition)
     start = Label("atomically ")
     if request.compare:
-        compares = (value_label(describe_compare(compare)) for compare in request.compare)
+        compares = map(describe_compare, request.compare)
         start = Label("if ", join_labels(compares, " and "), " then ")
     otherwise = Label(" else ", _branch_label(request.failure)) if request.failure else ""
-    # So many keys and words are best read from the start, like a single value.
-    return Label(value_label(start + _branch_label(request.success) + otherwise), verb="txn")
+    return Label(start, _branch_label(request.success), otherwise, verb="txn")
 
 
 def _branch_label(operations: Iterable[kv.RequestOp]) -> Label:

@@ -26,6 +26,8 @@ from learnetcd.core.raft.messages import RequestPreVoteReply as PreVoteReply
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
+from learnetcd.labels import Label, abbreviation, join_labels
+from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.build_views.step_narration import FAULTS
 from learnetcd.session.views import MarkerView, MessageView, SpanView, StepView, StretchView
@@ -36,7 +38,6 @@ from learnetcd.simulator.formatting import (
     client_line,
     is_single_key_read,
     key_text,
-    log_text,
     message_name,
     message_text,
     node_text,
@@ -237,7 +238,8 @@ def message_label(message: Message) -> str:
     kind = message_name(message)
     match message:
         case AppendEntries(entries=entries) if entries:
-            return f"{kind} {log_text(entries)}"
+            commands = join_labels(map(entry_label, entries), " ")
+            return Label(abbreviation(f"{kind} ", ""), "[", commands, "]")
         case RequestVoteReply(granted=granted):
             return "vote granted" if granted else "vote rejected"
         case PreVoteReply(granted=granted):

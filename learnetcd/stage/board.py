@@ -11,7 +11,7 @@ Positions on the axis are column numbers, from 0. A renderer knows nothing about
 or Kubernetes, and chooses all sizes. Every part has an ID that is unique on its board and stays the
 same from beat to beat, so that a renderer can animate the difference between two boards.
 
-All text may come from a user, so renderers must escape it.
+All text may come from a user, so renderers must escape it, and fit it with `fit_label`.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class Card:
     """What an actor last learned. The title of the card is the label of its row."""
 
     lines: tuple[Text, ...] = ()
-    """At most two, of about 20 characters."""
+    """At most two, of about 20 characters besides any key and value."""
     tone: Tone = "plain"
     ring: CountdownRing | None = None
 
@@ -183,6 +183,13 @@ class Board:
     def parts(self) -> tuple[Part, ...]:
         """Everything that has an ID. That of a row stands for its head and its notes."""
         return (*self.rows, *self.tiles, *self.lines, *self.bands, *self.markers, *self.arrows)
+
+    @property
+    def labels(self) -> set[str]:
+        """Every text that may hold a key or a value. These must not look alike when cut."""
+        texts = {row.label for row in self.rows} | {arrow.label for arrow in self.arrows}
+        texts |= {line.text for row in self.rows for line in row.texts}
+        return texts.union(*((tile.text, tile.was) for tile in self.tiles))
 
     def tiles_in_focus(self, subjects: Collection[str]) -> list[Tile]:
         """The tiles, without green fills if those would outshine a fault or a refusal."""

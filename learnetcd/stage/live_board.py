@@ -11,10 +11,8 @@ from dataclasses import replace
 
 from learnetcd.stage.board import Board, Card, CountdownRing, Row, Text
 from learnetcd.stage.model import Beat, Client, Frame
-from learnetcd.text import shorten
 
 ROW_ID = "waiting"
-REQUEST_WIDTH = 40
 
 
 def with_progress(beat: Beat, queued: Sequence[Client]) -> Beat:
@@ -40,7 +38,7 @@ def _progress_row(frame: Frame, queued: Sequence[Client]) -> Row | None:
         return _commit_row(frame)
     if not queued:
         return None
-    notes = [Text(shorten(queued[0].request, REQUEST_WIDTH), "active", "code")]
+    notes = [Text(queued[0].request, "active", "code")]
     if len(queued) > 1:
         notes.append(Text(f"and {len(queued) - 1} more", "muted"))
     card = Card((Text("waiting…", "active"),), "active")

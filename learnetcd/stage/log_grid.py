@@ -66,6 +66,12 @@ class LogGrid:
     is_table: bool = False
     """Whether it shows a user's table, rather than the state of a run."""
 
+    @property
+    def labels(self) -> set[str]:
+        """The commands and the notes, which must not look alike when cut."""
+        commands = {cell.text for row in self.rows for cell in row.cells}
+        return commands | {row.note for row in self.rows}
+
     def columns(self, count: int) -> list[int]:
         """The indexes to draw, if there is room for `count`."""
         return sorted(self.indexes[: max(1, count)])

@@ -22,6 +22,7 @@ from typing import Any, Literal, NamedTuple
 
 from learnetcd.code_view import CodeView
 from learnetcd.labels import Label, join_labels, width_in_cells
+from learnetcd.labels.fitting import forms_by_label
 from learnetcd.stage.board import Board
 from learnetcd.stage.log_grid import LogGrid
 from learnetcd.stage.occurrences import Occurrence
@@ -33,6 +34,9 @@ CLIENT = 0
 """The sender of a request and the receiver of a response."""
 
 MAX_CAPTION_WORDS = 16
+
+MIN_BOARD_LABEL_WIDTH = 14
+"""A board in the browser wraps its text, so it needs no narrower form of a label."""
 
 UNHURRIED_HOPS = 2
 """A beat with more hops plays each of them faster."""
@@ -461,18 +465,35 @@ def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
     """Convert any value of this module to dicts and lists, with the same field names.
 
     To keep pages small, each frame of a beat's waypoints is a list of changes to the previous one,
-    starting from `ready`: `[["members.1.role", "candidate"], ...]`.
+    starting from `ready`: `[["members.1.role", "candidate"], ...]`. A beat or a board with long
+    labels also has their shorter `forms`.
     """
     if isinstance(value, Beat):
         names = [name for name in _json_names(value) if name != "waypoints"]
         frames = [frame for point in value.waypoints for frame in (point.frame, point.ready)]
         changes = [list(_changes(*pair)) for pair in pairwise([value.ready, *frames])]
-        return {name: to_json(getattr(value, name)) for name in names} | {"waypoints": changes}
+        converted = {name: to_json(getattr(value, name)) for name in names}
+        return converted | {"waypoints": changes} | _forms(value)
     if is_dataclass(value):
-        return {name: to_json(getattr(value, name)) for name in _json_names(value)}
+        return {name: to_json(getattr(value, name)) for name in _json_names(value)} | _forms(value)
     if isinstance(value, tuple | list):
         return [to_json(item) for item in value]
     return str(value) if isinstance(value, Sentence | Label) else value
+
+
+def _forms(value: object) -> dict[str, Any]:
+    match value:
+        case Board():
+            forms = forms_by_label(value.labels, MIN_BOARD_LABEL_WIDTH)
+        case Beat(after=Frame(log_grid=LogGrid() as grid)):
+            forms = forms_by_label(grid.labels)
+        case Beat(board=None, before=before, after=after):
+            statuses = {client.status for client in after.clients}
+            flying = {flight.message.label for flight in value.flights}
+            forms = forms_by_label(before.labels | after.labels | statuses | flying)
+        case _:
+            return {}
+    return {"forms": forms} if forms else {}
 
 
 def _json_names(value: object) -> list[str]:

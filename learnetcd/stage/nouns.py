@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.core.tracing import member_name
+from learnetcd.labels import Label
 from learnetcd.stage.board import Board
 from learnetcd.stage.model import Frame, Meter
 from learnetcd.stage.sentence import Actor, Look, Noun, Sentence
@@ -86,7 +87,9 @@ def names_on_board(board: Board) -> Names:
         owner, _, _ = row.label.partition(",")
         words = {f"{owner}'s {name}"}
         if "=" in name:
-            words |= {name, name.removeprefix("got ")}  # a read has a value
+            words.add(name)
+        if (label := Label(tile.text)).verb == "got":  # a read has a value
+            words.add(Label(*label.parts[1:]))
         for word in words:
             others = names[word].elements if word in names else ()
             names[word] = Noun(word, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))

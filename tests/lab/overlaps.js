@@ -14,8 +14,8 @@ async (json) => {
     return { x: x + width / 2, y: y + height / 2, w: r ? 0 : width / 2, h: r ? 0 : height / 2, r };
   };
   let height = 0;
-  for (const { title, layers, button, frame } of JSON.parse(json)) {
-    const beat = { first: 0, last: 0, caption: "", why: "", before: frame, ready: frame, after: frame, flights: [] };
+  for (const { title, layers, button, frame, forms } of JSON.parse(json)) {
+    const beat = { first: 0, last: 0, caption: "", why: "", before: frame, ready: frame, after: frame, flights: [], forms };
     stage.show({ title, layers, stops: [{ step: 0, label: "" }], number: 0, first: 0, beats: [beat], switch: button, other: {} });
     // The height depends on the banner and on the number of members, and the picture must notice that.
     const { clientHeight } = document.querySelector(".picture");

@@ -54,8 +54,10 @@ def geometry(frame: dict[str, Any]) -> object:
 def distinct_frames(scripts: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     found: dict[str, dict[str, Any]] = {}
     for script in scripts:
-        for frame in (beat["after"] for beat in script["beats"]):
+        for beat in script["beats"]:
+            frame = beat["after"]
             item = {"title": script["title"], "layers": script["layers"], "frame": frame}
+            item["forms"] = beat.get("forms", {})
             item["button"] = script["switch"]
             found.setdefault(repr((script["layers"], script["switch"], geometry(frame))), item)
     return sorted(

@@ -299,7 +299,8 @@ def test_binary_keys_and_huge_values_become_short_printable_text():
         session.act("run 50 ms")
     stage = Stage(session)
     assert defects_of_run(stage) == []
-    assert {"50 kB", "text text …"} <= {tile.text for tile in last_board(stage).tiles}
+    long = "text " * 16 + "…" + "text " * 16
+    assert {"50 kB", long} <= {tile.text for tile in last_board(stage).tiles}
     for beat in stage.beats():
         assert beat.board is not None
         text = beat.board.description + beat.caption

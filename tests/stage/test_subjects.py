@@ -161,5 +161,5 @@ def test_a_long_request_wraps_in_the_clients_box():
     stage = Stage.open("one-write", api="scene")
     stage.session.act("put S2 background=turquoise")
     rows = draw_beat(stage.view().beat, 720)[0]
-    assert ">put background=t<" in rows
-    assert ">urquoise<" in rows
+    assert ">put background=<" in rows
+    assert ">turquoise<" in rows

@@ -6,6 +6,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from learnetcd.figures.stage.board_labels import fit_boards
 from learnetcd.figures.stage.board_layout import lay_out_boards
 from learnetcd.figures.stage.board_routes import place_labels, route_arrows
 from learnetcd.figures.stage.board_sprites import board_sprites
@@ -29,6 +30,7 @@ def texts_in(svg: str) -> list[str]:
 
 
 def draw(board: Board) -> str:
+    (board,) = fit_boards([board])
     (layout,) = lay_out_boards([board], 720)
     shapes = assemble(board_sprites(board, layout, None).values())
     return image(layout.width, layout.height, "", shapes)

@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from itertools import accumulate, pairwise
 from typing import NamedTuple
 
+from learnetcd.figures.stage.board_labels import fit_boards
 from learnetcd.figures.stage.board_layout import lay_out_boards
 from learnetcd.figures.stage.board_routes import Route, route_arrows
 from learnetcd.figures.stage.board_sprites import TONES, Level, board_sprites, label_id
@@ -44,7 +45,7 @@ class BoardAnimationBuilder(KeyframeAnimation):
     def __init__(self, beats: Sequence[Beat], width: float) -> None:
         """Open with the end of the first beat, and play the others."""
         super().__init__()
-        self._boards = [beat.board for beat in beats if beat.board]
+        self._boards = fit_boards([beat.board for beat in beats if beat.board])
         self._layouts = lay_out_boards(self._boards, width)
         self._sprites = [
             board_sprites(board, layout, beat.after, beat.subjects)

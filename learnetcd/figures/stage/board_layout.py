@@ -14,11 +14,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 from typing import NamedTuple
-from unicodedata import east_asian_width
 
 from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, prose_width
+from learnetcd.labels import width_in_cells
 from learnetcd.stage.board import Board, Row, Text, Tile
-from learnetcd.text import shorten
 
 MARGIN = 18
 GUTTER = 30
@@ -34,22 +33,13 @@ MIN_PITCH = 20
 MAX_PITCH = 128
 """The limits of the pitch, which is the width of a column whose text needs no more."""
 RING_WIDTH = 58
-MAX_CHARACTERS = 60
-
-
-def short_label(text: str) -> str:
-    """Limit a user's text, which has no bound, to one line."""
-    return shorten(text, MAX_CHARACTERS)
 
 
 def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
     """The width of a label. Prose is measured as if it were bold."""
     if not is_code:
-        return prose_width(short_label(text), size, is_bold=True)
-    label = short_label(text)
-    wide = [character for character in label if east_asian_width(character) in ("W", "F")]
-    cells = len(label) + len(wide)  # a wide or fullwidth character takes two
-    return cells * size / 13 * CHARACTER_WIDTH
+        return prose_width(text, size, is_bold=True)
+    return width_in_cells(text) * size / 13 * CHARACTER_WIDTH
 
 
 def line_width(line: Text) -> float:

@@ -22,7 +22,6 @@ from learnetcd.figures.stage.board_layout import (
     BoardLayout,
     between,
     has_boxed_notes,
-    short_label,
 )
 from learnetcd.figures.stage.board_routes import Route, marker_x, place_labels, route_arrows
 from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
@@ -150,7 +149,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
         box = _band_box(band, board, layout)
         yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
     for title, at in titles:
-        markup = text(0, 0, short_label(title), DIM, font_weight=BOLD, text_anchor="start")
+        markup = text(0, 0, title, DIM, font_weight=BOLD, text_anchor="start")
         yield f"title of group {title}", Sprite(Level.AXIS, markup, at)
     yield from _draw_axis(board, layout)
 
@@ -167,12 +166,12 @@ def _band_box(band: ColumnBand, board: Board, layout: BoardLayout) -> Box:
 
 
 def _draw_axis(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
-    name = text(0, 0, short_label(board.axis), DIM, text_anchor="end")
+    name = text(0, 0, board.axis, DIM, text_anchor="end")
     yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_TEXT_Y))
     for column, label in enumerate(board.columns):
         if label:
             ink, weight = (INK, BOLD) if board.is_present(column) else (DIM, REGULAR)
-            markup = text(0, 0, short_label(label), ink, font_size=PROSE_SIZE, font_weight=weight)
+            markup = text(0, 0, label, ink, font_size=PROSE_SIZE, font_weight=weight)
             at = Box(layout.middle(column, column), AXIS_TEXT_Y)
             repeats = board.columns[:column].count(label)
             yield f"column {label} {repeats}", Sprite(Level.AXIS, markup, at)
@@ -182,15 +181,15 @@ def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Mar
     for band in board.bands:
         if band.label:
             color = ENTRY if band.style == "framed" else DIM
-            yield band.id, text(0, 0, short_label(band.label), color, font_weight=BOLD)
+            yield band.id, text(0, 0, band.label, color, font_weight=BOLD)
     for marker in board.markers:
         if marker.label:
             color = TONES[marker.tone]
-            yield marker.id, text(0, 0, short_label(marker.label), color, font_weight=BOLD)
+            yield marker.id, text(0, 0, marker.label, color, font_weight=BOLD)
     for arrow in board.arrows:
         if box := boxes.get(arrow.id):
             color = TONES[arrow.tone]
-            label = text(0, 0, short_label(arrow.label), WHITE, font_family=MONO, font_weight=BOLD)
+            label = text(0, 0, arrow.label, WHITE, font_family=MONO, font_weight=BOLD)
             yield arrow.id, Markup(draw_rectangle(box, box.height / 2, color, color) + label)
 
 
@@ -302,7 +301,7 @@ def draw_row_header(row: Row, box: Box) -> Markup:
     if row.is_code:
         font["font_family"] = MONO
     if row.card is None:
-        return text(box.width / 2, 0, short_label(row.label), INK, text_anchor="end", **font)
+        return text(box.width / 2, 0, row.label, INK, text_anchor="end", **font)
     card = row.card
     left = CARD_PADDING - box.width / 2
     top = -LINE_HEIGHT * len(card.lines) / 2
@@ -310,7 +309,7 @@ def draw_row_header(row: Row, box: Box) -> Markup:
     frame_width = 3 if card.tone == "bad" else 2
     parts = [
         element("g", frame, stroke_width=frame_width),
-        text(left, top - 1, short_label(row.label), INK, text_anchor="start", **font),
+        text(left, top - 1, row.label, INK, text_anchor="start", **font),
         draw_lines(card.lines, left, top + LINE_HEIGHT),
     ]
     if card.ring:
@@ -328,7 +327,7 @@ def draw_countdown_ring(ring: CountdownRing) -> Markup:
         turn = f"rotate({360 * ring.was:.0f})"
         notch = f"M0,-{COUNTDOWN_RADIUS}v-{2 * TIMER_OFFSET}"
         arc = Markup(arc + element("path", d=notch, stroke=DIM, transform=turn))
-    return Markup(track + arc + text(0, 0, short_label(ring.text), color, font_weight=BOLD))
+    return Markup(track + arc + text(0, 0, ring.text, color, font_weight=BOLD))
 
 
 def draw_notes(row: Row, box: Box) -> Markup:
@@ -351,7 +350,7 @@ def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
 
 
 def _draw_text(line: Text, left: float, y: float) -> Markup:
-    words = short_label(line.text)
+    words = line.text
     color = TONES[line.tone]
     if line.style == "refusal":
         return _draw_refusal(words, left, y)
@@ -385,7 +384,7 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
         stroke_width=2,
         stroke_dasharray=dashes,
     )
-    return Markup(frame + value(Box(0, 0), short_label(tile.text), short_label(tile.was), ink))
+    return Markup(frame + value(Box(0, 0), tile.text, tile.was, ink))
 
 
 def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from textwrap import wrap
-
 from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.board_layout import BoardLayout
 from learnetcd.figures.stage.log_sprites import LogLayout
 from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width
 from learnetcd.figures.stage.stage_sprites import draw_rectangle, fitted_text, text
 from learnetcd.figures.svg import Markup, element
+from learnetcd.labels.wrapping import break_lines
 from learnetcd.stage.sentence import Noun, Sentence
 
 LINE_SPACING = 1.45
@@ -32,7 +31,7 @@ def caption(
 ) -> tuple[Markup, float]:
     """Draw a sentence below the picture, and also return the height of both together."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
-    lines = wrap(" ".join(sentence.split()), columns)
+    lines = break_lines(" ".join(sentence.split()), columns)
     rows = []
     for number, parts in enumerate(Sentence(sentence).split_into(lines)):
         y = layout.height + size * (1.1 + LINE_SPACING * number)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.colors import DIM, INK
-from learnetcd.figures.stage.stage_layout import Box, prose_width, shorten_to_width
+from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, cells_in, prose_width
 from learnetcd.figures.stage.stage_sprites import (
     BOLD,
     MONO,
@@ -18,6 +18,7 @@ from learnetcd.figures.stage.stage_sprites import (
     text,
 )
 from learnetcd.figures.svg import Markup
+from learnetcd.labels import fit_label, width_in_cells
 from learnetcd.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow
 from learnetcd.stage.palette import term_color
 
@@ -29,7 +30,7 @@ CELL_HEIGHT = 40
 LINE_HEIGHT = 20
 SIDE_WIDTH = 160
 MIN_COLUMN = 24
-MAX_COLUMN = 84
+ROOMY_COLUMN = 84
 MIN_COMMAND_WIDTH = 30
 GAP = 4
 
@@ -48,6 +49,7 @@ class LogLayout:
     """Where the first column starts."""
     column_width: float
     columns: int
+    labels: Collection[str]
 
 
 def lay_out_logs(grids: Sequence[LogGrid], width: float) -> LogLayout:
@@ -56,10 +58,13 @@ def lay_out_logs(grids: Sequence[LogGrid], width: float) -> LogLayout:
     name_width = max(prose_width(name, 15, is_bold=True) for name in names) + MARGIN
     room = width - name_width - SIDE_WIDTH - 3 * MARGIN
     columns = max(1, min(max(len(grid.indexes) for grid in grids), int(room // MIN_COLUMN)))
-    column_width = min(MAX_COLUMN, room / columns)
+    labels = {label for grid in grids for label in grid.labels}
+    commands = {cell.text for grid in grids for row in grid.rows for cell in row.cells}
+    longest = CHARACTER_WIDTH * max(map(width_in_cells, commands), default=0)
+    column_width = min(max(ROOMY_COLUMN, longest + 3 * GAP), room / columns)
     left = 1.5 * MARGIN + name_width + (room - columns * column_width) / 2
     height = INDEX_HEIGHT + ROW_HEIGHT * max(len(grid.rows) for grid in grids) + 2.5 * LINE_HEIGHT
-    return LogLayout(width, height, name_width, left, column_width, columns)
+    return LogLayout(width, height, name_width, left, column_width, columns, labels)
 
 
 def log_sprites(grid: LogGrid, layout: LogLayout, subjects: Collection[str]) -> Iterator[Sprite]:
@@ -76,7 +81,10 @@ def log_sprites(grid: LogGrid, layout: LogLayout, subjects: Collection[str]) -> 
             if cell.index in xs:
                 box = Box(xs[cell.index], y, layout.column_width - GAP, CELL_HEIGHT)
                 is_subject = f"entry-{row.member}-{cell.index}" in subjects
-                yield from _cell_sprites(cell, box, is_outlined=cell.is_outlined or is_subject)
+                fitted = replace(
+                    cell, text=fit_label(cell.text, cells_in(box.width), layout.labels)
+                )
+                yield from _cell_sprites(fitted, box, is_outlined=cell.is_outlined or is_subject)
     yield from _legend_sprites(grid, layout)
 
 
@@ -89,7 +97,7 @@ def _label_sprites(row: LogRow, y: float, layout: LogLayout) -> Iterator[Sprite]
     color = TONES.get(row.tone, INK)
     yield Sprite(Layer.NOTE, text(x, y, row.status, color, text_anchor="start", font_weight=BOLD))
     if row.note:
-        note = shorten_to_width(row.note, layout.width - x)
+        note = fit_label(row.note, cells_in(layout.width - x), layout.labels)
         yield Sprite(Layer.NOTE, text(x, y + 17, note, DIM, text_anchor="start"))
 
 
@@ -106,7 +114,7 @@ def _cell_sprites(cell: LogCell, box: Box, *, is_outlined: bool) -> Iterator[Spr
 
 def _draw_cell(cell: LogCell, box: Box, *, is_outlined: bool) -> Markup:
     if cell.state == "snapshot":
-        label = text(0, 0, shorten_to_width("snapshot", box.width), DIM)
+        label = text(0, 0, fit_label("snapshot", cells_in(box.width)), DIM)
         return Markup(draw_rectangle(box, 5, colors.BAND) + label)
     if not cell.term:
         return draw_rectangle(box, 5, "none", colors.RULE)
@@ -116,7 +124,7 @@ def _draw_cell(cell: LogCell, box: Box, *, is_outlined: bool) -> Markup:
     if not cell.text or box.width < MIN_COMMAND_WIDTH:
         return Markup(face + text(0, 0, str(cell.term), font_size=17, font_weight=weight))
     term = text(0, -9, str(cell.term), font_size=17, font_weight=weight)
-    command = text(0, 10, shorten_to_width(cell.text, box.width), font_family=MONO)
+    command = text(0, 10, cell.text, font_family=MONO)
     return Markup(face + term + command)
 
 
@@ -128,5 +136,5 @@ def _legend_sprites(grid: LogGrid, layout: LogLayout) -> Iterator[Sprite]:
         color = MARK_COLORS.get(symbol, DIM)
         yield Sprite(Layer.NOTE, text(x, y, words, color, text_anchor="start"))
         x += prose_width(words, 13) + 1.5 * MARGIN
-    summary = shorten_to_width(grid.summary, layout.width - layout.left)
+    summary = fit_label(grid.summary, cells_in(layout.width - layout.left), layout.labels)
     yield Sprite(Layer.NOTE, text(layout.left, y + LINE_HEIGHT, summary, text_anchor="start"))

@@ -10,15 +10,14 @@ An image has a fixed size and runs no script, so this is a simpler form of `stag
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import product
 from textwrap import wrap
 from typing import NamedTuple
-from unicodedata import east_asian_width
 
+from learnetcd.labels import Label, fit_label, width_in_cells
 from learnetcd.stage import CLIENT, Frame, Message
-from learnetcd.text import shorten
 
 CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""
@@ -31,6 +30,8 @@ NAME_WIDTH = 34
 """The room for the indexes above the logs, and for the members' names to their left."""
 DOT = 10
 """The size of a message that has no label."""
+MESSAGE_CELLS = 14
+LONG_ENTRY_CELLS = 24
 MIN_WIDE_WIDTH = 600
 NARROW_CLUSTER_HEIGHT = 270
 NOTE_COLUMNS = (30, 18, 12)
@@ -76,6 +77,7 @@ class Layout:
     columns: int
     """0 if there are no logs."""
     meters: Box
+    labels: Collection[str]
 
     def tile(self, member: int, column: int) -> Box:
         """The place of an entry; column -1 is for the member's name."""
@@ -134,10 +136,16 @@ class Layout:
                     break
         return placed
 
+    def message_text(self, message: Message) -> str:
+        """The text on a message; empty for a dot."""
+        suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
+        return fit_label(Label(message.label, suffix), MESSAGE_CELLS, self.labels)
+
     def position_on_link(self, message: Message, part: float) -> Box:
         """A message that has traveled a part of its link."""
-        label = message_label(message)
-        size = (len(label) * CHARACTER_WIDTH + 14, 26) if label else (DOT, DOT)
+        label = self.message_text(message)
+        width = max(width_in_cells(label) * CHARACTER_WIDTH, prose_width(label, is_bold=True))
+        size = (width + 14, 26) if label else (DOT, DOT)
         start = Box(*self.positions[message.sender].center, *size)
         return start.toward(self.positions[message.receiver], part)
 
@@ -180,7 +188,8 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
         cluster, panel = _narrow_areas(width, len(ids), has_logs=bool(texts))
     else:
         radius = 44 if len(ids) <= 5 else 36
-        cluster, panel = _wide_areas(width, len(ids))
+        has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
+        cluster, panel = _wide_areas(width, len(ids), 0.43 if has_long_entries else 0.4)
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
     if any(frame.clients for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
@@ -196,7 +205,8 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
     meters = Box(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
     if not is_narrow and any(member.notes for member in members):
         height += 20
-    return Layout(width, height, radius, positions, first_tile, columns, meters)
+    labels = {label for frame in frames for label in frame.labels}
+    return Layout(width, height, radius, positions, first_tile, columns, meters, labels)
 
 
 def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[Box, _Panel]:
@@ -209,10 +219,10 @@ def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[B
     return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
 
 
-def _wide_areas(width: float, member_count: int) -> tuple[Box, _Panel]:
+def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[Box, _Panel]:
     """Return the area of the cluster, and the panel to its right."""
     height = 350 if member_count <= 3 else 400
-    panel_width = width * 0.4
+    panel_width = width * panel_share
     row_height = min(52, (height - 2 * METER_HEIGHT - 36) / member_count)
     divide = width - panel_width
     cluster = Box(divide / 2, height / 2, divide - 16, height)
@@ -223,7 +233,7 @@ def _wide_areas(width: float, member_count: int) -> tuple[Box, _Panel]:
 def _log_grid(panel: _Panel, texts: Sequence[str]) -> tuple[Box, int]:
     """Return the place of the first entry, and how many columns of such entries are shown."""
     room = panel.width - NAME_WIDTH
-    longest = max(map(len, texts), default=0)
+    longest = max(map(width_in_cells, texts), default=0)
     wanted_width = max(72, longest * CHARACTER_WIDTH + 28)
     columns = max(2, min(4, int(room // wanted_width))) if texts else 0
     column_width = room / max(1, columns)
@@ -262,12 +272,6 @@ def ring(count: int, area: Box, radius: float) -> list[Box]:
     ]
 
 
-def message_label(message: Message) -> str:
-    """The text on a message; empty for a dot."""
-    suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
-    return shorten_to_width(message.label + suffix, 112)
-
-
 def prose_width(text: str, size: float = 13, *, is_bold: bool = False) -> float:
     """An estimate of the width of a line in Arial, since an image cannot measure its fonts."""
     width = sum(map(_letter_width_em, text)) * size
@@ -278,15 +282,11 @@ def _letter_width_em(letter: str) -> float:
     for letters, width in LETTER_WIDTHS.items():
         if letter in letters:
             return width
-    if east_asian_width(letter) in ("W", "F"):  # wide or fullwidth
+    if letter == "…" or width_in_cells(letter) > 1:
         return 1
     return 0.68 if letter.isupper() else 0.56
 
 
-def shorten_to_width(text: str, width: float) -> str:
-    """Shorten text to a width, first by leaving out its middle words: `create web-x7`."""
-    max_length = max(2, int(width / CHARACTER_WIDTH))
-    words = text.split()
-    if len(text) > max_length and len(words) == 3:
-        text = f"{words[0]} {words[2]}"
-    return shorten(text, max_length)
+def cells_in(width: float) -> int:
+    """How many cells of monospaced text fit into a width."""
+    return max(2, int(width / CHARACTER_WIDTH))

@@ -9,13 +9,13 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum
-from textwrap import wrap
 from typing import NamedTuple
 
 from learnetcd.figures.stage import colors, stage_layout
 from learnetcd.figures.stage.colors import DIM, FAULT, GROUND, INK, RULE, WHITE, WIRE, in_focus
-from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width, shorten_to_width
+from learnetcd.figures.stage.stage_layout import Box, Layout, cells_in, prose_width
 from learnetcd.figures.svg import Markup, Point, element
+from learnetcd.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
 
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
@@ -193,7 +193,7 @@ def _draw_member_text(member: Member, frame: Frame, radius: float, ink: str) -> 
         rows.append(Markup(f"term {old_term}{member.term}"))
     if radius <= SMALL_RADIUS:
         rows = [member.membership or rows[-1]]
-    name = shorten_to_width(member.name, radius * 1.1)
+    name = fit_label(member.name, cells_in(radius * 1.1))
     top = 3 if len(rows) > 1 else radius * 0.3
     name_y = top - 3 - radius * 0.38
     yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
@@ -253,7 +253,7 @@ def client(request: Client | None, layout: Layout) -> Markup:
     if request is None:
         border = draw_rectangle(box, rx=10, fill=WHITE, stroke=INK)
         return Markup(border + text(0, 0, "client", font_weight=BOLD))
-    rows = list(_client_rows(request))
+    rows = list(_client_rows(request, layout.labels))
     grown = _grow_to_fit(box, rows)
     outline = REQUEST_COLORS.get(request.state, INK)
     parts = [draw_rectangle(grown, rx=10, fill=WHITE, stroke=outline, at=grown)]
@@ -264,21 +264,21 @@ def client(request: Client | None, layout: Layout) -> Markup:
     return Markup("".join(parts))
 
 
-def _client_rows(request: Client) -> Iterator[_ClientRow]:
+def _client_rows(request: Client, neighbors: Collection[str]) -> Iterator[_ClientRow]:
     status_color = REQUEST_COLORS.get(request.state, DIM)
     for paragraph, ink, font in (
         (request.name, INK, SANS),
         (request.request, INK, MONO),
         (request.status, status_color, SANS),
     ):
-        for words in wrap(paragraph, width=16, max_lines=5):
+        for words in wrap_label(paragraph, width=16, max_lines=3, neighbors=neighbors):
             yield _ClientRow(words, ink, font)
 
 
 def _grow_to_fit(box: Box, rows: list[_ClientRow]) -> Box:
     """Grow the client's box, which has room for three short rows, to the right and downward."""
     padding_x, padding_y = 3, 4
-    longest = max(len(row.words) for row in rows)
+    longest = max(width_in_cells(row.words) for row in rows)
     width = max(box.width, longest * stage_layout.CHARACTER_WIDTH + 2 * padding_x)
     height = ROW_HEIGHT * len(rows) + 2 * padding_y
     extra_rows = len(rows) - 3
@@ -300,7 +300,7 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     edge = 0.5 / max(abs(math.cos(angle)) / box.width, abs(math.sin(angle)) / box.height)
     heading = f"rotate({math.degrees(angle):.0f}) translate({edge + 3:.0f})"
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
-    label = text(0, 0, stage_layout.message_label(message), ink, font_weight=BOLD)
+    label = text(0, 0, layout.message_text(message), ink, font_weight=BOLD)
     return Markup(arrow + body + label)
 
 
@@ -314,7 +314,7 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
         boxes = _slots_of(member, layout)
         for index, box in zip(indexes, boxes, strict=True):
             if entry := entries.get(index):
-                markup = tile(entry, layout.first_tile, shows_term=frame.shows_terms)
+                markup = tile(entry, layout, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id)
             elif index <= member.snapshot_index:
@@ -340,7 +340,7 @@ def _empty_log_sprite(member: Member, layout: Layout) -> Sprite:
     cell = layout.first_tile
     name_width = 30
     name_x = -cell.width / 2 - (name_width + SLOT_GAP) / 2
-    name = text(name_x, 0, shorten_to_width(member.name, name_width), font_weight=BOLD)
+    name = text(name_x, 0, fit_label(member.name, cells_in(name_width)), font_weight=BOLD)
     parts = [name]
     slots = _slots_of(member, layout)
     for slot in slots:
@@ -352,8 +352,9 @@ def _slots_of(member: Member, layout: Layout) -> list[Box]:
     return [layout.tile(member.id, column) for column in range(layout.columns)]
 
 
-def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
+def tile(entry: Tile, layout: Layout, *, shows_term: bool) -> Markup:
     """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
+    box = layout.first_tile
     color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
     parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
@@ -361,30 +362,32 @@ def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
     if shows_term:
         term_band, room = _draw_term_band(entry, box)
         parts.append(term_band)
-    parts.append(_draw_entry_text(entry, room, box.height, ink, may_wrap=not shows_term))
+    parts.append(_draw_entry_text(entry, room, layout, ink))
     if entry.state == "committed":
         parts.append(_draw_check_mark(box, color))
     return Markup("".join(parts))
 
 
-def _draw_entry_text(entry: Tile, room: Box, height: float, ink: str, *, may_wrap: bool) -> Markup:
-    """Draw an entry's text on two lines if they fit, or else shorten it to one."""
-    was = shorten_to_width(entry.was, room.width) if height >= TRACE_HEIGHT else ""
-    columns = max(2, int(room.width / stage_layout.CHARACTER_WIDTH))
-    rows = wrap(entry.text, columns)
-    has_second_line = may_wrap and height >= TWO_LINE_HEIGHT and not was
-    if len(rows) == 2 and has_second_line:
-        upper = value(Box(0, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
-        lower = value(Box(0, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
-        return Markup(upper + lower)
-    return value(room, shorten_to_width(entry.text, room.width), was, ink)
+def _draw_entry_text(entry: Tile, room: Box, layout: Layout, ink: str) -> Markup:
+    """Draw an entry's text, on two lines if it needs them and the tile has them."""
+    height = layout.first_tile.height
+    cells = cells_in(room.width)
+    was = fit_label(entry.was, cells, layout.labels) if height >= TRACE_HEIGHT else ""
+    max_lines = 2 if height >= TWO_LINE_HEIGHT and not was else 1
+    rows = wrap_label(entry.text, cells, max_lines, layout.labels)
+    if len(rows) < 2:
+        return value(room, "".join(rows), was, ink)
+    upper = value(Box(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
+    lower = value(Box(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
+    return Markup(upper + lower)
 
 
 def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
     """Draw the term at the bottom or the left of a tile, and also return the room that remains."""
     inner_width = box.width - 2 * TILE_PADDING
     inner_height = box.height - 2 * TILE_PADDING
-    if box.height >= TWO_LINE_HEIGHT and not entry.was:
+    is_one_line = not entry.was and width_in_cells(entry.text) <= cells_in(inner_width)
+    if box.height >= TWO_LINE_HEIGHT and is_one_line:
         band = Box(0, (inner_height - TERM_BAND) / 2, inner_width, TERM_BAND)
         label = f"term {entry.term}"
         room = Box(0, -TERM_BAND / 2, inner_width)
@@ -435,7 +438,7 @@ def _draw_meter_slot(count: Meter, slot: int, box: Box, frame: Frame) -> Iterato
     """Members that agree fill the slots from the left; refusals cross them out from the right."""
     color = _meter_color(count)
     if slot < len(count.yes):
-        name = shorten_to_width(frame.name(count.yes[slot]), box.width)
+        name = fit_label(frame.name(count.yes[slot]), cells_in(box.width))
         yield draw_rectangle(box, CORNER_RADIUS, color, at=box)
         yield text(box.x, box.y, name, WHITE)
         return

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from learnetcd.figures.stage import stage_sprites as sprites
+from learnetcd.figures.stage.board_labels import MAX_DISPLAYED_WIDTH, fit_boards
 from learnetcd.figures.stage.board_layout import BoardLayout, lay_out_boards
 from learnetcd.figures.stage.board_sprites import board_sprites
 from learnetcd.figures.stage.caption import caption
@@ -25,9 +26,6 @@ NARROW = 320
 BOARD_WIDTH = 560
 THUMBNAIL_RATIO = 8 / 5
 MAX_BEATS = 60
-
-MAX_DISPLAYED_WIDTH = 840
-"""JupyterLab does not shrink an SVG. This fits its output area on a screen of 1280 pixels."""
 
 KIND_PRIORITY = (
     "violation",
@@ -86,11 +84,12 @@ def film_strip(stage: Stage) -> Markup:
     if beats[0].after.log_grid:
         return log_strip(beats)
     layout = lay_out([beat.after for beat in beats], NARROW)
-    height = layout.height + 80
+    captions = [caption(beat.caption, layout, 14) for beat in beats]
+    height = max(layout.height + 80, *(bottom for _, bottom in captions))
     panels = []
     for index, beat in enumerate(beats):
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
-        below, _ = caption(beat.caption, layout, 14)
+        below, _ = captions[index]
         parts = divider, picture(beat.after, layout, beat.subjects), below
         panels.append(placed(Box(index * NARROW, 0), *parts))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
@@ -98,7 +97,7 @@ def film_strip(stage: Stage) -> Markup:
 
 def board_strip(beats: Sequence[Beat]) -> Markup:
     """Draw the boards of some beats below each other, since boards are wide."""
-    boards = [beat.board for beat in beats if beat.board]
+    boards = fit_boards([beat.board for beat in beats if beat.board])
     layouts = lay_out_boards(boards, WIDE)
     panels = []
     top = 0.0
@@ -185,8 +184,9 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout | 
     if beat.board is None:
         layout = lay_out([beat.after], width)
         return picture(beat.after, layout, beat.subjects), layout
-    (board_layout,) = lay_out_boards([beat.board], width)
-    shapes = board_sprites(beat.board, board_layout, beat.after, beat.subjects)
+    (board,) = fit_boards([beat.board])
+    (board_layout,) = lay_out_boards([board], width)
+    shapes = board_sprites(board, board_layout, beat.after, beat.subjects)
     return assemble(shapes.values()), board_layout
 
 

@@ -14,15 +14,16 @@ A log may be long, so a view asks only for the entries and records that it can d
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 
-from learnetcd.core.raft.entry import Entry, Snapshot, StoredState
+from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.etcd.disk.directory import SegmentName, SnapshotName
 from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views import dissector
 from learnetcd.session.views import EntryView, FileView, Mark, RecordView
-from learnetcd.simulator.disks.disk import CorruptDiskError, Disk
+from learnetcd.simulator.disks.disk import CorruptDiskError, Disk, Record
 from learnetcd.simulator.formatting import hard_state_text, payload_text, record_text
 
 Entries = Callable[[int, int], tuple[EntryView, ...]]
@@ -108,7 +109,9 @@ def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
     for number, record in disk.last_records(ALL_RECORDS):
         data, crc = dissector.pack_with_crc(*dissector.encode_record(record), crc)
         pieces = partial(dissector.dissect_record, data)
-        views.append(RecordView(record_text(record), number <= disk.synced, number, data, pieces))
+        is_synced = number <= disk.synced
+        label = _record_label(record)
+        views.append(RecordView(record_text(record), is_synced, number, data, pieces, label=label))
     return tuple(views[-count:])
 
 
@@ -149,3 +152,9 @@ def _format_entries(entries: Sequence[Entry], limit: int = 8) -> str:
     text = " ".join(payload_text(entry.payload) for entry in entries[-limit:])
     dots = "... " if len(entries) > limit else ""
     return f"{dots}{text}" if entries else "no entries"
+
+
+def _record_label(record: Record) -> str:
+    if isinstance(record, HardState):
+        return record_text(replace(record, commit_index=0))
+    return entry_label(record) if isinstance(record, Entry) else ""

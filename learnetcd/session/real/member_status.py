@@ -298,7 +298,9 @@ def entry_mark(status: Mapping[str, Any], index: int) -> Mark:
 def record_view(status: Mapping[str, Any], entry: EntryView) -> RecordView:
     """The record that holds an entry."""
     is_synced = entry.index <= status["durable_index"]
-    return RecordView(f"entry {entry.index}@{entry.term} {entry.text}", is_synced)
+    return RecordView(
+        f"entry {entry.index}@{entry.term} {entry.text}", is_synced, label=entry.label
+    )
 
 
 def keyspace_view(status: Mapping[str, Any], count: int) -> KeyspaceView:

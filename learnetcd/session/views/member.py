@@ -86,6 +86,8 @@ class RecordView:
     """The same bytes, field by field."""
     offset: int | None = None
     """Its offset in the file, if there is a file."""
+    label: str = ""
+    """A shorter form of its text, if it has one: `z=4`, `term 2, vote S1`."""
 
 
 @dataclass(frozen=True, slots=True)

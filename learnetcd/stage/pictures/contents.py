@@ -5,28 +5,34 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.core.member import namespace
+from learnetcd.core.member.api_v3.v3_descriptions import describe_response_body
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.core.member.request import KeyRequest, V3MemberResponse, WatchRequest
 from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.store.errors import KEY_NOT_FOUND
 from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import find, walk_nodes
 from learnetcd.core.tracing import TraceEvent
+from learnetcd.core.wire.rpcpb.kv import RangeResponse
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.labels.entries import payload_label
+from learnetcd.labels import Label, join_labels, key_label, pair_label, value_label, width_in_cells
+from learnetcd.labels.entries import entry_label
 from learnetcd.labels.requests import brief_label
+from learnetcd.labels.responses import range_response_label
 from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import client_line
+from learnetcd.simulator.formatting import node_text
 from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, CountdownRing, Row, Text
 from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import count, printable, shorten
+from learnetcd.text import count
 
 TILE_LENGTH = 10
 """The characters that fit on a tile of one column."""
@@ -37,15 +43,7 @@ LINE_LENGTH = 22
 MAX_LISTED_KEYS = 30
 """A larger store is only counted."""
 
-MAX_DECODED_BYTES = 80
-"""Only the start of a key or a value can be shown."""
-
 RECENT_REQUESTS = 20
-
-
-def fit(text: str, length: int = TILE_LENGTH) -> str:
-    """Return user text as one line of at most this length."""
-    return shorten(printable(text[: length + 1]), length)
 
 
 def client_fault_notes(world: World, client: str) -> tuple[Text, ...]:
@@ -66,9 +64,11 @@ def as_notes(note: Text | None) -> tuple[Text, ...]:
     return (note,) if note else ()
 
 
-def entry_label(entry: Entry) -> str:
-    """The text on an entry's tile."""
-    return fit(payload_label(entry.payload).abbreviated)
+def entry_tile_text(entry: Entry, world: World, member: int) -> Label:
+    """The text on the tile of one of a member's entries."""
+    is_change = isinstance(entry.payload, ConfigChange)
+    log = GroundTruth(world).logs.get(member) if is_change else None
+    return entry_label(entry, log).abbreviated
 
 
 def v2_contents(store: object) -> list[str]:
@@ -96,9 +96,9 @@ def v3_contents(store: object) -> list[str]:
 
 def record_text(record: Record) -> str:
     """One version in a v3 store: `x=1`, `x deleted`."""
-    key = record.kv.key[:MAX_DECODED_BYTES].decode(errors="replace")
-    value = record.kv.value[:MAX_DECODED_BYTES].decode(errors="replace")
-    return f"{key} deleted" if record.is_tombstone else _format_key_value(key, value)
+    if record.is_tombstone:
+        return Label(key_label(record.kv.key), " deleted")
+    return _format_key_value(record.kv.key, record.kv.value)
 
 
 def store_contents(member: Member) -> list[str]:
@@ -106,27 +106,27 @@ def store_contents(member: Member) -> list[str]:
     return v2_contents(member.store) + v3_contents(member.v3.store)
 
 
-def _format_key_value(key: str, value: str) -> str:
-    return f"{key}={value}" if value else key
+def _format_key_value(key: str | bytes, value: str | bytes) -> str:
+    return pair_label(key, value) if value else key_label(key)
 
 
 def format_contents(contents: Sequence[str], length: int) -> str:
     """List as many keys as fit: `x=1 y=2, 3 more`."""
-    for shown in range(len(contents), 0, -1):
+    for shown in range(min(len(contents), length // 2 + 1), 0, -1):
         hidden = f", {len(contents) - shown} more" if shown < len(contents) else ""
-        text = printable(" ".join(contents[:shown]) + hidden)
-        if len(text) <= length:
+        text = Label(join_labels(contents[:shown], " "), hidden)
+        if width_in_cells(text) <= length:
             return text
     if len(contents) > 1:
         return count(len(contents), "key")
-    return fit("".join(contents), length) or "empty"
+    return contents[0] if contents else "empty"
 
 
 def store_line(member: Member) -> Text:
     """A card's line about a member's store."""
     prefix = "store: "
     keys = format_contents(store_contents(member), LINE_LENGTH - len(prefix))
-    return Text(prefix + keys, style="code")
+    return Text(Label(prefix, keys), style="code")
 
 
 def shown_member(situation: BeatContext, default: int = 0) -> int:
@@ -167,32 +167,37 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
 def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> Row:
     """The card of a request. Its ID has the client's name, so that no other client inherits it."""
     name = situation.client_names.get(record.request_id, "")
-    card = build_card(Text(request_label(record, situation.world), style="code"), status)
+    request = brief_label(request_summary(record, situation.world))
+    card = build_card(Text(request, style="code"), status)
     return Row(f"client {name}".strip(), name or "client", card)
-
-
-def request_label(record: ClientRecord, world: World) -> str:
-    """A request without its options: `put x=1`."""
-    return fit(brief_label(request_summary(record, world)), LINE_LENGTH)
 
 
 def response_label(record: ClientRecord) -> Text:
     """What a client has been told: `waiting`, `OK`, `x=1`."""
+    answer = record.answer
     match record.outcome:
         case "pending":
             return Text("waiting", "active")
         case "unknown":
             return Text("unknown", "bad")
         case "refused":
-            is_missing = client_line(record).endswith(f"rejected {KEY_NOT_FOUND}")
+            is_missing = answer and answer.error and answer.error.code == KEY_NOT_FOUND
             return Text("not found") if is_missing else Text("✕ rejected", style="refusal")
     if not is_read(record.request):
         return Text("OK", "good")
-    _, _, result = client_line(record).partition(" done")  # what was read follows the outcome
-    result = result.strip()
-    if result == "0 keys":
-        return Text("not found")
-    return Text(fit(result or "OK"))
+    match answer:
+        case V3MemberResponse(response=RangeResponse(count=0)):
+            return Text("not found")
+        case V3MemberResponse(response=RangeResponse() as response):
+            return Text(range_response_label(response) or count(response.count, "key"))
+        case V3MemberResponse(response=response):
+            return Text(value_label(describe_response_body(response)))
+    if answer is None or answer.event is None:
+        return Text("OK")
+    node = answer.event.node
+    if node.is_dir:
+        return Text(value_label(node_text(node)))
+    return Text(pair_label(node.key.lstrip("/"), node.value or ""))
 
 
 def uses_both_apis(world: World) -> bool:

@@ -77,7 +77,7 @@ def _record_tiles(member: Member) -> list[Tile]:
     for column, record in enumerate(islice(keys.changes(0), MAX_COLUMNS)):
         is_current = not record.is_tombstone and keys.get(record.kv.key) == record.kv
         id_ = f"record {record.revision.main} {record.kv.key!r}"
-        text = contents.fit(contents.record_text(record))
+        text = contents.record_text(record)
         style: TileStyle = "filled" if is_current else "outline"
         tiles.append(Tile(id_, "file", column, column, text, style=style))
     for column in range(len(tiles), min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))):

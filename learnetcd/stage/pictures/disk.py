@@ -29,7 +29,12 @@ from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
 from learnetcd.stage.pictures import contents
-from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents, member_events
+from learnetcd.stage.pictures.contents import (
+    as_notes,
+    entry_tile_text,
+    format_contents,
+    member_events,
+)
 from learnetcd.stage.pictures.disk_captions import describe
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import WalContents, has_torn_record, read_wal
@@ -346,10 +351,11 @@ class DiskDrawing:
     def _entry_tile(self, row: str, entry: Entry) -> Tile:
         column = entry.index - self.first
         old = self.wal_before.entries.get(entry.index, entry)
-        was = "" if old.term == entry.term else entry_label(old)
+        was = "" if old.term == entry.term else entry_tile_text(old, self.world, self.id)
         tone: Tone = "good" if self._was_committed(entry) else "active"
         id_ = f"{row} {entry.index}"
-        return Tile(id_, row, column, column, entry_label(entry), tone, "filled", was)
+        text = entry_tile_text(entry, self.world, self.id)
+        return Tile(id_, row, column, column, text, tone, "filled", was)
 
     def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
         """A tile that represents all entries up to an index, with as many words as fit."""

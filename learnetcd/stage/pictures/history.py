@@ -13,6 +13,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from itertools import count as count_from
 from operator import attrgetter
 
+from learnetcd.labels import Label, key_label
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.session.stale_reads import missed_change
@@ -23,7 +24,7 @@ from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
-from learnetcd.stage.pictures.contents import client_fault_notes, fit
+from learnetcd.stage.pictures.contents import client_fault_notes
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.reasons.requests import LATE_WRITE
 from learnetcd.stage.sentence import Actor, Noun
@@ -138,7 +139,7 @@ def draw(situation: BeatContext) -> Board:
     parts: list[Part] = []
     for key in sorted(chart.changes):
         _, key_name = key
-        parts.append(Row(f"key {key}", fit(key_name), is_code=True))
+        parts.append(Row(f"key {key}", key_label(key_name), is_code=True))
         parts += _value_tiles(chart, key)
     names = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
     if len(names) > MAX_CLIENTS:
@@ -220,11 +221,11 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
     if point and not point.is_valid:
         return Tile(*place, text, "bad", "filled")
     if call.is_pending:
-        return Tile(*place, f"{text} …", "active")
+        return Tile(*place, Label(text, " …"), "active")
     if call.has_unknown_outcome and point:
-        return Tile(*place, f"{text} ?", "bad", "outline")
+        return Tile(*place, Label(text, " ?"), "bad", "outline")
     if call.has_unknown_outcome:
-        return Tile(*place, f"{text} ?", "bad", "filled")
+        return Tile(*place, Label(text, " ?"), "bad", "filled")
     if call.is_rejected or point is None:
         return Tile(*place, text, "plain", "filled")
     return Tile(*place, text, "good", "filled")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.labels import Label, join_labels
+from learnetcd.labels import Label, join_labels, width_in_cells
 from learnetcd.labels.requests import brief_label
 from learnetcd.stage.log_grid import UNDERLINE, LogCell, LogGrid, LogRow, legend_for, rank_indexes
 from learnetcd.stage.model import Frame, Member, Message, Progress
@@ -24,6 +24,8 @@ REPLIES = {"ballot": "vote", "crossed-ballot": "no vote", "ack": "ack", "reject"
 """A reply is noted beside its sender, and any other message beside its receiver."""
 
 MIN_COLUMNS = 5
+SHORT_COMMAND_WIDTH = 16
+"""A longer command needs the room of the empty columns."""
 
 
 def with_log_grid(frame: Frame) -> Frame:
@@ -54,7 +56,10 @@ def _leader_progress(frame: Frame) -> dict[int, Progress]:
 
 def _indexes(frame: Frame) -> list[int]:
     """The indexes of the frame's entries, and the one after them, where nextIndex usually is."""
-    last = max(frame.last_index + 1, MIN_COLUMNS)
+    last = frame.last_index + 1
+    commands = {tile.text for member in frame.members for tile in member.log}
+    if all(width_in_cells(command) <= SHORT_COMMAND_WIDTH for command in commands):
+        last = max(last, MIN_COLUMNS)
     earlier = {tile.index for member in frame.members for tile in member.log}
     return sorted(earlier.union(range(max(1, frame.first_index), last + 1)))
 
@@ -108,8 +113,8 @@ def _describe_message(message: Message, member: Member, frame: Frame) -> str:
     elif message.label and message.receiver == member.id:
         leaders = [other.id for other in frame.members if other.role == "leader"]
         if leaders == [message.sender]:
-            return f"← {message.label}"
-        return f"← {message.label} from {frame.name(message.sender)}"
+            return Label("← ", message.label)
+        return Label("← ", message.label, f" from {frame.name(message.sender)}")
     return ""
 
 

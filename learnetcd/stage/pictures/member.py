@@ -32,7 +32,7 @@ from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle
 from learnetcd.stage.captions.phrases import Caption, describe_entry
 from learnetcd.stage.captions.requests import describe_absence, describe_request, describe_response
 from learnetcd.stage.pictures import contents
-from learnetcd.stage.pictures.contents import as_notes, entry_label, format_contents
+from learnetcd.stage.pictures.contents import as_notes, entry_tile_text, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import RECENT_RECORDS
 from learnetcd.stage.reasons import NO_REASON, Reason, disks, replication, safety
@@ -109,7 +109,8 @@ class RequestPath:
         request = describe_request(record, self.world)
         if record.is_connection_refused:
             absence = describe_absence(self.world, record.member)
-            self.caption = f"{self.name} {absence}, so the connection for {request} is refused."
+            template = "{member} {absence}, so the connection for {request} is refused."
+            self.caption = compose(template, member=self.name, absence=absence, request=request)
             return
         response = contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id
@@ -135,7 +136,7 @@ class RequestPath:
             if not is_local:
                 self.caption = self._describe_response(record, row, response)
         elif record.outcome == "unknown":
-            self.caption = f"The client gets no response to {request}."
+            self.caption = compose("The client gets no response to {request}.", request=request)
 
     def _add_response(self, stage: str, record: ClientRecord, row: str, response: Text) -> None:
         """Add the stages that take the response to the client's row."""
@@ -234,7 +235,8 @@ class RequestPath:
         elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not saved):
             self.is_overwritten = True
             raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
-            self.tiles[1] = replace(raft_stage, text=entry_label(entry), tone="bad", style="dashed")
+            text = entry_tile_text(entry, world, self.id)
+            self.tiles[1] = replace(raft_stage, text=text, tone="bad", style="dashed")
             self.notes[RAFT] = Text("overwritten, and never applied", "bad")
             template = "Another entry replaces {write} before it is applied."
             self.caption = compose(template, write=write)

@@ -135,12 +135,14 @@ function blockShape(item, opacity, scale = 1) {
     class: `part ${look}${indent === undefined ? "" : " flush"}`,
     "data-element": element,
   };
+  const shortened = new Set(spans.flatMap(({ whole }) => whole ?? []));
   return shape("g", { key: id, ...attributes, transform: place(item, scale), opacity }, [
     rectangle(width, height, Math.min(look.startsWith("pill") ? 10 : 7, width / 2)),
     look.startsWith("hatched") && hatching(width, height - AXIS),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
     ...lines,
     ring ? ringShape(ring, width / 2 - RING / 2 - 4) : undefined,
+    shortened.size > 0 && shape("title", {}, [...shortened].join("\n")),
   ]);
 }
 

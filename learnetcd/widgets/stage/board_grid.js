@@ -12,6 +12,8 @@ import { block, LINE, widest, widthOf, wrap, wrapAll } from "./typesetting.js";
 export const TILE_TEXT = "code bold";
 export const RING = 54;
 const ROOMY_COLUMN = 104;
+/** A board with more rows has no height for a second line of a label on each card. */
+const CROWDED_ROWS = 5;
 
 /**
  * @param {Board} board
@@ -97,11 +99,15 @@ export function gridOf(board, width, isNarrow) {
 /** All cards have the same width. @type {(board: Board, limit: number) => Map<string, Block>} */
 function cardsOf(board, limit) {
   const cards = new Map();
+  const maxLines = board.rows.length > CROWDED_ROWS ? 1 : 2;
   let width = 136;
   for (const { id, label, card } of board.rows) {
     if (!card) continue;
     const padding = 20 + (card.ring ? RING : 0);
-    const spans = [...wrap(label, "title", limit - padding), ...wrapAll(card.lines, limit - padding)];
+    const spans = [
+      ...wrap(label, "title", limit - padding),
+      ...wrapAll(card.lines, limit - padding, maxLines),
+    ];
     const height = Math.max(spans.length * LINE + 12, card.ring ? RING + 6 : 44);
     width = Math.max(width, widest(spans) + padding);
     const head = block(`head ${id}`, `card ${card.tone}`, spans);

@@ -7,7 +7,7 @@ import { gridOf } from "./board_grid.js";
 import { crossing, routesOf, strokeOf } from "./board_routes.js";
 import { clamp, sum } from "./geometry.js";
 import { NARROW } from "./layout.js";
-import { block, freeSpot, LINE, spread, widest, wrap, wrapAll } from "./typesetting.js";
+import { block, freeSpot, LINE, spread, useForms, widest, wrap, wrapAll } from "./typesetting.js";
 
 /** The corner at the top left, which belongs to the badge of the cluster. */
 const BADGE = { width: 126, height: 36 };
@@ -17,6 +17,7 @@ const LEAST_AIR = -10;
 
 /** @type {(board: Board, width: number, height: number) => BoardLayout} */
 export function layOutBoard(board, width, height) {
+  useForms(board.forms);
   const grid = gridOf(board, width, width < PHONE || (width < NARROW && height > 0.8 * width));
   const tight = arrange(board, grid, 0, 0);
   // Spare height goes to the tiles and the gaps first, and then above and below the board.

@@ -46,7 +46,8 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
     ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
   // Long entries get fewer and wider columns. A tall tile can also break its text into two lines.
-  const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, 116) : longestEntry * 8 + 28);
+  const twoLines = clamp(longestEntry * 4 + 36, 116, 150);
+  const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, twoLines) : longestEntry * 8 + 28);
   const columns = clamp(Math.floor((panel.width - 32) / wanted), 2, 5);
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;

@@ -12,7 +12,7 @@ const LINE = 17;
 const BADGE_HEIGHT = 40;
 const SIDE_WIDTH = 176;
 const MIN_COLUMN = 21;
-const MAX_COLUMN = 92;
+const ROOMY_COLUMN = 92;
 const MIN_CELL_HEIGHT = 20;
 const MAX_CELL_HEIGHT = 52;
 /** Below each cell, for its underline and its marks. */
@@ -93,7 +93,8 @@ function layOut(grid, width, height) {
   const nameWidth = Math.max(...grid.rows.map(({ name }) => widthOf(name, "title"))) + 12;
   const room = width - 2 * MARGIN - nameWidth - (isNarrow ? 0 : SIDE_WIDTH);
   const indexes = grid.indexes.slice(0, Math.max(1, room / MIN_COLUMN)).sort((one, other) => one - other);
-  const column = Math.min(MAX_COLUMN, room / indexes.length);
+  const commands = grid.rows.flatMap(({ cells }) => cells.map((one) => widthOf(one.text, "code") + 12));
+  const column = Math.min(Math.max(ROOMY_COLUMN, ...commands), room / indexes.length);
   const left = MARGIN + nameWidth + (room - column * indexes.length) / 2;
 
   const lines = footerLines(grid, width - 2 * MARGIN);
@@ -144,7 +145,7 @@ function labels({ member, name, role, status, tone, note }, layout, button) {
   return [
     shape("g", attributes, [rectangle(layout.nameWidth, 26, 13), text(0, 0, name)]),
     text(at.x, at.y, status, `beside ${tone} ${layout.isNarrow ? "" : "large"}`),
-    text(noteAt.x, noteAt.y, widthOf(note) < room ? note : fitted(note, room), "beside remark"),
+    text(noteAt.x, noteAt.y, fitted(note, room, ""), "beside remark"),
   ];
 }
 
@@ -164,7 +165,11 @@ function cell(one, row, layout, button) {
     ...(term > 0 && button(`entry ${row.member} ${index}`, label)),
   };
   return shape("g", { key: `cell ${index}`, transform: place({ x: layout.x(index), y: 0 }) }, [
-    shape("g", attributes, [rectangle(width, height, 5), ...contents(one, width, height)]),
+    shape("g", attributes, [
+      widthOf(one.text, "code") > width - 28 && shape("title", {}, one.text),
+      rectangle(width, height, 5),
+      ...contents(one, width, height),
+    ]),
     one.is_underlined &&
       group({ x: 0, y: height / 2 + 4 }, "underline", [rectangle(layout.column + 1, 4, 0)]),
     Boolean(marks) && text(0, height / 2 + 8, marks, `symbols ${MARK_LOOKS[marks] ?? ""}`),

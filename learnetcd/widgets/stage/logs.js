@@ -4,7 +4,8 @@
 import { between, mix } from "./geometry.js";
 import { roleOf } from "./members.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
-import { abridged, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
+import { cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
+import { fitLines, widthOf } from "./typesetting.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
@@ -103,13 +104,15 @@ function tile(moment, id, entry, box, scale, opacity) {
   // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
   // A tall tile needs both of its lines for a long entry, or for an entry and the one that it replaced.
   const hasTwoLines = height >= 38;
-  const isLong = entry.text.length * CHARACTER > width - 6;
-  const broken = isLong && entry.text.match(/^(.+;|.+) (.+)$/)?.slice(1);
+  const isLong = widthOf(entry.text, "code bold") > width - 4;
   const showsLoss = entry.was && (hasTwoLines || beat.after.violation);
-  const rows = showsLoss ? [entry.was ?? "", entry.text] : (hasTwoLines && broken) || [entry.text];
   const lineHeight = hasTwoLines ? 16 : 12;
   const hasBand = beat.after.shows_terms !== false;
-  const isBandBelow = hasBand && hasTwoLines && rows.length === 1;
+  const isBandBelow = hasBand && hasTwoLines && !isLong && !showsLoss;
+  const room = width - (hasBand && !isBandBelow ? 20 : 4);
+  const rows = showsLoss
+    ? [fitted(entry.was ?? "", room), fitted(entry.text, room)]
+    : fitLines(entry.text, "code bold", room, hasTwoLines ? 2 : 1);
   const band = isBandBelow
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
@@ -121,7 +124,7 @@ function tile(moment, id, entry, box, scale, opacity) {
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
       const y = lineHeight * (row - (rows.length - Number(!isBandBelow)) / 2);
-      return text(x, y, abridged(words, width - (x ? 20 : 4)), look);
+      return text(x, y, words, look);
     }),
     hasBand &&
       group(band, `band band-${entry.term % 4}`, [

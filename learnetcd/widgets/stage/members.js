@@ -3,7 +3,8 @@
 
 import { between, degrees, mix, toward } from "./geometry.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
-import { arc, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
+import { arc, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
+import { fitLines, widthOf } from "./typesetting.js";
 
 const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
 
@@ -166,13 +167,12 @@ export function arrow(at, goal) {
  * @param {StageClient} [latest] */
 export function clientBox({ client: least }, latest) {
   const status = latest?.status ?? "";
-  const request = latest?.request.replace(" default/", " ").replace(/ \(if resourceVersion .*/, "") ?? "";
-  const rows = [latest?.name ?? "client", request, status].flatMap((words, part) => {
-    const all = words.match(/\S.{0,14}(?= |$)|\S{1,15}/gu) ?? [];
-    const kept = all.length > 5 ? [...all.slice(0, 4), "…"] : all;
-    return kept.map((row) => ({ row, look: ["strong", "code", "status"][part] }));
+  const rows = [latest?.name ?? "client", latest?.request ?? "", status].flatMap((words, part) => {
+    const font = part === 1 ? "code" : "bold";
+    const look = ["strong", "code", "status"][part];
+    return fitLines(words, font, 118, 3).map((row) => ({ row, look, width: widthOf(row, font) }));
   });
-  const width = Math.max(least.width, ...rows.map(({ row }) => row.length * CHARACTER + 4));
+  const width = Math.max(least.width, ...rows.map((row) => row.width + 6));
   const height = Math.max(least.height, rows.length * 16 + 8);
   const [x, y] = [least.x + (width - least.width) / 2, least.y + (height - least.height) / 2];
   return { rows, status, box: { x, y, width, height } };

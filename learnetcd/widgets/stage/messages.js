@@ -5,7 +5,8 @@ import { CLIENT } from "./layout.js";
 import { arrow, obstacles } from "./members.js";
 import { noteBoxes } from "./notes.js";
 import { nameOf, progress } from "./schedule.js";
-import { abridged, CHARACTER, cross, place, rectangle, shape, text } from "./shapes.js";
+import { cross, fitted, place, rectangle, shape, text } from "./shapes.js";
+import { widthOf } from "./typesetting.js";
 
 const DOT = 12;
 /** The room that an arrowhead needs, in any direction. */
@@ -55,14 +56,15 @@ const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived,
 /** @type {(message: Message, layout: Layout) => string} */
 function labelOf({ kind, label, held }, { isLarge }) {
   const [yes, no] = isLarge ? ["✓", "✕"] : [": yes", ": no"];
-  const words = label + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
-  return abridged(held ? `‖ ${words}`.trim() : words, 112);
+  const words = fitted(label, held ? 96 : 112) + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
+  return held ? `‖ ${words}`.trim() : words;
 }
 
 /** @type {(message: Message, layout: Layout) => {width: number, height: number}} */
 function sizeOf(message, layout) {
-  const { length } = labelOf(message, layout);
-  return length ? { width: Math.max(32, length * CHARACTER + 16), height: 28 } : { width: DOT, height: DOT };
+  const label = labelOf(message, layout);
+  if (!label) return { width: DOT, height: DOT };
+  return { width: Math.max(16, widthOf(label, "code bold"), widthOf(label, "bold")) + 16, height: 28 };
 }
 
 /** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
@@ -81,6 +83,7 @@ function token({ beat, layout, button }, message, box, opacity, state) {
     ...(isPeer && button(`message ${message.id}`, `${message.kind.replace("-", " ")} ${route}`)),
   };
   return shape("g", attributes, [
+    !labelOf(message, layout).includes(message.label) && shape("title", {}, message.label),
     shape("circle", { class: "grip", r: 16 }),
     arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),

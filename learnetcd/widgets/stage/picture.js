@@ -11,8 +11,8 @@ import { messages } from "./messages.js";
 import { meters } from "./meters.js";
 import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
-import { clickable, div, html, patch, shape } from "./shapes.js";
-import { useFonts } from "./typesetting.js";
+import { CHARACTER, clickable, div, html, patch, shape } from "./shapes.js";
+import { useFonts, useForms, widthOf } from "./typesetting.js";
 import { values } from "./values.js";
 
 /** The font size at which one unit of the picture is one pixel. A larger font enlarges the picture. */
@@ -160,6 +160,7 @@ export class Picture {
     const { beat, time, schedule: planned } = this.#shown;
     const { after, board } = beat;
     if (board) return this.#drawBoard(board, beat, time);
+    useForms(beat.forms);
     if (planned.gridAt) return this.#drawLogs((this.showsVerdicts && beat.verdicts) || planned.gridAt(time));
     const hop = planned.hops.findLast(({ times }) => times.begins <= time) ?? planned.hops[0];
     const everyState = planned.hops.flatMap(({ frames }) => [
@@ -170,7 +171,9 @@ export class Picture {
     const { width, height } = this.#clusterSize(ids.length);
     const timeouts = everyState.map(({ timer, timer_ms }) => (timer && timer_ms ? timer_ms / timer : 0));
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
-    const lengths = after.members.flatMap(({ log }) => log.map(({ text }) => text.length));
+    const lengths = after.members.flatMap(({ log }) =>
+      log.map(({ text }) => Math.ceil(widthOf(text, "code") / CHARACTER)),
+    );
     this.longestEntry = Math.max(this.longestEntry, ...lengths);
     const key = JSON.stringify([width, height, ids, this.layers, this.longestEntry]);
     if (this.#laidOut?.key !== key) {

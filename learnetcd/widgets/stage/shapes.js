@@ -1,6 +1,8 @@
 // Shapes: SVG elements as plain values, and `patch`, which makes the document match them.
 // Text is always set as text, so a key or a value of the user can never become markup.
 
+import { fitLines } from "./typesetting.js";
+
 const SVG = "http://www.w3.org/2000/svg";
 
 /**
@@ -69,19 +71,8 @@ export function clickable(target, label) {
 /** The width of one character at 13 px, with room for wide fonts. */
 export const CHARACTER = 8;
 
-/** @type {(words: string, width: number) => string} */
-export function fitted(words, width) {
-  const characters = [...words];
-  const most = Math.max(2, Math.floor(width / CHARACTER));
-  return characters.length <= most ? words : `${characters.slice(0, most - 1).join("")}…`;
-}
-
-/** A request that is too long loses its middle word first: `create Pod web-x7` becomes `create web-x7`.
- * @type {(request: string, width: number) => string} */
-export function abridged(request, width) {
-  const fits = request.length * CHARACTER <= width;
-  return fitted(fits ? request : request.replace(/^(\S+) [^\s,]+ (\S+)$/, "$1 $2"), width);
-}
+/** One line of at most this width. @type {(words: string, width: number, look?: string) => string} */
+export const fitted = (words, width, look = "code bold") => fitLines(words, look, width, 1)[0] ?? "";
 
 /**
  * Update the children of an element. An element that keeps its key keeps its focus and its hover.

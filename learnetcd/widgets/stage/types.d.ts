@@ -102,7 +102,11 @@ interface Flight {
   fate: "arrives" | "lost" | "travels";
 }
 
+/** The shorter forms of each long label, longest first. */
+type LabelForms = Record<string, string[]>;
+
 interface Beat {
+  forms?: LabelForms;
   first: number;
   last: number;
   kind: string;
@@ -237,6 +241,7 @@ interface BoardArrow {
 }
 
 interface Board {
+  forms?: LabelForms;
   axis: string;
   columns: string[];
   rows: BoardRow[];
@@ -436,6 +441,8 @@ type BoardSchedule = ReturnType<typeof import("./board.js").boardSchedule>;
 /** One line of text, with its CSS classes. */
 interface Span {
   text: string;
+  /** The label that this is a line of, if that was shortened. */
+  whole?: string;
   look: string;
 }
 

@@ -1,4 +1,5 @@
-// Typesetting for boards: measures text, wraps it, and stacks it into blocks. Nothing is ever clipped.
+// Typesetting: measures text, wraps it, and stacks it into blocks.
+// Python shortens labels (`learnetcd/labels/fitting.py`), and this takes the longest form that fits.
 
 export const LINE = 16;
 
@@ -12,6 +13,22 @@ export function useFonts(style) {
   Object.assign(families, { prose: style.fontFamily, code: style.getPropertyValue("--mono") });
   widths.clear();
 }
+
+/** @type {LabelForms} */
+let forms = {};
+
+/** Shorten labels with these forms from now on. @param {LabelForms} [table] */
+export function useForms(table = {}) {
+  forms = table;
+}
+
+/** A text and its shorter forms. @type {(text: string) => string[]} */
+const formsOf = (text) => (Object.hasOwn(forms, text) ? [text, ...forms[text]] : [text]);
+
+const segmenter = new Intl.Segmenter();
+
+/** Letters with their accents. @type {(text: string) => string[]} */
+const graphemes = (text) => Array.from(segmenter.segment(text), ({ segment }) => segment);
 
 /** @type {(text: string, look?: string) => number} */
 export function widthOf(text, look = "") {
@@ -27,35 +44,69 @@ export function widthOf(text, look = "") {
   return widths.get(key) ?? 0;
 }
 
+/** The lines of the longest form of a text that fits into a box. If none does, the text loses its end.
+ * @type {(text: string, look: string, width: number, maxLines: number) => string[]} */
+export function fitLines(text, look, width, maxLines) {
+  /** @param {string} form */
+  const fits = (form) => breakLines(form, look, width, true).length <= maxLines;
+  let form = formsOf(text).find(fits);
+  if (form === undefined) {
+    const letters = graphemes(text.slice(0, width * maxLines));
+    let count = 1;
+    while (count < letters.length && fits(`${letters.slice(0, count + 1).join("")}…`)) count++;
+    form = `${letters.slice(0, count).join("")}…`;
+    if (!fits(form)) return [form];
+  }
+  return breakLines(form, look, width, true);
+}
+
 /**
- * Break text into lines, at spaces if possible, and otherwise after punctuation.
+ * Wrap text. Only a long label is shortened, if it would take more than `maxLines`.
  * @param {string} text
  * @param {string} look
  * @param {number} width
  * @param {boolean} splitsWords Whether a word that is too wide is split. Otherwise, its line is too wide.
  * @returns {Span[]}
  */
-export function wrap(text, look, width, splitsWords = true) {
+export function wrap(text, look, width, splitsWords = true, maxLines = 2) {
+  const all = formsOf(text);
+  const form =
+    all.find((one) => breakLines(one, look, width, true).length <= maxLines) ?? all[all.length - 1];
+  const whole = form === text ? undefined : text;
+  return breakLines(form, look, width, splitsWords).map((line) => ({ text: line, look, whole }));
+}
+
+/** Break text at spaces if possible, and otherwise after punctuation.
+ * @type {(text: string, look: string, width: number, splitsWords: boolean) => string[]} */
+function breakLines(text, look, width, splitsWords) {
   /** @param {string} part */
   const fits = (part) => widthOf(part.trimEnd(), look) <= width;
+  if (fits(text)) return text ? [text.trimEnd()] : [];
   const pieces = text
     .split(/(?<= )/)
-    .flatMap((word) => (fits(word) ? [word] : word.split(/(?<=.[-=,/+:_])/)))
-    .flatMap((piece) => (fits(piece) || !splitsWords ? [piece] : [...piece]));
+    .flatMap((word) => (fits(word) ? [word] : word.split(/(?<==)/)))
+    .flatMap((word) => (fits(word) ? [word] : word.split(/(?<=.[-,/+:_])/)))
+    .flatMap((piece) => (fits(piece) || !splitsWords ? [piece] : graphemes(piece)));
   const lines = [""];
   for (const piece of pieces) {
     const last = lines.length - 1;
     if (!lines[last] || fits(lines[last] + piece)) lines[last] += piece;
     else lines.push(piece.trimStart());
   }
-  return text ? lines.map((line) => ({ text: line.trimEnd(), look })) : [];
+  return lines.map((line) => line.trimEnd());
 }
 
-/** @type {(lines: BoardText[], width: number) => Span[]} */
-export const wrapAll = (lines, width) =>
+/** @type {(lines: BoardText[], width: number, maxLines?: number) => Span[]} */
+export const wrapAll = (lines, width, maxLines) =>
   lines.flatMap(({ text, tone, style }) => {
     const weight = tone === "bad" || style === "refusal" ? "bold" : "";
-    return wrap(text, `${tone} ${style === "struck" ? "code struck" : style} ${weight}`, width);
+    return wrap(
+      text,
+      `${tone} ${style === "struck" ? "code struck" : style} ${weight}`,
+      width,
+      true,
+      maxLines,
+    );
   });
 
 /** @type {(spans: Span[]) => number} */

@@ -46,6 +46,7 @@ BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "das
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
 BADGES = {"leader": ("★", "leader"), "candidate": ("○", "vote"), "crashed": ("✕", "wall")}
 COUNTDOWN_CELLS = 4
+MIN_CUT_WIDTH = 12
 
 
 def draw_board(
@@ -76,7 +77,7 @@ def draw_board(
     for row in board.rows:
         _draw_row(grid.of(row.id), row, layout)
     for tile in board.tiles_in_focus(subjects):
-        _draw_tile(grid.of(tile.id), tile, layout.tile(tile))
+        _draw_tile(grid.of(tile.id), tile, layout)
     for marker in board.markers:
         _draw_marker(grid.of(marker.id), marker, board, layout)
     _draw_labels(grid, board, layout, paths, traveled)
@@ -167,10 +168,10 @@ def _draw_lines(grid: Grid, board: Board, layout: BoardLayout) -> None:
 def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
     place = layout.rows[row.id]
     for number, note in enumerate(row.notes):
-        text = clip_text(note.text, place.notes.width)
+        text = layout.fit(note.text, place.notes.width)
         grid.put(place.notes.x, place.notes.y + number, text, _line_style(note))
     if row.card is None:
-        label = clip_text(row.label, layout.head_width)
+        label = layout.fit(row.label, layout.head_width)
         grid.put(layout.head_width - width_of(label), place.y, label, "strong")
     else:
         _draw_card(grid, row, layout)
@@ -193,7 +194,7 @@ def _draw_card(grid: Grid, row: Row, layout: BoardLayout) -> None:
         room = width - 2
         line_count = place.height - 1
     title = "strong wall" if row.card.tone == "bad" else "strong"
-    x = grid.put(1, place.top, f" {clip_text(row.label, room)} ", title)
+    x = grid.put(1, place.top, f" {layout.fit(row.label, room)} ", title)
     if ring := row.card.ring:
         bar = _countdown_bar(ring.fraction, ring.was or 0)
         countdown = clip_text(f"{bar} {ring.text} ", max(0, width - 1 - x))
@@ -202,9 +203,10 @@ def _draw_card(grid: Grid, row: Row, layout: BoardLayout) -> None:
     lines = card_lines(row, line_count)
     if not lines and place.is_empty:  # a card of one line continues on its row
         for line in card_lines(row, 1):
-            grid.put(x, place.top, f" {line.text} ", _line_style(line))
+            text = layout.fit(line.text, grid.width - x - 1)
+            grid.put(x, place.top, f" {text} ", _line_style(line))
     for number, line in enumerate(lines, 1):
-        grid.put(2, place.top + number, clip_text(line.text, room), _line_style(line))
+        grid.put(2, place.top + number, layout.fit(line.text, room), _line_style(line))
 
 
 def _countdown_bar(fraction: float, previous_fraction: float) -> str:
@@ -220,9 +222,11 @@ def _line_style(line: Text) -> str:
     return {"struck": "down", "refusal": "chosen"}.get(line.style, TONES[line.tone])
 
 
-def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
+def _draw_tile(grid: Grid, tile: Tile, layout: BoardLayout) -> None:
+    box = layout.tile(tile)
     style = FILLS.get(tile.tone, "here") if tile.style == "filled" else TONES[tile.tone]
-    text = center_text(tile.text, max(0, box.width - 2))
+    inner = max(0, box.width - 2)
+    text = center_text(layout.fit(tile.text, inner), inner)
     change = f"{tile.was}→{tile.text}"
     if tile.was and width_of(change) <= box.width - 2:
         text = center_text(change, box.width - 2)
@@ -232,8 +236,11 @@ def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
     else:
         grid.box(box, BORDERS[tile.style], TONES[tile.tone], TONES[tile.tone])
         grid.put(box.x + 1, box.y + 1, text, style)
-    if width_of(tile.text) > box.width - 2:  # the text matters more than its border
-        grid.put(box.x, box.y + box.height // 2, center_text(tile.text, box.width), style)
+    # The text matters more than its border, unless it has to be cut anyway.
+    needed = width_of(tile.text)
+    if needed > inner and (needed <= box.width or inner < MIN_CUT_WIDTH):
+        text = center_text(layout.fit(tile.text, box.width), box.width)
+        grid.put(box.x, box.y + box.height // 2, text, style)
 
 
 def _marker_x(marker: Marker, layout: BoardLayout) -> int:
@@ -307,7 +314,7 @@ def _draw_labels(
             places = _places_around(_marker_x(marker, layout), y, label)
             place(marker.id, label, TONES[marker.tone] or "strong", places)
     for arrow, path in paths.items():
-        label = f" {clip_text(arrow.label, grid.width // 2)} "
+        label = f" {layout.fit(arrow.label, grid.width // 2)} "
         progress = traveled.get(arrow, 1)
         if arrow.label and progress >= 1:
             place(arrow.id, label, TONES[arrow.tone], label_positions(path, label))

@@ -6,6 +6,7 @@ of tiles. An arrow that starts or ends at a head runs on a line of its own, its 
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 from functools import lru_cache
 from itertools import accumulate
@@ -14,7 +15,7 @@ from typing import NamedTuple
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.stage.board import Board, Row, Text, Tile
 from learnetcd_tui.canvas import width_of
-from learnetcd_tui.stage.grid import Box
+from learnetcd_tui.stage.grid import Box, clip_text
 
 MAX_COLUMN = 18
 MIN_HEAD = 12
@@ -78,6 +79,11 @@ class BoardLayout:
     axis_y: int
     rows: dict[str, RowLayout]
     height: int
+    labels: Collection[str]
+
+    def fit(self, text: str, width: int) -> str:
+        """A text of this board in at most `width` columns."""
+        return clip_text(text, width, self.labels)
 
     def span(self, first: int, last: int) -> range:
         """The cells of a range of columns, without the final gap."""
@@ -99,8 +105,9 @@ class BoardLayout:
 def lay_out(board: Board, width: int, height: int) -> BoardLayout:
     """The layout of a board. Only if the densest is too tall does it exceed the height."""
     head_width, edges = _lay_out_columns(board, width)
+    labels = board.labels
     for density in DENSITIES:
-        empty = BoardLayout(density, head_width, edges, axis_y=0, rows={}, height=0)
+        empty = BoardLayout(density, head_width, edges, axis_y=0, rows={}, height=0, labels=labels)
         layout = _stack_rows(board, empty, width)
         if layout.height <= height:
             break
@@ -135,7 +142,8 @@ def fit_board(board: Board, width: int, height: int) -> Board:
 
 def _lay_out_columns(board: Board, width: int) -> tuple[int, tuple[int, ...]]:
     """The width of the heads and the edges of the columns. If need be, the widest give way."""
-    head = min(MAX_HEAD, max([width_of(board.axis), *map(_row_header_width, board.rows)]))
+    head = max([width_of(board.axis), *map(_row_header_width, board.rows)])
+    head = min(head, max(MAX_HEAD, width // 3))
     widths = _preferred_widths(board, width)
     head, widths = _shrink_to_fit(head, widths, width - MIN_GUTTER)
     spare = width - head - MIN_GUTTER - sum(widths)

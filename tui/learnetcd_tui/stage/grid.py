@@ -142,10 +142,18 @@ def center_text(text: str, width: int, fill: str = " ") -> str:
 @lru_cache(maxsize=2048)
 def _text_to_cells(text: str, style: str, target: Target | None) -> tuple[Cell, ...]:
     cells = []
-    for character in printable(text):
-        width = width_of(character)
-        if width > 0:
-            cells.append(Cell(character, style, target))
-        if width > 1:
-            cells.append(Cell("", style, target))
+    for character in _with_combining_marks(printable(text)):
+        cells.append(Cell(character, style, target))
+        cells += [Cell("", style, target)] * (width_of(character) - 1)
     return tuple(cells)
+
+
+def _with_combining_marks(text: str) -> list[str]:
+    """The characters of a text, each with the marks that share its cell."""
+    characters: list[str] = []
+    for character in text:
+        if width_of(character):
+            characters.append(character)
+        elif characters:
+            characters[-1] += character
+    return characters

@@ -16,7 +16,6 @@ from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 
 SIDE_WIDTH = 22
 MIN_SIDE_WIDTH = 18
-MAX_CELL_WIDTH = 13
 MIN_COMMAND_WIDTH = 3
 
 NAME_STYLES = {"leader": "leader-fill", "candidate": "vote-fill", "down": "down"}
@@ -33,6 +32,7 @@ class _Layout:
     side_x: int
     cell_width: int
     rows_per_log: int
+    labels: Collection[str]
 
 
 def draw_log_grid(
@@ -49,7 +49,8 @@ def draw_log_grid(
         for cell in row.cells:
             if cell.index in layout.cells_x:
                 _draw_cell(grid, y, cell, row, layout, subjects)
-    below = [_draw_legend(logs, width), Line(center_text(logs.summary, width))]
+    summary = center_text(clip_text(logs.summary, width, layout.labels), width)
+    below = [_draw_legend(logs, width), Line(summary)]
     if height - logs_height > len(below):
         below.insert(0, Line())
     above = [Line()] * ((height - logs_height - len(below)) // 2)
@@ -65,7 +66,7 @@ def _lay_out(logs: LogGrid, width: int, height: int) -> _Layout:
     room = width - name_width - side_width
     indexes = logs.columns(room // (narrowest + 1))
     longest = max(width_of(cell.text) for cell in cells)
-    wanted = min(MAX_CELL_WIDTH, max(5, digits + longest + len("[ ]")))
+    wanted = max(5, digits + longest + len("[ ]"))
     cell_width = max(narrowest, min(wanted, room // len(indexes) - 1))
     if cell_width == digits + 3:  # too narrow for a command, and it would not center the term
         cell_width -= 1
@@ -74,7 +75,7 @@ def _lay_out(logs: LogGrid, width: int, height: int) -> _Layout:
     first_x = left + name_width
     cells_x = {index: first_x + column * (cell_width + 1) for column, index in enumerate(indexes)}
     rows_per_log = max(1, min(3 if longest else 2, (height - 2) // len(logs.rows)))
-    return _Layout(left, cells_x, first_x + logs_width + 1, cell_width, rows_per_log)
+    return _Layout(left, cells_x, first_x + logs_width + 1, cell_width, rows_per_log, logs.labels)
 
 
 def _draw_indexes(grid: Grid, layout: _Layout) -> None:
@@ -96,7 +97,7 @@ def _draw_labels(grid: Grid, y: int, row: LogRow, layout: _Layout, *, is_selecte
         x = layout.side_x
         y += 1
     if x < grid.width:
-        grid.put(x, y, clip_text(row.note, grid.width - x), "warn", target)
+        grid.put(x, y, clip_text(row.note, grid.width - x, layout.labels), "warn", target)
 
 
 def _draw_cell(
@@ -132,11 +133,13 @@ def _cell_rows(cell: LogCell, layout: _Layout) -> list[str]:
     if layout.rows_per_log < 3 and cell.text:
         room = inner - len(f"{text} ")
         if room >= min(MIN_COMMAND_WIDTH, width_of(cell.text)):
-            text += f" {clip_text(cell.text, room)}"
+            text += f" {clip_text(cell.text, room, layout.labels)}"
     if width_of(text) <= inner:
         text = center_text(text, inner)
         text = f"({text})" if cell.state == "memory" else f"[{text}]"
-    return [text, cell.text] if layout.rows_per_log == 3 else [text]
+    if layout.rows_per_log == 3:
+        return [text, clip_text(cell.text, layout.cell_width, layout.labels)]
+    return [text]
 
 
 def _draw_marks(grid: Grid, x: int, y: int, marks: str) -> None:

@@ -20,6 +20,7 @@ from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 MIN_CELLS = 3
 READABLE_WIDTH = 20
 MIN_COMMAND_WIDTH = 3
+MIN_SPACED_WIDTH = 12
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
@@ -169,5 +170,7 @@ def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) 
     if tile.state == "memory" and not mark:
         return f"({clip_text(command, room - 2, neighbors)})"
     if width_of(command) + len("  ✓") > room:
-        return fit(clip_text(command, room - len(mark), neighbors), room - len(mark)) + mark
+        gap = " " if room > MIN_SPACED_WIDTH else ""  # `t1/a` would read as one key
+        width = room - len(gap + mark)
+        return gap + fit(clip_text(command, width, neighbors), width) + mark
     return f" {command} {mark}"

@@ -5,10 +5,11 @@ from __future__ import annotations
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Method, ReadKind
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.labels import Label, key_label, pair_label
+from learnetcd.labels.requests import brief_label, request_label
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.history import Present
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
@@ -16,17 +17,15 @@ from learnetcd.stage.captions.requests import describe_absence, describe_request
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.single_key import sole_put
 from learnetcd.stage.pictures.calls.verdicts import Point, State
-from learnetcd.stage.pictures.contents import fit
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.stage.sentence import Actor, Look, Noun, compose
-from learnetcd.text import bytes_to_text
 
 
 def state_text(key: str, value: State) -> str:
     """A key with its value: `x=1`, `no x`."""
     if isinstance(value, Present):
-        return fit(key)
-    return f"no {fit(key)}" if value is None else f"{fit(key)}={fit(value)}"
+        return key_label(key)
+    return Label("no ", key_label(key)) if value is None else pair_label(key, value)
 
 
 def call_text(call: Call) -> str:
@@ -34,14 +33,13 @@ def call_text(call: Call) -> str:
     if call.request is None:
         request = call.record.request
         if isinstance(request, V3Request) and (put := sole_put(request.message)):
-            return f"put {state_text(bytes_to_text(put.key), bytes_to_text(put.value))}"
-        words = request_text(call.record.request).removeprefix("v3 ").split()
-        return fit(" ".join(words[:2]))
+            return Label("put ", pair_label(put.key, put.value), verb="put")
+        return brief_label(request_label(request))
     if call.is_read and call.response:
-        return f"got {state_text(call.key, call.response.found)}"
+        return Label("got ", state_text(call.key, call.response.found), verb="got")
     if call.request.method is Method.PUT:
-        return f"put {state_text(call.key, call.request.value)}"
-    return f"{call.request.method.value.lower()} {fit(call.key)}"
+        return Label("put ", state_text(call.key, call.request.value), verb="put")
+    return Label(f"{call.request.method.value.lower()} ", key_label(call.key))
 
 
 def _has_comparison(call: Call) -> bool:
@@ -88,7 +86,7 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
         local = "serializable" if call.is_v3 else "local"
         kinds = {ReadKind.LOCAL: local, ReadKind.QUORUM: "quorum"}
         request = f"{kinds.get(call.request.read, 'linearizable')} read"
-    elif request.startswith("put ") and _has_comparison(call):
+    elif Label(request).verb == "put" and _has_comparison(call):
         request = "conditional put"
     trouble = describe_fault_during_call(situation, call)
     has_failed = not point.is_valid if point else call.has_unknown_outcome
@@ -115,7 +113,7 @@ def build_call_caption(
     member = f"S{call.record.member}"
     words = call_text(call) if call.request else describe_request(call.record, world)
     if call.request and _has_comparison(call):
-        words = f"conditional {words}"
+        words = Label("conditional ", words)
     request = Noun(words, "entry", bar)
     if call.is_pending:
         template = "{client} {client:send} {request} to {member}, and {client:wait}."

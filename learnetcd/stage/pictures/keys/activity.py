@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable
-from dataclasses import replace
 
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.labels import Label, join_labels
 from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
 from learnetcd.stage.pictures.contents import client_fault_notes
 from learnetcd.stage.pictures.keys import beliefs
@@ -15,9 +15,9 @@ from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.grid import GONE, RESTORE, Axis
 from learnetcd.stage.pictures.keys.surprises import surprising_writes
-from learnetcd.stage.pictures.keys.transactions import NOTE_WIDTH, failed_on, transaction_notes
+from learnetcd.stage.pictures.keys.transactions import failed_on, transaction_notes
 from learnetcd.stage.pictures.keys.versions import Version, latest_version, revision_of, value_text
-from learnetcd.text import shorten, text_to_bytes
+from learnetcd.text import text_to_bytes
 
 MAX_ARROWS = 3
 MAX_NOTES = 3
@@ -62,8 +62,7 @@ class ClientActivityDrawing:
         if card.tone == "bad":
             self._add_evidence_against_belief()
         self._notes += client_fault_notes(self._run.situation.world, client.name)
-        latest = self._notes[-MAX_NOTES:]
-        notes = tuple(replace(note, text=shorten(note.text, NOTE_WIDTH)) for note in latest)
+        notes = tuple(self._notes[-MAX_NOTES:])
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
 
@@ -270,13 +269,13 @@ def _request_notes(exchange: Exchange, tone: Tone) -> list[Text]:
     conditions = _v2_conditions(request) if isinstance(request, KeyRequest) else []
     if not conditions:
         return [note]
-    return [Text("if " + " and ".join(conditions), tone, "code"), note]
+    return [Text(Label("if ", join_labels(conditions, " and ")), tone, "code"), note]
 
 
 def _v2_conditions(request: KeyRequest) -> list[str]:
-    conditions = []
+    conditions: list[str] = []
     if request.prev_value:
-        conditions.append(f"value={value_text(text_to_bytes(request.prev_value))}")
+        conditions.append(Label("value=", value_text(text_to_bytes(request.prev_value))))
     if request.prev_index:
         conditions.append(f"index={request.prev_index}")
     if request.prev_exist:

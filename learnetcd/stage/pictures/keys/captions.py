@@ -12,7 +12,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseTimeToLiveResponse,
 )
-from learnetcd.labels import lease_label
+from learnetcd.labels import Label, join_labels, lease_label
 from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.decisions import Note
@@ -112,7 +112,9 @@ def _actor(client: Client) -> Actor:
 
 def _versions(versions: Sequence[Version]) -> Noun:
     """`x=1`, `x=1 and y=2`, or `5 keys`."""
-    text = " and ".join(map(str, versions)) if len(versions) < 3 else count(len(versions), "key")
+    text = count(len(versions), "key")
+    if len(versions) < 3:
+        text = join_labels((version.label for version in versions), " and ")
     return Noun(text, "committed", tuple(version.id for version in versions))
 
 
@@ -124,8 +126,9 @@ def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
     who = _actor(client)
     if exchange.written and (update := beliefs.find_lost_update(run.store, client)):
         template = "{who} {who:overwrite} {lost} without having seen it, so that update is lost."
-        lost = Noun(str(update.lost), "fault", (update.lost.id,))
-        reason = LOST_UPDATE.given(f"The client had read {update.read}, before {update.lost}.")
+        lost = Noun(update.lost.label, "fault", (update.lost.id,))
+        facts = f"The client had read {update.read.label}, before {update.lost.label}."
+        reason = LOST_UPDATE.given(facts)
         return say(template, reason, who=who, lost=lost)
     record = exchange.record
     if record.is_connection_refused:
@@ -176,7 +179,7 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
 def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
     keys = range_text(watch.keys)
     if watch.requested_revision:
-        keys += f" from {run.store.unit} {watch.requested_revision}"
+        keys = Label(keys, f" from {run.store.unit} {watch.requested_revision}")
     first = max(1, run.store.revision - beliefs.RECENT_REVISIONS)
     if missed := beliefs.missed_events(run.store, _sender_of(run, watch), first):
         gap = f"{run.store.unit} {missed[0].revision}" if len(missed) == 1 else "several changes"
@@ -274,7 +277,7 @@ def _describe_ended_lease(run: Run) -> Caption | None:
                 keys = count(len(event.keys), "key")
                 if len(event.keys) == 1:
                     keys = key_text(event.keys[0])
-                return Caption(f"{ends}, so the store deletes {keys}.", reason)
+                return say("{ends}, so the store deletes {keys}.", reason, ends=ends, keys=keys)
             if not event.keys and member == run.store.member.id:
                 return Caption(f"{ends}, but no key is attached to it.", reason)
     return None

@@ -10,10 +10,9 @@ does not apply, and the first that applies gets the card. `beliefs` works out th
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
-from learnetcd.labels import lease_label
+from learnetcd.labels import Label, join_labels, key_label, lease_label, width_in_cells
 from learnetcd.simulator.histories.v3_operation import leased_puts
 from learnetcd.stage.board import Card, Text
 from learnetcd.stage.pictures.contents import build_card
@@ -22,7 +21,7 @@ from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown
 from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
-from learnetcd.text import count, shorten
+from learnetcd.text import count
 
 LINE_WIDTH = 26
 MAX_KEYS = 4
@@ -38,8 +37,7 @@ def build_client_card(run: Run, client: Client) -> Card:
     for topic in TOPICS:
         if lines := topic(run, client):
             break
-    shortened = [replace(line, text=shorten(line.text, LINE_WIDTH)) for line in lines]
-    return build_card(*shortened, ring=lease_countdown(run, client))
+    return build_card(*lines, ring=lease_countdown(run, client))
 
 
 # --- topics ---------------------------------------------------------------------------------------
@@ -63,7 +61,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
     lease = beliefs.assumed_lease_id(client)
     if not lease or client.watch or client.exchanges[-1].seen:
         return []
-    belief = _code(f"has lease {shorten(lease_label(lease), 6)}")
+    belief = _code("has lease ", key_label(lease_label(lease)))
     leases = run.store.member.v3.store.leases
     if lease not in leases:
         return [belief, Text("but it has ended", "bad")]
@@ -71,7 +69,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
     if keys == 0:
         return [belief, Text("no keys", "muted")]
     if keys == 1:
-        return [belief, Text(f"its key: {key_text(leases.keys_of(lease)[0])}")]
+        return [belief, Text(Label("its key: ", key_text(leases.keys_of(lease)[0])))]
     return [belief, Text(count(keys, "key"))]
 
 
@@ -85,7 +83,7 @@ def _missing_lease(run: Run, client: Client) -> list[Text]:
         return []
     for put in leased_puts(writes[-1].message):
         if put.lease not in run.store.member.v3.store.leases:
-            belief = _code(f"uses lease {shorten(lease_label(put.lease), 6)}")
+            belief = _code("uses lease ", key_label(lease_label(put.lease)))
             return [belief, Text("but it does not exist", "bad")]
     return []
 
@@ -94,7 +92,7 @@ def _lost_update(run: Run, client: Client) -> list[Text]:
     if not (update := beliefs.find_lost_update(run.store, client)):
         return []
     missed = Text(f"never saw {run.store.unit} {update.lost.revision}", "bad")
-    return [_code(f"had read {update.read}"), missed]
+    return [_code("had read ", update.read.label), missed]
 
 
 def _watch(run: Run, client: Client) -> list[Text]:
@@ -108,7 +106,7 @@ def _watch(run: Run, client: Client) -> list[Text]:
     if known:
         belief, status = _known_versions(run, _newest(known))
     else:
-        belief = _code(f"{_watch_verb(watch)} {range_text(watch.keys)}")
+        belief = _code(f"{_watch_verb(watch)} ", range_text(watch.keys))
         status = Text("no events yet", "muted")
     if known and watch.record.watches:
         lost = beliefs.find_rolled_back_revision(run, client)
@@ -210,13 +208,13 @@ def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
         return []
     since, version = min(stale, key=lambda pair: pair[0])
     status = f"stale since {run.store.unit} {since}" if since else "but that is stale"
-    return [_code(f"has {version}"), Text(status, "bad")]
+    return [_code("has ", version.label), Text(status, "bad")]
 
 
 def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
     version = written[-1]
     if version.value is None:
-        belief = _code(f"deleted {key_text(version.key)}")
+        belief = _code("deleted ", key_text(version.key))
     else:
         belief = _code(_format_versions("wrote", written))
     if other := beliefs.find_overwriting_client(run, version):
@@ -239,11 +237,11 @@ def _format_versions(verb: str, versions: Sequence[Version]) -> str:
     """`has a=1, b=2`, or `has 5 keys` if they do not fit."""
     if not versions:
         return ""
-    text = f"{verb} {', '.join(map(str, versions[:MAX_KEYS]))}"
-    if len(versions) > 1 and len(text) > LINE_WIDTH:
+    text = Label(f"{verb} ", join_labels(version.label for version in versions[:MAX_KEYS]))
+    if len(versions) > MAX_KEYS or (len(versions) > 1 and width_in_cells(text) > LINE_WIDTH):
         return f"{verb} {len(versions)} keys"
     return text
 
 
-def _code(text: str) -> Text:
-    return Text(text, style="code")
+def _code(*pieces: str) -> Text:
+    return Text(Label(*pieces), style="code")

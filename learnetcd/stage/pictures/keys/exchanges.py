@@ -15,7 +15,8 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import kv
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.labels.requests import v3_label
+from learnetcd.labels import Label
+from learnetcd.labels.requests import request_label, v3_label
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -27,9 +28,7 @@ from learnetcd.stage.pictures.keys.versions import (
     version_of_kv,
     version_of_node,
 )
-from learnetcd.text import printable, shorten, text_to_bytes
-
-REQUEST_WIDTH = 40
+from learnetcd.text import text_to_bytes
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -87,12 +86,12 @@ def range_text(keys: KeyRange | None) -> str:
         return "all keys"
     if keys.high is None:
         has_lower_bound = bool(keys.low.strip(b"\0"))
-        return f"keys from {key_text(keys.low)}" if has_lower_bound else "all keys"
+        return Label("keys from ", key_text(keys.low)) if has_lower_bound else "all keys"
     if keys.high == keys.low + b"\0":
         return key_text(keys.low)
     if keys.high == end_of_prefix(keys.low):
-        return f"{key_text(keys.low)}*"
-    return f"{key_text(keys.low)} to {key_text(keys.high)}"
+        return Label(key_text(keys.low), "*")
+    return Label(key_text(keys.low), " to ", key_text(keys.high))
 
 
 def exchange_from_record(record: ClientRecord) -> Exchange:
@@ -100,7 +99,7 @@ def exchange_from_record(record: ClientRecord) -> Exchange:
     if isinstance(record.request, V3Request):
         return _v3_exchange(record, record.request.message)
     answer = record.answer
-    text = shorten(printable(str(record.request)[:100]), REQUEST_WIDTH)
+    text = request_label(record.request)
     revision = answer.etcd_index if answer else 0
     error = answer.error.message.lower() if answer and answer.error else ""
     exchange = Exchange(record, "other", text, revision=revision, error=error)
@@ -123,7 +122,7 @@ def _v2_watch_exchange(exchange: Exchange, request: WatchRequest) -> Exchange:
     return replace(
         exchange,
         kind="watch",
-        text=f"watch {range_text(keys)}",
+        text=Label("watch ", range_text(keys)),
         keys=keys,
         seen=tuple(version_of_event(event) for event in notices if isinstance(event, Event)),
         requested_revision=request.since_index,
@@ -137,14 +136,14 @@ def _v2_key_exchange(exchange: Exchange, request: KeyRequest) -> Exchange:
     event = answer.event if answer else None
     exchange = replace(exchange, keys=key_range(key, b""))
     if request.method is not Method.GET:
-        text = f"{request.method.value.lower()} {key_text(key)}"
+        text = Label(f"{request.method.value.lower()} ", key_text(key))
         if request.refresh:
-            text = f"refresh {key_text(key)}"
+            text = Label("refresh ", key_text(key))
         elif request.method is not Method.DELETE:
-            text += f"={value_text(text_to_bytes(request.value))}"
+            text = Label(text, "=", value_text(text_to_bytes(request.value)))
         written = (version_of_event(event),) if event else ()
         return replace(exchange, kind="write", text=text, written=written)
-    read = replace(exchange, kind="read", text=f"get {key_text(key)}")
+    read = replace(exchange, kind="read", text=Label("get ", key_text(key)))
     if answer and answer.error and answer.error.code == KEY_NOT_FOUND:
         return replace(read, seen=(Version(key, read.revision, None),), error="")
     if not event:
@@ -207,13 +206,13 @@ def request_text(message: Message | None) -> str:
         case None:
             return "nothing"
         case kv.PutRequest():
-            return f"put {key_text(message.key)}={value_text(message.value)}"
+            return Label("put ", key_text(message.key), "=", value_text(message.value))
         case kv.RangeRequest():
-            return f"get {range_text(key_range(message.key, message.range_end))}"
+            return Label("get ", range_text(key_range(message.key, message.range_end)))
         case kv.TxnRequest():
             return "transaction"
         case _:
-            return shorten(v3_label(message), REQUEST_WIDTH)
+            return v3_label(message)
 
 
 def _read_and_written_versions(

@@ -10,13 +10,11 @@ The first functions draw any versions along any axis. `draw_v3` and `draw_v2` ch
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.core.mvcc.key_range import KeyRange
 from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.board import ColumnBand, Line, Part, Row, Text, Tile, TileStyle, Tone
-from learnetcd.stage.pictures.contents import fit
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Run
 from learnetcd.stage.pictures.keys.timers import ttl_notes
@@ -186,7 +184,7 @@ def _draw_restore(run: Run, axis: Axis) -> tuple[Axis, list[Part]]:
     for revision in range(axis.first, end + 1):
         if (lost := old.changes_at(revision)) and lost != run.store.changes_at(revision):
             column = revision - axis.first + axis.first_column
-            text = str(lost[0])
+            text = lost[0].label
             tiles.append(Tile(f"lost {revision}", RESTORE, column, column, text, "bad", "dashed"))
     notes = (Text("lost in the restore", "bad"),)
     evidence = tuple(tile.id for tile in tiles)
@@ -226,6 +224,5 @@ def _draw_events(run: Run, axis: Axis) -> Iterator[Part]:
     yield Row("events", "events")
     for event in changes_since(run.store, axis.first):
         column = axis.column(event.revision)
-        text = str(replace(event, key=event.key.split(b"/")[-1]))
-        yield Tile(event.event_id, "events", column, column, fit(text), "plain")
+        yield Tile(event.event_id, "events", column, column, event.label, "plain")
     yield from draw_discarded(run, axis, "events dropped")

@@ -7,26 +7,30 @@ else get web
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from itertools import islice
 
 from learnetcd.core.mvcc.key_range import key_range
 from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.rpcpb.kv import Compare, CompareResult, RequestOp, TxnRequest, TxnResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.labels import Label, abbreviation, join_labels
 from learnetcd.stage.board import Text
 from learnetcd.stage.pictures.keys.beliefs import tests_absence
 from learnetcd.stage.pictures.keys.clients import Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text, request_text
 from learnetcd.stage.pictures.keys.versions import Version, value_text
-from learnetcd.text import shorten
 
-NOTE_WIDTH = 44
 MAX_COMPARES = 3
 MAX_OPERATIONS = 4
 RECENT_REVISIONS = 1_000
 """How far back to look up the value that made a comparison fail."""
 
-FIELDS = {"mod_revision": "'s revision", "create_revision": "'s create revision", "value": ""}
+FIELDS = {
+    "mod_revision": abbreviation("'s revision", "'s rev"),
+    "create_revision": abbreviation("'s create revision", "'s create rev"),
+    "value": "",
+}
 """What follows the key in the words for a comparison, by the field that it compares."""
 RELATIONS = {CompareResult.GREATER: ">", CompareResult.LESS: "<", CompareResult.NOT_EQUAL: "is not"}
 """The words for each operator other than equality."""
@@ -59,36 +63,36 @@ def failed_on(run: Run, exchange: Exchange) -> list[Version]:
 
 def _condition_note(run: Run, exchange: Exchange, compares: Sequence[Compare]) -> Text:
     """The `if` line, with a check mark or a cross once the response has arrived."""
-    condition = "if " + " and ".join(map(_describe_comparison, compares[:MAX_COMPARES]))
+    condition = Label(
+        "if ", _join_first(map(_describe_comparison, compares), MAX_COMPARES, " and ")
+    )
     if not isinstance(exchange.response, TxnResponse):
-        return Text(_fit(condition))
+        return Text(condition)
     if exchange.response.succeeded:
-        return Text(_fit(condition, suffix=" ✓"))
+        return Text(Label(condition, " ✓"))
     reason = _failure_reason(run, compares, _compared_revision(exchange))
-    suffix = f" ({reason})" if reason else ""
-    if len(f"✕ {condition}{suffix}") > NOTE_WIDTH:
-        condition = condition.replace(" revision ", " rev ")  # rather than cut off the number
+    suffix = Label(" (", reason, ")") if reason else ""
     # The cross comes first: between two numbers, it would read as a product.
-    return Text(_fit(f"✕ {condition}", suffix), style="refusal")
+    return Text(Label("✕ ", condition, suffix), style="refusal")
 
 
 def _branch_note(keyword: str, branch: Sequence[RequestOp], *, is_skipped: bool) -> Text:
-    requests = [request_text(operation.request) for operation in branch[:MAX_OPERATIONS]]
-    body = ", ".join(requests) or "nothing"
+    requests = (request_text(operation.request) for operation in branch)
+    body = _join_first(requests, MAX_OPERATIONS, ", ") or "nothing"
     if is_skipped:
-        return Text(f"{keyword} {body}", "muted", "struck")
-    return Text(f"{keyword} {body}", "active", "code")
+        return Text(Label(f"{keyword} ", body), "muted", "struck")
+    return Text(Label(f"{keyword} ", body), "active", "code")
 
 
 def _describe_comparison(compare: Compare) -> str:
     """Say `web's revision is 2` for etcdctl's `mod("web") = "2"`."""
     keys = range_text(key_range(compare.key, compare.range_end))
     if tests_absence(compare):
-        return f"{keys} is missing"
+        return Label(keys, " is missing")
     field = _compared_field(compare)
-    subject = keys + FIELDS.get(field, f"'s {field}")
+    subject = Label(keys, FIELDS.get(field, f"'s {field}"))
     relation = RELATIONS.get(compare.result, "is")
-    return f"{subject} {relation} {_field_text(compare, field)}"
+    return Label(subject, f" {relation} ", _field_text(compare, field))
 
 
 def _failure_reason(run: Run, compares: Sequence[Compare], revision: int) -> str | None:
@@ -105,7 +109,7 @@ def _failure_reason(run: Run, compares: Sequence[Compare], revision: int) -> str
         return "no such key"
     if tests_absence(compare):
         return "it exists"
-    return f"it is {_field_text(actual, _compared_field(compare))}"
+    return Label("it is ", _field_text(actual, _compared_field(compare)))
 
 
 def _compared_field(compare: Compare) -> str:
@@ -135,6 +139,9 @@ def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
     return None
 
 
-def _fit(text: str, suffix: str = "") -> str:
-    """Shorten a text to fit in a note, followed by the whole of a suffix."""
-    return shorten(text, NOTE_WIDTH - len(suffix)) + suffix
+def _join_first(labels: Iterable[str], limit: int, separator: str) -> Label:
+    """Join the first few labels, and an ellipsis for any others."""
+    first = list(islice(labels, limit + 1))
+    if len(first) > limit:
+        first[-1] = "…"
+    return join_labels(first, separator)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import islice
+from unicodedata import category
 
 from learnetcd.core.kubernetes.values import MAGIC
 from learnetcd.core.member.member import Member
@@ -19,40 +20,34 @@ from learnetcd.core.store.node import Node
 from learnetcd.core.store.tree import find, node_of, walk_nodes
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.labels import Label, key_label, value_label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import applied_index, last_index, leader_of_latest_term
 from learnetcd.stage.pictures.kubernetes.texts import summarize
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import bytes_to_text, count, printable, shorten, text_to_bytes
+from learnetcd.text import bytes_to_text, count, text_to_bytes
 
 SCAN_LIMIT = 50
 """No search looks at more keys, versions or requests than this, however large the run is."""
 
-VALUE_WIDTH = 11
-KEY_WIDTH = 14
+SAMPLE_LENGTH = 16
+"""How many characters of a value are examined to tell whether it is binary."""
 
 
-def key_text(key: bytes) -> str:
-    """A key, short and printable. A long key keeps its end, which tells it from its neighbors."""
-    # Decode only the end of a huge key, which still gives more characters than fit.
-    text = printable(key[-8 * KEY_WIDTH :].decode(errors="backslashreplace"))
-    text = re.sub(r"/0{8,}(?=\d)", "/", text)  # the padding of a v2 in-order key
-    if len(text) <= KEY_WIDTH:
-        return text
-    room = KEY_WIDTH - len("…")
-    return "…" + text[-room:]
+def key_text(key: bytes) -> Label:
+    """A key, without the padding of a v2 in-order key."""
+    return key_label(re.sub(rb"/(?=\d{20}\b)0{8,}(?=\d)", "/…".encode(), key))
 
 
-def value_text(value: bytes) -> str:
-    """A value, short and printable. A binary one is shown as its size, unless it is an object."""
+def value_text(value: bytes) -> Label:
+    """A value. A binary one is shown as its size, unless it is an object."""
     if value.startswith(MAGIC) and (summary := summarize(value).text):
-        return shorten(summary, VALUE_WIDTH)
-    start = bytes_to_text(value[: 8 * VALUE_WIDTH])  # a character may take several bytes
-    text = start[: VALUE_WIDTH + 1]  # the extra one tells `shorten` that there is more
-    if text.isprintable():
-        return shorten(text, VALUE_WIDTH) or '""'
-    return count(len(value), "byte") if len(value) < 1000 else f"{len(value) // 1000} kB"
+        return value_label(summary)
+    start = bytes_to_text(value[: 4 * SAMPLE_LENGTH])[:SAMPLE_LENGTH]
+    if not any(category(character) in ("Cc", "Cs") for character in "".join(start.split())):
+        return value_label(value)
+    return Label(count(len(value), "byte") if len(value) < 1000 else f"{len(value) // 1000} kB")
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -84,10 +79,11 @@ class Version:
         """The ID of its tile among the v2 events."""
         return f"event of {self.id}"
 
-    def __str__(self) -> str:
+    @property
+    def label(self) -> Label:
         """`x=1`, or `no x`."""
         key = key_text(self.key)
-        return f"no {key}" if self.value is None else f"{key}={value_text(self.value)}"
+        return Label("no ", key) if self.value is None else Label(key, "=", value_text(self.value))
 
 
 def version_of_kv(kv: KeyValue) -> Version:

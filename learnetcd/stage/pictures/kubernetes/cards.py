@@ -14,13 +14,14 @@ from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeResponse, TxnResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.labels import Label, width_in_cells
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.database_file import is_size_shown
 from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, CountdownRing, Row, Text, Tone
-from learnetcd.stage.pictures.contents import LINE_LENGTH, as_notes, build_card, fit, response_label
+from learnetcd.stage.pictures.contents import LINE_LENGTH, as_notes, build_card, response_label
 from learnetcd.stage.pictures.keys.exchanges import exchange_from_record, range_text
 from learnetcd.stage.pictures.kubernetes import texts
 from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, Call
@@ -81,7 +82,7 @@ def _result_card(call: Call, request: str, keys: KeySpace, overwritten: Sequence
     last = call.accesses[-1]
     if last.write and last.write_revision:
         if tile_id(last.key, last.write_revision) in overwritten:
-            wrote = f"wrote {texts.summarize(last.write.value).text}"
+            wrote = Label("wrote ", texts.summarize(last.write.value).text)
             return card(wrote, "its change is lost", "bad")
         if is_missing(keys, last.key, last.write_revision):
             return card(request, "its write is lost", "bad")
@@ -93,7 +94,7 @@ def _result_card(call: Call, request: str, keys: KeySpace, overwritten: Sequence
     if call.intent.verb == "get" and last.found:
         kv = last.found[0]
         now = keys.get(last.key)
-        has = f"has {texts.summarize(kv.value).text or texts.short_name(kv.key)}"
+        has = Label("has ", texts.summarize(kv.value).text or texts.short_name(kv.key))
         if now is None or now.mod_revision != kv.mod_revision:
             return card(has, f"version {kv.mod_revision} is stale", "bad")
         return card(has, f"written at version {kv.mod_revision}")
@@ -110,8 +111,10 @@ def _direct_request_card(access: Access) -> Card:
         response = Text("watching") if access.record.watches else Text("watch ended")
     elif isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded:
         response = Text("✕ comparison failed", style="refusal")
-    request = f"watch {range_text(exchange.keys)}" if exchange.kind == "watch" else exchange.text
-    return build_card(Text(fit(request, LINE_LENGTH)), response)
+    request = (
+        Label("watch ", range_text(exchange.keys)) if exchange.kind == "watch" else exchange.text
+    )
+    return build_card(Text(request), response)
 
 
 def _describe_request(call: Call) -> str:
@@ -124,10 +127,10 @@ def _describe_request(call: Call) -> str:
     if intent.verb == "compact":
         return "compact the history"
     key = call.accesses[-1].key if call.accesses else b""
-    text = f"{intent.verb} {texts.label(key)}"
-    if len(text) > LINE_LENGTH:
-        text = f"{intent.verb} {texts.short_name(key)}"
-    return fit(text.strip(), LINE_LENGTH)
+    name = texts.label(key)
+    if width_in_cells(f"{intent.verb} {name}") > LINE_LENGTH:
+        name = texts.short_name(key)
+    return Label(f"{intent.verb} ", name) if name else intent.verb
 
 
 def _controller_card(call: Call, keys: KeySpace) -> Card | None:
@@ -259,7 +262,7 @@ def _slow_disk_card(world: World) -> Card | None:
     slow = {member: delay for member, delay in delays.items() if delay >= SLOW_SYNC_MS}
     if not slow:
         return None
-    names = fit(f"slow disk: {', '.join(map(member_name, slow))}", LINE_LENGTH)
+    names = f"slow disk: {', '.join(map(member_name, slow))}"
     if len(delays) - len(slow) >= majority(len(world.member_ids)):
         return card(names, "a majority is fast")
     return card(names, f"{min(slow.values()) // 1000} s for each write", "bad")

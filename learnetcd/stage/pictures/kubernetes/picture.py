@@ -10,13 +10,14 @@ from learnetcd.core.kubernetes.keys import PREFIX
 from learnetcd.core.kubernetes.objects import format_object_name
 from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.mvcc.key_space import KeySpace
+from learnetcd.labels import fit_label
 from learnetcd.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Line, Part, Row
 from learnetcd.stage.captions.phrases import Caption
-from learnetcd.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS, fit
+from learnetcd.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stage.pictures.kubernetes import cards, texts
 from learnetcd.stage.pictures.kubernetes.calls import (
@@ -72,7 +73,7 @@ def draw(situation: BeatContext) -> Board:
     room = 1 if is_real_cluster else MAX_CARDS - len(status_rows)
     for call in _latest_calls(calls, current, room):
         card = cards.build_call_card(call, keys, world, overwritten)
-        parts.append(Row(_row_id(call), fit(call.actor, LINE_LENGTH), card))
+        parts.append(Row(_row_id(call), fit_label(call.actor, LINE_LENGTH), card))
     parts += status_rows
     parts += objects.tiles(overwritten)
     parts += objects.lines()
@@ -112,7 +113,7 @@ def _access_caption(situation: BeatContext, call: Call, access: Access) -> Capti
 
 
 def _describe_kubectl_call(call: Call) -> str:
-    who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
+    who = Actor(fit_label(call.actor, LINE_LENGTH), (_row_id(call),))
     if call.accesses and not call.is_waiting:
         return compose("{who} {who:get} the apiserver's response.", who=who)
     intent = call.intent
@@ -122,7 +123,7 @@ def _describe_kubectl_call(call: Call) -> str:
 
 def _describe_access(call: Call, access: Access) -> str:
     """What a program has done to an object, or "" for a request that is not about one."""
-    name = fit(call.actor, LINE_LENGTH)
+    name = fit_label(call.actor, LINE_LENGTH)
     if call.actor == call.intent.program and call.actor != KUBECTL:
         if call.intent.verb != "reconcile":  # a controller's name starts with a kind
             name = name.lower()

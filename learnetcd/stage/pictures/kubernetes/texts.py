@@ -8,8 +8,8 @@ from typing import NamedTuple
 from learnetcd.core.kubernetes.keys import parse_key
 from learnetcd.core.kubernetes.objects import flatten, to_readable
 from learnetcd.core.kubernetes.values import Encrypted, decode
-from learnetcd.stage.pictures.contents import LINE_LENGTH, TILE_LENGTH, fit
-from learnetcd.text import printable
+from learnetcd.labels import Label, key_label, value_label
+from learnetcd.stage.pictures.contents import TILE_LENGTH
 
 
 class Summary(NamedTuple):
@@ -48,7 +48,7 @@ def summarize(value: bytes) -> Summary:
     # The value is untrusted, so this field may be any text, or an absurdly long number.
     replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
     owner = fields.get("metadata.ownerReferences[0].name", "")
-    return Summary(fit(text), replicas, owner)
+    return Summary(text and value_label(text), replicas, owner)
 
 
 def short_name(key: bytes) -> str:
@@ -56,7 +56,7 @@ def short_name(key: bytes) -> str:
     name = parse_key(key)
     if name is None:
         return ""
-    return fit(name.name, LINE_LENGTH)
+    return name.name and key_label(name.name)
 
 
 def label(key: bytes) -> str:
@@ -64,16 +64,7 @@ def label(key: bytes) -> str:
     name = parse_key(key)
     if name is None:
         return ""
-    kind = fit(name.kind, LINE_LENGTH - 6)  # leave room for a few characters of the name
-    text = printable(name.name)
-    room = LINE_LENGTH - len(kind) - 1
-    if len(text) > room and kind == "Lease":
-        return kind
-    if len(text) > room:  # keep the end, which tells generated names apart
-        head = room // 2 - 1
-        tail = room - head - len("…")
-        text = f"{text[:head]}…{text[-tail:]}"
-    return f"{kind} {text}"
+    return Label(value_label(name.kind), " ", short_name(key))
 
 
 def count(number: int, kind: str) -> str:

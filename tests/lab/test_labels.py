@@ -1,0 +1,47 @@
+"""Long keys and values in a real browser. `tests/stage/test_labels.py` generates many more."""
+
+import pytest
+from playwright.sync_api import Page
+
+from learnetcd.figures.stage.stage_still import NARROW, WIDE, captioned_frame
+from learnetcd.widgets.stage_script import build_script
+from tests.lab.conftest import PAGE_ERRORS
+from tests.lab.test_overlaps import (
+    BOARD_OVERLAPS,
+    OVERLAPS,
+    board_script,
+    distinct_frames,
+    overlaps,
+)
+from tests.sample_writes import MARKS, PICTURES, SAMPLES, stage_with
+
+TEXTS_OUTSIDE = """() => [...document.querySelectorAll("text")].filter((text) => {
+  const shape = text.parentNode.querySelector(":scope > rect:first-child");
+  const isInShape = shape && text.getAttribute("font-family");
+  const outer = (isInShape ? shape : text.closest("svg")).getBoundingClientRect();
+  const { left, right } = text.getBoundingClientRect();
+  return left < outer.left - 1 || right > outer.right + 1;
+}).map((text) => text.textContent)"""
+
+
+@pytest.mark.parametrize("writes", SAMPLES)
+def test_long_labels_differ_and_stay_in_their_boxes(page: Page, writes):
+    stage = stage_with(writes)
+    scripts = {}
+    for picture in PICTURES:
+        stage.show(picture)
+        scripts[picture] = build_script(stage)
+    boards = [board_script(script) for script in scripts.values() if script["beats"][0]["board"]]
+    assert overlaps(page, OVERLAPS, distinct_frames([scripts["raft"]])) == []
+    assert overlaps(page, BOARD_OVERLAPS, boards) == []
+    del scripts["member"]  # it shows only the latest request
+    for picture, script in scripts.items():
+        page.evaluate("(script) => stage.show(script)", script)
+        texts = page.locator(".picture text").all_text_contents()
+        assert set(MARKS) <= set("".join(texts)), picture
+
+    stage.show("raft")
+    images = (captioned_frame(beat, width) for beat in stage.beats() for width in (NARROW, WIDE))
+    page.set_content("".join(images))
+    assert page.evaluate(TEXTS_OUTSIDE) == []
+    assert PAGE_ERRORS == []
