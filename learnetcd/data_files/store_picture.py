@@ -160,7 +160,7 @@ class StorePicture:
         if decode(kv.value) is None:
             text = value_text(self._redaction.value(kv.key, kv.value))
         else:
-            text = f"v{kv.version}"
+            text = Label(f"v{kv.version}")
         if self._index.keys[item].latest == item:
             return tile(text, "good", "filled")
         return tile(text, "good", "outline")

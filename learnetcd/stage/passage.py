@@ -25,10 +25,10 @@ from learnetcd.stage.captions.single_step import step_text, with_arrival
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.captions.written import named_event
 from learnetcd.stage.frames import frame_from_world
-from learnetcd.stage.labels import label_members, label_rows
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Client, Frame, map_frames
 from learnetcd.stage.nouns import link_words, names_on_board
+from learnetcd.stage.pictures.author_notes import label_members, label_rows
 from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.reports.span import occurrences_in

@@ -23,8 +23,8 @@ from typing import TypeVar
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
-from learnetcd.stage.labels import AuthorNote
 from learnetcd.stage.model import map_frames
+from learnetcd.stage.pictures.author_notes import AuthorNote
 from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.pictures.picture import describe_rows
 

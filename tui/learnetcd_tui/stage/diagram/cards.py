@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from math import ceil
 
+from learnetcd.labels import wrap_label
 from learnetcd.stage import Client, Frame, Member
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
@@ -73,8 +74,7 @@ def _draw_client(
     target = Target("client", index=client.id)
     grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
     rows = [(name, "strong"), (clip_text(client.request, box.width, neighbors), "")]
-    first, *others = wrap(clip_text(client.status, 2 * box.width, neighbors), box.width)
-    for text in filter(None, (first, " ".join(others))):
+    for text in wrap_label(client.status, box.width, 2, neighbors):
         rows.append((text, CLIENT_STYLES.get(client.state, "dim")))
     for y, (text, style) in enumerate(rows):
         grid.put(box.x, y, center_text(text, box.width), style, target)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.labels import Label
 from learnetcd.simulator.language.storyboard import Labels
 from learnetcd.stage.board import Board, Card, Row, Text, Tone
 from learnetcd.stage.model import Frame
@@ -12,11 +11,6 @@ from learnetcd.stage.model import Frame
 
 class AuthorNote(Text):
     """A row's note that the scene's author wrote."""
-
-
-def abbreviate(text: str) -> str:
-    """A label in a narrow space: `+Pod web-x7`."""
-    return Label(text).abbreviated
 
 
 def label_members(frame: Frame, labels: Labels) -> Frame:
