@@ -14,12 +14,13 @@ from __future__ import annotations
 
 from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import no_keys_text
+from learnetcd.labels import fit_label, pair_label
 from learnetcd.pages.page import Clause, Heading, Page, Row, Style
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V2, V3
-from learnetcd.text import count, format_lease_id, shorten
+from learnetcd.text import count, format_lease_id
 
 MAX_KEYS = 200
 MAX_EVENTS = 10
@@ -60,12 +61,12 @@ def summary(subject: Subject) -> str:
     member = subject.member_view
     v3 = member.v3_store(MAX_KEYS)
     present = [key for key in v3.keys if key.versions[0].version]
-    keys = [key.object_name or f"{key.key}={key.versions[0].value}" for key in present]
+    keys = [key.object_name or pair_label(key.key, key.versions[0].value) for key in present]
     v2_keys = member.keyspace(MAX_KEYS).keys
-    keys += [f"{key.path.removeprefix('/')}={key.value}" for key in v2_keys if not key.is_dir]
+    keys += [pair_label(key.path.removeprefix("/"), key.value) for key in v2_keys if not key.is_dir]
     if not keys:
         return "no keys" if v3.revision else "not visible from here"
-    shown = ", ".join(shorten(key, SUMMARY_VALUE_WIDTH) for key in keys[:SUMMARY_KEYS])
+    shown = ", ".join(fit_label(key, SUMMARY_VALUE_WIDTH, keys) for key in keys[:SUMMARY_KEYS])
     return f"{shown}, …" if len(keys) > SUMMARY_KEYS else shown
 
 

@@ -3,7 +3,7 @@
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
 Modules, in reading order: `sentence`, `palette`, `occurrences`, `model`,
-`labels`, `meters`, `frames`, `steps`,
+`meters`, `frames`, `steps`,
 `spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `animation`, `beats`,
 `reports`,
 `foreground`, `log_grid`, `board`, `live_board`, `passage`, `outline`, `goals`, `code`, `review`,

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from learnetcd.figures.stage.board_layout import lay_out_boards
-from learnetcd.labels import fit_label
+from learnetcd.labels import Label, fit_label
 from learnetcd.stage.board import Board, Row, Text
 
 MAX_DISPLAYED_WIDTH = 840
@@ -32,7 +32,8 @@ def _fit_board(board: Board, column_width: int, neighbors: Collection[str]) -> B
     head_width = max(MIN_HEAD_WIDTH, column_width)
 
     def fit(text: str, width: int = NOTE_WIDTH) -> str:
-        return fit_label(text, width, neighbors)
+        """Only keys and values give way to the width of the image."""
+        return fit_label(text, width if isinstance(text, Label) else NOTE_WIDTH, neighbors)
 
     def fit_lines(lines: Iterable[Text], width: int) -> tuple[Text, ...]:
         return tuple(replace(line, text=fit(line.text, width)) for line in lines)

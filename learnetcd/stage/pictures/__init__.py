@@ -8,5 +8,6 @@ to change.
 
 Modules, in reading order: `picture`, `focus`, `keys`, `store`, `kubernetes`, `calls`, `history`,
 `contents`, `wal`, `disk_captions`, `disk`, `member`, `database`, `catalog`, `vital_signs` and
-`node_layers` (for incidents); `logs` and `log_table` (which compute log grids instead).
+`node_layers` (for incidents); `logs` and `log_table` (which compute log grids instead);
+`author_notes`.
 """

@@ -20,7 +20,7 @@ from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown
-from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
+from learnetcd.stage.pictures.keys.versions import SCAN_LIMIT, Version, key_text, latest_version
 from learnetcd.text import count
 
 LINE_WIDTH = 26
@@ -54,6 +54,12 @@ def _lock(run: Run, client: Client) -> list[Text]:
         return [belief, token]
     if lock.is_waiting:
         return [Text("waits in line", "active"), token]
+    locks = (beliefs.last_acquired_lock(run.store, other) for other in run.clients)
+    held = {
+        other.version.key for other in locks if other and other.is_held and not other.is_waiting
+    }
+    if len(held) > 1:  # "the lock" on two cards would look like a broken lock
+        return [_code("holds ", key_text(lock.version.key)), token]
     return [Text("holds the lock"), token]
 
 
@@ -104,7 +110,11 @@ def _watch(run: Run, client: Client) -> list[Text]:
     if stale := _stale_versions(run, known):
         return stale
     if known:
-        belief, status = _known_versions(run, _newest(known))
+        newest = _newest(known)
+        belief, status = _known_versions(run, newest)
+        others = [old for old in known if old not in newest and old.value is not None]
+        if others and len(watch.seen) < SCAN_LIMIT:
+            status = Text(f"also has {count(len(others), 'other key')}", "muted")
     else:
         belief = _code(f"{_watch_verb(watch)} ", range_text(watch.keys))
         status = Text("no events yet", "muted")
