@@ -7,12 +7,14 @@ from dataclasses import replace
 
 from learnetcd.core.member.member import Member
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.labels import Label, fit_label, width_in_cells
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.reasons.requests import request_reason
+from learnetcd.stage.sentence import MAX_LABEL_WIDTH
 from learnetcd.stage.steps import Step
 
 
@@ -96,18 +98,24 @@ def _describe_row(board: Board, row: Row) -> str:
     texts += [mark.label for mark in board.markers if mark.row == row.id and mark.label]
     for line in row.texts:
         if line.style == "struck":
-            texts.append(f"skipped: {line.text}")
+            texts.append(f"skipped: {_spoken(board, line.text)}")
         else:
-            texts.append(line.text)
+            texts.append(_spoken(board, line.text))
     if row.card and row.card.ring:
         texts.append(f"{row.card.ring.text} on its ring")
-    name = ", ".join(filter(None, (row.group, row.label))) or "Store"
+    name = ", ".join(filter(None, (row.group, _spoken(board, row.label)))) or "Store"
     contents = ", ".join(texts) or "nothing"
     return f"{name}: {contents}."
 
 
+def _spoken(board: Board, text: str) -> str:
+    """A label at the length that it has in a sentence."""
+    is_long = isinstance(text, Label) and width_in_cells(text) > MAX_LABEL_WIDTH
+    return fit_label(text, MAX_LABEL_WIDTH, board.labels) if is_long else text
+
+
 def _describe_tile(board: Board, tile: Tile) -> str:
-    text = tile.text
+    text = _spoken(board, tile.text)
     if label := board.columns[tile.first]:
         text += f" at {label}"
     if tile.style == "dashed":

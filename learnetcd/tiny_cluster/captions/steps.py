@@ -112,14 +112,14 @@ def _idle(step: Step) -> Words:
 def _client(step: Step) -> Words:
     request = step.request
     assert request
-    text = short(request.label, max_words=3)
+    text = short(request.label)
     if step.cause == "response":
         why = "The handler's task has woken up, and writes the response to the socket."
         if request.response.state == "unknown":
             why = "The handler has given up. The request may still take effect, or never."
         elif request.is_local:
             why = "This read has consulted no other member, so it may be stale."
-        return Words(f"{step.name} responds to {text}: {short(request.response.text, 3)}.", why)
+        return Words(f"{step.name} responds to {text}: {short(request.response.text)}.", why)
     why = f"A task of its own parses `{request.method} {request.target}`"
     if request.is_local:
         why += ", and reads the store."

@@ -5,15 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from learnetcd.labels import fit_label
+from learnetcd.labels import Label, fit_label
 from learnetcd.stage.drawing import NOUNS, Animation, command_text
+from learnetcd.stage.sentence import MAX_LABEL_WIDTH
 from learnetcd.tiny.raft import Entry
 from learnetcd.tiny_cluster.frames import drawn
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.step import Step
 from learnetcd.tiny_cluster.world import Packet
-
-MAX_TEXT_LENGTH = 40
 
 
 class Words(NamedTuple):
@@ -54,14 +53,12 @@ def entries_text(entries: Sequence[Entry]) -> str:
     if not entries[0].command:
         return "the no-op"
     text = command_text(entries[0].command)
-    return "the read" if text.startswith("get ") else short(text)
+    return "the read" if Label(text).verb == "get" else short(text)
 
 
-def short(text: str, max_words: int = 2) -> str:
-    """Shorten the user's text, so that a caption keeps to its length."""
-    label = fit_label(text, MAX_TEXT_LENGTH)
-    words = label.split()
-    return label if len(words) <= max_words else f"{' '.join(words[:max_words])}…"
+def short(text: str) -> str:
+    """A label at the length that it has in a caption."""
+    return fit_label(text, MAX_LABEL_WIDTH)
 
 
 def listed(names: Iterable[str]) -> str:
