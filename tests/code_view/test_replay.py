@@ -5,6 +5,7 @@ import pytest
 from learnetcd import compiled
 from learnetcd.code_view.replay import code_of_call
 from learnetcd.controller.controller import Controller
+from learnetcd.simulator.decisions import PassTime
 from learnetcd.stage import Stage
 from learnetcd.widgets.browser_bridge import BrowserBridge
 
@@ -51,6 +52,8 @@ def test_tracing_marks_lines_in_each_beat_and_leaves_the_run_alone(scene):
     timeline = stage.session.history.timeline
     before = timeline.step, timeline.world.digest(), timeline.world_at(timeline.length).digest()
     for beat in stage.beats():
+        if beat.first == beat.last and isinstance(timeline.decision(beat.last), PassTime):
+            continue  # only the clock moves, as under a scene's closing remark
         lines = stage.code(beat).lines
         assert any(line.ran for line in lines) or beat.kind in ("start", "crash", "action")
     after = timeline.step, timeline.world.digest(), timeline.world_at(timeline.length).digest()
@@ -92,7 +95,7 @@ def test_a_browser_gets_code_only_while_a_pane_is_open():
 @pytest.mark.parametrize(
     ("scene", "kind", "function"),
     [
-        ("one-write", "request", "append_as_leader"),
+        ("one-write", "append", "append_as_leader"),
         ("one-write", "stored", "append_entries"),
         ("one-write", "commit", "advance_commit"),
         ("restart-replays", "restart", "__init__"),
@@ -107,9 +110,9 @@ def test_a_branch_for_a_lesson_is_omitted_unless_it_ran(scene, kind, function):
 def test_a_planted_bug_is_shown_when_it_runs():
     stage = Stage.open("one-write", api="scene")
     stage.session.set_rule("sync-before-counting", on=False)
-    stage.session.put(1, "x", "1")
+    stage.session.put(2, "x", "1")
     timeline = stage.session.history.timeline
     (request,) = timeline.world.clients.latest(1)
     symbol = "learnetcd.core.raft.replication:append_as_leader"
-    view = code_of_call(timeline, request.asked_in, 1, symbol)
+    view = code_of_call(timeline, request.asked_in, 2, symbol)
     assert any("planted_bugs.count_before_sync" in line.text and line.ran for line in view.lines)

@@ -21,7 +21,7 @@ ANSWERED = "RequestAnswered LocalReadAnswered"
 
 CONCERNS = [
     # Single steps
-    Concern("carries its sender's term", "from term", "OldTermIgnored"),
+    Concern("never acts on one from", "from term", "OldTermIgnored"),
     Concern("logical clock", "term", "TermRaised"),
     Concern("takes time to arrive", "no longer", "Deliver"),
     Concern("nobody waits for the remaining", "already", "Deliver"),
