@@ -49,12 +49,11 @@ class BrowserBridge:
 
     def pulse(self) -> bool:
         """Load more of a recording, or take in news; return whether anything has changed."""
-        if not self.controller.is_loading:
-            return self.controller.poll_updates()
+        was_loading = self.controller.is_loading
         deadline = monotonic() + MAX_LOADING_S
         while self.controller.is_loading and monotonic() < deadline:
             self.controller.continue_loading()
-        return True
+        return was_loading or self.controller.poll_updates()
 
     def display_state(self) -> dict[str, object]:
         """Return everything that the browser needs to display this step."""

@@ -22,7 +22,7 @@ class Predictions(HasStill, Widget):
     """Shows one question at a time."""
 
     _esm = module("stage/prediction.js")
-    _css = stage_style_sheet()
+    _css = stage_style_sheet("pane")
     question = traitlets.Dict().tag(sync=True)
     warning = traitlets.Unicode().tag(sync=True)
     """Why the last answer was not saved."""

@@ -72,7 +72,7 @@ def render_page(script: dict[str, Any], *, light: bool) -> str:
     theme = ' data-theme="light"' if light else ""
     return PAGE.format(
         title=html.escape(script["title"]),
-        style=stage_style_sheet(),
+        style=stage_style_sheet("pane", "code"),
         theme=theme,
         stage=scripts.script("stage/stage.js"),
         # User text must not be able to end the script element.

@@ -22,7 +22,7 @@ STAGE_COLORS = PALETTE | {
 def style_sheet() -> str:
     """Return the widget's CSS."""
     parts = ("goals", "diagram", "picker", "prompt", "raft_editor", "client_graph", "on_call")
-    return stage_style_sheet(*parts)
+    return stage_style_sheet("pane", "code", *parts)
 
 
 def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
@@ -32,8 +32,7 @@ def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
 
 def stage_style_sheet(*parts: str) -> str:
     """The palette as variables, then the style sheets of the stage and of some of its parts."""
-    names = ("stage", "log_grid", "pane", "code", *parts)
-    sheets = (source_of(f"stage/{name}.css") for name in names)
+    sheets = (source_of(f"stage/{name}.css") for name in ("stage", "log_grid", *parts))
     return "\n".join([_theme_rules(".le-stage", STAGE_COLORS), *sheets])
 
 

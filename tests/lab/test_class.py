@@ -334,6 +334,8 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
             expect(page.locator(".sentence > p").first).to_have_text(beat.caption)
             page.evaluate(LAID_OUT)
             places.add(page.evaluate(PLACES))
+            if presentation.is_voting:  # nothing has been overwritten yet
+                expect(page.locator(".tile > .was")).to_have_count(0)
             if beat.caption.startswith("Both reject S2"):
                 expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
     assert len(places) == 1

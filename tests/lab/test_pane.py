@@ -81,6 +81,17 @@ def test_every_page_fits_is_accessible_and_shows_user_text_as_text(page, width, 
     assert view.stage.evaluate(FITS)
 
 
+@pytest.mark.parametrize(("width", "keys"), [(360, ""), (360, "$"), (736, "$")])
+def test_the_caption_of_each_single_step_is_whole(page, width, keys):
+    page.set_viewport_size({"width": width, "height": 1100})
+    view = with_put(page, "/config/db/url=pg1")
+    view.type(*keys)
+    for _ in range(6):
+        view.press("One message")
+        room = view.stage.locator(".sentence").bounding_box()["height"]
+        assert view.caption.evaluate("caption => caption.scrollHeight") <= room + 4
+
+
 def test_the_pane_neither_moves_next_nor_breaks_a_word(page):
     view = StagePage(page, played(chapter_by_number(2).scene("store-last")))
     view.press("Next")

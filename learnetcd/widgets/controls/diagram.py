@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from learnetcd.controller.target import Target
-from learnetcd.labels import Label, label_forms
+from learnetcd.labels import Label
+from learnetcd.labels.fitting import forms_by_label
 from learnetcd.pages import Subject
 from learnetcd.stage import to_json
 from learnetcd.stage.diagram.history import History
@@ -23,9 +24,9 @@ def diagram_to_json(subject: Subject) -> dict[str, Any]:
     diagram = history.diagram(MIN_ROWS, subject.selected_index("row") or None)
     rows = [*diagram.rows, *diagram.pending]
     texts = {_text_of(mark) for row in rows for mark in row.marks}
-    forms = {text: [str(text), *label_forms(text, texts)] for text in texts}
     return {
-        "rows": [_row_to_json(row, forms) for row in rows],
+        "rows": [_row_to_json(row) for row in rows],
+        "forms": forms_by_label(texts),
         "selected": selected,
         "chain": sorted(diagram.chain(selected)) if selected else [],
     }
@@ -41,10 +42,10 @@ def _mark_id(selected: Target | None) -> str:
             return ""
 
 
-def _row_to_json(row: Row, forms: dict[str, list[str]]) -> dict[str, Any]:
+def _row_to_json(row: Row) -> dict[str, Any]:
     return {
         "lifelines": [lifeline._asdict() for lifeline in row.backdrop.lifelines],
-        "marks": [_mark_to_json(mark) | {"forms": forms[_text_of(mark)]} for mark in row.marks],
+        "marks": [_mark_to_json(mark) | {"text": str(_text_of(mark))} for mark in row.marks],
         "waited_ms": row.waited_ms,
     }
 

@@ -1,8 +1,8 @@
 // The sequence diagram, from the rows of `learnetcd/stage/diagram/`. Time runs downward.
 
 import { consume, isShortcut } from "./keys.js";
-import { clickable, cross, div, group, line, patch, rectangle, shape, span, text } from "./shapes.js";
-import { widthOf } from "./typesetting.js";
+import { clickable, cross, div, fitted, group, line, patch, rectangle, shape, span, text } from "./shapes.js";
+import { useForms, widthOf } from "./typesetting.js";
 
 const ROW = 27;
 const MIN_LANE = 64;
@@ -48,6 +48,7 @@ export class Diagram {
     if (!this.shown || !area.clientWidth) return;
     const { diagram, beat } = this.shown;
     const { rows } = diagram;
+    useForms(diagram.forms);
     const zoom = Number.parseFloat(getComputedStyle(area).fontSize) / BASE_FONT;
     const names = partiesOf(rows, beat);
     const parties = [...names.keys()];
@@ -106,9 +107,6 @@ function partiesOf(rows, beat) {
   return names;
 }
 
-/** @type {(forms: string[], width: number) => string} */
-const fit = (forms, width) => forms.find((form) => widthOf(form) <= width) ?? forms[forms.length - 1];
-
 /** @param {number} number */
 const rowCenter = (number) => ROW * (number + 0.6);
 
@@ -159,29 +157,29 @@ function marks({ rows, selected, chain }, lanes) {
 
 /** @type {(mark: Exclude<DiagramMark, DiagramArrow>, row: DiagramRow, y: number, lanes: Lanes) => DrawnMark} */
 function note(mark, row, y, lanes) {
-  const { forms, tone } = mark;
+  const { text: words, tone } = mark;
   if (mark.shape === "divider") {
     const shapes = [
       line({ x: 0, y }, { x: lanes.width, y }, "dashed"),
-      pill(forms, lanes.width / 2, y, lanes.width),
+      pill(words, lanes.width / 2, y, lanes.width),
     ];
-    return { label: forms[0], look: `is-${tone}`, shapes };
+    return { label: words, look: `is-${tone}`, shapes };
   }
   const x = lanes.x(mark.party);
   const room = row.marks.length > 1 ? lanes.lane : 1.9 * lanes.lane;
-  const half = Math.min(room, widthOf(fit(forms, room - 10)) + 10) / 2;
-  const shapes = [pill(forms, Math.max(half, Math.min(x, lanes.width - half)), y, room)];
-  return { label: `${lanes.name(mark.party)} ${forms[0]}`, look: `is-${tone}`, shapes };
+  const half = Math.min(room, widthOf(fitted(words, room - 10, "")) + 10) / 2;
+  const shapes = [pill(words, Math.max(half, Math.min(x, lanes.width - half)), y, room)];
+  return { label: `${lanes.name(mark.party)} ${words}`, look: `is-${tone}`, shapes };
 }
 
-/** @type {(forms: string[], x: number, y: number, room: number) => Shape} */
-function pill(forms, x, y, room) {
-  const words = fit(forms, room - 10);
-  return group({ x, y }, "note-box", [rectangle(widthOf(words) + 8, ROW - 6, 5), text(0, 0, words)]);
+/** @type {(words: string, x: number, y: number, room: number) => Shape} */
+function pill(words, x, y, room) {
+  const shown = fitted(words, room - 10, "");
+  return group({ x, y }, "note-box", [rectangle(widthOf(shown) + 8, ROW - 6, 5), text(0, 0, shown)]);
 }
 
 /** @type {(mark: DiagramArrow, y: number, lanes: Lanes, descent: number) => DrawnMark} */
-function arrow({ kind, sender, receiver, forms, origin, ending, track }, y, lanes, descent) {
+function arrow({ kind, sender, receiver, text: words, origin, ending, track }, y, lanes, descent) {
   const [from, to] = [lanes.x(sender), lanes.x(receiver)];
   const direction = Math.sign(to - from);
   const turn = to - direction * (FIRST_TRACK + TRACK * track);
@@ -192,10 +190,10 @@ function arrow({ kind, sender, receiver, forms, origin, ending, track }, y, lane
   const path = `M${origin === "track" ? turn : from},${y}H${end}${ending === "bends" ? `v${descent}` : ""}`;
   const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : Math.abs(to - from);
   const center = { x: (origin === "track" ? turn : to) - (direction * room) / 2, y: y - 7 };
-  const shown = fit(forms, room - 4);
+  const shown = fitted(words, room - 4, "");
   const hasHead = ending !== "lost" && ending !== "bends";
   return {
-    label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${forms[0]}`, FATES[ending]]
+    label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${words}`, FATES[ending]]
       .filter(Boolean)
       .join(", "),
     look: `is-${kind} ends-${ending}`,

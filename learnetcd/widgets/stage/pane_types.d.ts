@@ -72,6 +72,7 @@ type Party = number | string;
 
 interface DiagramState {
   rows: DiagramRow[];
+  forms: Record<string, string[]>;
   selected: string;
   chain: string[];
 }
@@ -82,12 +83,11 @@ interface DiagramRow {
   waited_ms: number;
 }
 
-/** `forms` has its text, from the longest form to the shortest. */
 interface MarkBase {
   id: string;
   step: number;
   target: Target;
-  forms: string[];
+  text: string;
 }
 
 interface DiagramArrow extends MarkBase {

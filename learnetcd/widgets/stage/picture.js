@@ -299,8 +299,9 @@ export class Picture {
       this.#fitted = { key, height, boards, zoom, needed: 0 };
       return zoom;
     }
+    // On a projector, an enlarged board would have to shrink for each question.
     const zooms = BOARD_ZOOMS.filter(
-      (zoom) => width / zoom >= MIN_ZOOMED_WIDTH && zoom <= (old?.zoom ?? zoom),
+      (zoom) => !this.#steadyWidth && width / zoom >= MIN_ZOOMED_WIDTH && zoom <= (old?.zoom ?? zoom),
     );
     const zoom = zooms.find((tried) => boards.every((board) => this.#layOut(board, tried).isRoomy)) ?? 1;
     const heights = boards.map((board) => this.#layOut(board, zoom).leastHeight);
