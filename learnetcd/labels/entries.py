@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from functools import lru_cache
 
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import Command, Expiry, decode_command
@@ -40,8 +41,11 @@ def payload_label(payload: bytes | ConfigChange, learners: Collection[int] = ())
     """The same for the payload of an entry or of a forwarded proposal."""
     if isinstance(payload, ConfigChange):
         return change_label(payload, learners)
-    if not payload:
-        return NO_OP
+    return _command_label(payload) if payload else NO_OP
+
+
+@lru_cache(maxsize=32)  # each frame has the same few entries in every log
+def _command_label(payload: bytes) -> Label:
     match decode_command(payload):
         case Expiry():
             return Label("TTL check")

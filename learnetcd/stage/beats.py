@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 
 from learnetcd.core.raft.messages import AppendEntriesReply
 from learnetcd.core.raft.roles import Leader
@@ -29,7 +30,7 @@ def build_beat(parts: Sequence[BeatPart], text: BeatText, *, has_board: bool) ->
     steps = tuple(step for part in parts for step in part.span.steps)
     span = Span(parts[0].span.before, steps, parts[-1].span.after)
     since = span.before.step
-    frame = _with_routine_acks(frame_from_world(span.before), span.before)
+    frame = _with_routine_acks(_frame_between_parts(span.before, 0), span.before)
     before = parts[0].memory.annotate_frame(frame, since)
     after = parts[-1].memory_after.annotate_frame(_frame_after(span, before), since)
     beat = replace(build_still_beat(after, text), first=since + 1, before=before, ready=before)
@@ -72,9 +73,15 @@ def name_clients(beat: Beat, names: Mapping[int, str]) -> Beat:
     return map_frames(beat, named)
 
 
+@lru_cache(maxsize=4)
+def _frame_between_parts(world: World, diverged_at: int) -> Frame:
+    """Such a world never changes. It ends one beat and begins the next."""
+    return frame_from_world(world, diverged_at=diverged_at)
+
+
 def _frame_after(span: Span, before: Frame) -> Frame:
     """The frame after a span. It still shows where logs were repaired, and any response."""
-    frame = frame_from_world(span.after, diverged_at=before.diverges_at)
+    frame = _frame_between_parts(span.after, before.diverges_at)
     if answered := [client_from_record(record) for _, record in responses_in(span)]:
         others = [client for client in frame.clients if client.id != answered[-1].id]
         latest = annotate_client(answered[-1], span.after)

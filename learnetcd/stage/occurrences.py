@@ -68,6 +68,15 @@ ChangeKind = Literal[
     "watch-ended",
 ]
 
+PLAIN_LABELS = {
+    "heartbeat": "♥",
+    "heartbeat-reply": "♥ ack",
+    "ballot": "✓ vote",
+    "crossed-ballot": "✗ reject",
+    "reject": "✗ reject",
+}
+"""The words on an arrow, for the kinds of message whose label in a frame would not do."""
+
 
 class Transit(NamedTuple):
     """Something that happens to a message. A client's is sent and arrives in the same step."""
@@ -81,7 +90,7 @@ class Transit(NamedTuple):
     sender: Party
     receiver: Party
     label: str
-    """The words on its arrow: `vote?`, `✓ vote`, `x=1`, `ack`, `✗ reject`, `♥`, `♥ ack`."""
+    """The words on its arrow: `vote?`, `✓ vote`, `x=1`, `ack 2`, `✗ reject`, `♥`, `♥ ack`."""
     causes: tuple[str, ...] = ()
     """Why it was sent, or why it was lost."""
     names: tuple[str, ...] = ()

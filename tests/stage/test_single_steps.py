@@ -194,7 +194,7 @@ def test_a_commit_lights_the_copies_that_counted():
         "2 saves x=1",
         "2>1 x=1 arrives",
         "1 saves x=1",
-        "1>2 ack arrives",
+        "1>2 ack 2 arrives",
         "2 ✓ commits x=1",
     ]
 

@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 from learnetcd.stage import model
 from learnetcd.stage.drawing import command_text
 from learnetcd.stage.occurrences import (
+    PLAIN_LABELS,
     Change,
     ChangeKind,
     NetworkChange,
@@ -27,14 +28,6 @@ from learnetcd.stage.occurrences import (
     Transit,
 )
 from learnetcd.tiny.raft import Entry, Message
-
-LABELS: dict[model.MessageKind, str] = {
-    "heartbeat": "♥",
-    "heartbeat-reply": "♥ ack",
-    "ballot": "✓ vote",
-    "crossed-ballot": "✗ reject",
-    "reject": "✗ reject",
-}
 
 
 class Status(NamedTuple):
@@ -95,7 +88,9 @@ class Journal:
             subject = body.entries[-1] if drawn.kind == "entry" else body
             causes.append(self._writes.get((message.sender, _index_in(subject)), ""))
         self._messages[drawn.id] = message
-        label = LABELS.get(kind, drawn.label)
+        label = PLAIN_LABELS.get(kind, drawn.label)
+        if kind == "ack" and (index := _index_in(body)):
+            label = f"ack {index}"
         self._depart(drawn.id, kind, (drawn.sender, drawn.receiver), label, causes, is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:

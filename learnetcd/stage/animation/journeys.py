@@ -133,6 +133,8 @@ def responses_in(span: Span) -> list[tuple[int, ClientRecord]]:
     responses = []
     for record in client_records(span.after):
         earlier = span.before.clients.get(record.request_id)
+        if earlier is record:
+            continue
         old_response = "" if earlier is None else client_from_record(earlier).response
         response = client_from_record(record).response
         if response and response != old_response:

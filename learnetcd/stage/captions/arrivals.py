@@ -9,7 +9,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.details import EFFECTS, event_caption
-from learnetcd.stage.captions.phrases import Caption, entries_noun, messages_noun, say
+from learnetcd.stage.captions.phrases import Caption, entries_noun, messages_noun
 from learnetcd.stage.frames.messages import message_kind
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import Reason, routine
@@ -66,15 +66,15 @@ class Arrival:
 
     def _say(self, template: str, reason: Reason, **values: Noun | str | int) -> Caption:
         packet = self._packet
-        return say(
+        sentence = compose(
             template,
-            reason,
             acknowledges=messages_noun("acknowledges", [packet]),
             message=name_message(packet),
             sender=CaptionSubject(packet.sender),
             who=CaptionSubject(packet.receiver),
             **values,
         )
+        return Caption(sentence, reason)
 
     def _entry(self, index: int) -> Noun:
         return entries_noun(self._world, [self._packet.receiver], index, index)

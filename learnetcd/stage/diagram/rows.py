@@ -12,7 +12,7 @@ from learnetcd.stage.diagram.model import Arrow, Divider, Ending, Mark, Origin, 
 from learnetcd.stage.diagram.notes import build_note, implied_changes
 from learnetcd.stage.diagram.packing import lane_order, pack
 from learnetcd.stage.model import Beat, Frame, Message
-from learnetcd.stage.occurrences import Change, NetworkChange, Occurrence, Transit
+from learnetcd.stage.occurrences import PLAIN_LABELS, Change, NetworkChange, Occurrence, Transit
 
 MIN_WAIT_MS = 500
 """A shorter wait gets no row."""
@@ -21,15 +21,6 @@ MAX_TRACKS = 3
 """How many arrows can bend at once on each side of a receiver."""
 
 REPLIES = ("heartbeat-reply", "ack")
-
-PLAIN_LABELS = {
-    "heartbeat": "♥",
-    "heartbeat-reply": "♥ ack",
-    "ballot": "✓ vote",
-    "crossed-ballot": "✗ reject",
-    "reject": "✗ reject",
-}
-"""For a message in flight that left before the first row, by its kind."""
 
 
 class Section(NamedTuple):

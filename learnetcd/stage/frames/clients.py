@@ -58,6 +58,7 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
     if records and records[-1].outcome == "done":  # an earlier request may have succeeded later
         done = [record for record in reversed(records) if record.outcome == "done"]
         records.append(max(done, key=lambda record: record.answered_in))
+    records = [record for record in records[:-1] if record.is_open] + records[-1:]
     clients = latest_clients([client_from_record(record) for record in records])
     return tuple(annotate_client(client, world) for client in clients)
 

@@ -81,8 +81,9 @@ def _label(report: Report, packet: Packet) -> str:
         return _purpose_of_empty_append(report.step, message)
     if isinstance(message, raft.Heartbeat) and message.read_round:
         return "♥ leader?"
-    if message_kind(message) == "ack" and report.step.has(replication.EntriesAccepted):
-        return "ack"  # and not its term, even if the log is empty
+    if isinstance(message, raft.AppendEntriesReply):
+        is_correction = not message.index and not report.step.has(replication.EntriesAccepted)
+        return f"term {message.term}" if is_correction else f"ack {message.index}"
     if isinstance(message, raft.ForwardProposal):
         return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))
     return LABELS.get(type(message)) or message_label(message, report.span.after)
