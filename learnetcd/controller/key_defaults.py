@@ -8,6 +8,8 @@ from dataclasses import replace
 from learnetcd.controller.controller import CLUSTER_ACTIONS, Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.stage import Frame, Member
+from learnetcd.stage.pictures.catalog import ABOUT_A_MEMBER
+from learnetcd.stage.pictures.disk import DISK
 from learnetcd.stage.run import Action, Run, Verb
 
 
@@ -34,6 +36,17 @@ def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> Non
     if suitable and controller.member not in suitable and may_redirect:
         controller.member = suitable[0]
         controller.deselect()
+
+
+def show_picture(controller: Controller, name: str) -> None:
+    """Show a picture. One about a member shows the selected one, or else one that recovers."""
+    stage = controller.stage
+    stage.chosen_member = 0
+    if name in ABOUT_A_MEMBER and not controller.follows_leader:
+        stage.chosen_member = controller.member
+    elif name == DISK.name and not controller.session.view().scene:
+        stage.chosen_member = stage.recovering_member() or controller.member
+    stage.show(name)
 
 
 def follow_move(controller: Controller, before: Frame, after: Frame) -> None:

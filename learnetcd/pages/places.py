@@ -9,6 +9,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.controller.lists import Row, export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.pages.catalog import SECTIONS
+from learnetcd.session.session import Session
 
 Kind = Literal["tab", "picture", "scene", "export", "profile"]
 
@@ -37,6 +38,15 @@ TAB_KEYWORDS = {
 }
 LOG_KEYWORDS = "entry entries matchIndex nextIndex"
 
+PICTURES = {
+    "disk": ("draw the memory and the disk", "replay"),
+    "store": ("draw the keys' revisions and their watchers", ""),
+    "member": ("draw a request's way inside a member", "path"),
+    "history": ("draw the clients' requests over time", "linearizability"),
+    "database": ("draw the size of the database", "space"),
+}
+"""The pictures that scenes open with, each with its description and keywords."""
+
 AMBIGUOUS_NAMES = ("run",)
 """A user who types one of these more likely wants to play."""
 
@@ -52,6 +62,8 @@ def view_places(controller: Controller) -> list[Place]:
         if section.about and (is_real or name not in ("tasks", "proxy")):
             text = f"show {section.title}: {section.about}"
             places.append(_view("tab", name, section.key, text, TAB_KEYWORDS.get(name, "")))
+    if isinstance(controller.session, Session):
+        places += [_view("picture", name, "", *about) for name, about in PICTURES.items()]
     return places
 
 

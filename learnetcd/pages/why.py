@@ -35,7 +35,8 @@ def build(subject: Subject, page: Page) -> None:
         _explanation(explanation, page)
     else:
         _reason(subject, page)
-    _parts(subject, page)
+    if subject.beat.verdicts is None:  # a table of logs does not say what its members know
+        _parts(subject, page)
 
 
 def _explain_selection(subject: Subject) -> Explanation | None:

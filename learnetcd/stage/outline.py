@@ -64,6 +64,9 @@ MAX_TYPED_REQUESTS = 20
 
 CACHED_SINGLE_STEPS = 8
 
+RECOVERY_KINDS = ("restart", "snapshot", "compact")
+RECOVERY_PARTS = 8
+
 
 class Outline:
     """The beats of the current branch of one history, from the world `origin` on."""
@@ -78,6 +81,8 @@ class Outline:
         self.shows_disks = history.origin.step_size is StepSize.EFFECT
         self.storyboard = history.storyboard.for_run(())
         """As much of the history's storyboard as this branch follows."""
+        self.chosen_member = 0
+        """Whose disk or inside the user wants to see; 0 for the scene's or the picture's choice."""
         self.parts: list[BeatPart] = []
         self._client_names: dict[int, str] = {}
         """The names that the run itself has, by request ID."""
@@ -155,6 +160,15 @@ class Outline:
         shared = self.storyboard
         written = self.history.storyboard
         return step > len(shared.decisions) and len(shared.captions) < len(written.captions)
+
+    def recovering_member(self) -> int:
+        """A member that has just restarted, or saved or received a snapshot; 0 if none has."""
+        end = bisect_left(self.parts, self.history.timeline.step, key=lambda part: part.last) + 1
+        for part in reversed(self.parts[max(0, end - RECOVERY_PARTS) : end]):
+            for step in part.span.causes:
+                if step.cause and step.cause.kind in RECOVERY_KINDS:
+                    return step.cause.member
+        return 0
 
     def _follow_branch(self) -> None:
         """Catch up with a timeline that has grown, or has switched to another branch."""
@@ -272,7 +286,7 @@ class Outline:
             opening = Caption(first=0, last=0, text=question)
         for parts, caption in [([], opening), *self._group_parts(picture)]:
             predecessor = passages[-1] if passages else id(self.origin)
-            key = (picture, caption, *parts, predecessor)
+            key = (picture, self.chosen_member, caption, *parts, predecessor)
             passage = known.get(key) or self._build_lazy_beat(picture, parts, caption, passages)
             passages.append(self._passages.setdefault(key, passage))
         return passages
@@ -294,7 +308,7 @@ class Outline:
         start = bisect_left(self.parts, steps[0], key=lambda part: part.last)
         end = bisect_left(self.parts, steps[-1], key=lambda part: part.last)
         parts = self.parts[start : end + 1]
-        key = (picture, steps, *parts)
+        key = (picture, self.chosen_member, steps, *parts)
         if key not in self._single_steps:
             if len(self._single_steps) >= CACHED_SINGLE_STEPS:
                 self._single_steps.clear()
@@ -439,9 +453,9 @@ class Outline:
 
     @property
     def member(self) -> int:
-        """The member in a header such as `picture: disk S2`, or 0."""
+        """The chosen member, or the one in a header such as `picture: disk S2`, or 0."""
         _, _, member = self.storyboard.picture.partition(" S")
-        return int(member or 0)
+        return self.chosen_member or int(member or 0)
 
 
 def _is_brief_wait_of_program(span: Span) -> bool:

@@ -80,6 +80,8 @@ class Stage:
         self._outline: Outline | None = None
         self.chosen_picture = ""
         """The picture that the user has switched to; empty for the run's own."""
+        self.chosen_member = 0
+        """Whose disk or inside that picture shows; 0 for its default."""
         self._storyboard: Storyboard | None = None
         self._presented: deque[tuple[Beat, str, Beat]] = deque(maxlen=CACHED_BEATS)
         self._foreground = BackgroundFilter()
@@ -209,6 +211,10 @@ class Stage:
         with session.lock:
             return self._update(session).opening
 
+    def recovering_member(self) -> int:
+        """A member that has just restarted, or saved or received a snapshot; 0 if none has."""
+        return self._outline.recovering_member() if self._outline else 0
+
     def decisive_beat(self) -> int | None:
         """The number of the beat that makes the scene's point, if its author wrote captions."""
         stops = self.view().stops
@@ -327,6 +333,7 @@ class Stage:
             self._outline = Outline(history, background.last, hides_watchers=True)
         if self._outline is None or self._outline.history is not history:
             self._outline = Outline(history, self._find_opening(session))
+        self._outline.chosen_member = self.chosen_member
         self._outline.update()
         return self._outline
 
@@ -388,7 +395,11 @@ def _with_names_and_grids(beat: Beat, picture: str, timeline: Timeline) -> Beat:
 def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch:
     clients = outline.end.clients
     other = next_picture(
-        picture, outline.own_picture, has_requests=bool(clients), has_programs=bool(clients.states)
+        picture,
+        outline.own_picture,
+        has_requests=bool(clients),
+        has_programs=bool(clients.states),
+        has_recovery=outline.history.origin.scene is None and bool(outline.recovering_member()),
     )
     return PictureSwitch(other, LABELS[other])
 

@@ -13,7 +13,7 @@ from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages.catalog import SECTIONS
 from learnetcd.pages.menu import Menu
-from learnetcd.pages.places import AMBIGUOUS_NAMES, view_places
+from learnetcd.pages.places import AMBIGUOUS_NAMES, PICTURES, view_places
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_text
@@ -133,6 +133,9 @@ def test_each_tab_and_picture_is_found_by_its_name(menu):
     assert tabs == SECTIONS.keys() - {"more", "record", "tasks", "proxy"}
     for view in views:
         assert view in menu.find(f"show {view.name}")
+        if view.kind == "picture" and view.name in PICTURES:  # a tab may have the same name
+            assert menu.find(view.text)[0] == view
+            continue
         assert menu.find(view.name)[0] == view or view.name in AMBIGUOUS_NAMES
 
 

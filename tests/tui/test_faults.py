@@ -85,8 +85,7 @@ def test_a_member_is_added_and_two_changes_at_once_are_compared_with_one_at_a_ti
 
     text = use(app, scenario, SMALL)
     assert "The branches are the same until step" in text
-    assert f"✗ {app.state.frame.violation[:20]}" in text
-    assert app.state.frame.violation
+    assert "✗ S1 and S2 committed different" in text
     assert "violates nothing" in text
     assert "main" in [branch.name for branch in app.controller.session.branches()]
 

@@ -5,7 +5,7 @@ import pytest
 from learnetcd_tui import long_work
 from learnetcd_tui.stage.timeline import draw_timeline
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
-from tests.tui.terminal_user import use
+from tests.tui.terminal_user import screen_after, use
 
 
 def app_that_cancels(monkeypatch, label, after):
@@ -86,3 +86,9 @@ def test_idle_time_takes_one_key_and_one_place_on_the_timeline():
         assert app.state.view.beat.kind == "elected"
 
     use(app, scenario, SMALL)
+
+
+def test_home_reaches_the_beginning_of_a_long_run():
+    app = new_app()
+    app.controller.do("more", "run 60 s")
+    assert "step 0 " in screen_after(app, "home", size=SMALL)

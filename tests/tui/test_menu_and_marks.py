@@ -6,10 +6,12 @@ import pytest
 from terminal_user import screen_after, use
 
 from learnetcd.controller.controller import Controller
+from learnetcd.pages.places import PICTURES
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
+from tests.tui.screen_helpers import new_app
 
 SMALL = (80, 24)
 
@@ -133,3 +135,21 @@ def test_a_saved_run_opens_with_the_same_numbers(tmp_path):
     assert f"step {app.controller.session.view().step}" in saved
     reopened = screen_after(app_after(session=Session.load(path)), size=SMALL).splitlines()[0]
     assert reopened == saved
+
+
+def test_your_own_run_has_the_pictures_that_scenes_have():
+    async def scenario(user):
+        await user.type(*["right"] * 6, "P\r", *["right"] * 4, "K", *["right"] * 6, "U", "tab")
+        assert "S2's memory" in user.screen
+        assert "reads its WAL" in user.screen
+        await user.type("3")
+        assert "S3's memory" in user.screen
+        await user.type("escape", "p", *["right"] * 4, "/send snapshot S1\r", "right", "tab")
+        assert "S1 replaces its store" in user.screen
+        for name, (text, _) in PICTURES.items():
+            await user.type("/")
+            await user.paste(text)
+            await user.type("enter", "right")
+            assert user.app.state.view.picture == name
+
+    use(new_app(), scenario)

@@ -28,6 +28,7 @@ PICTURES = {
     picture.name: picture for picture in (STORE, HISTORY, KUBERNETES, DISK, MEMBER, DATABASE)
 }
 
+ABOUT_A_MEMBER = (DISK.name, MEMBER.name, DATABASE.name)
 
 LABELS = {RAFT: "Show Raft", LOGS: "Show the logs"} | {
     name: picture.label for name, picture in PICTURES.items()
@@ -40,9 +41,18 @@ def source_of_beats(picture: str) -> str:
     return RAFT if picture == LOGS else picture
 
 
-def next_picture(picture: str, own: str, *, has_requests: bool, has_programs: bool = False) -> str:
+def next_picture(
+    picture: str,
+    own: str,
+    *,
+    has_requests: bool,
+    has_programs: bool = False,
+    has_recovery: bool = False,
+) -> str:
     """The picture that follows another, in a cycle that starts with the run's `own`."""
     cycle = [own, HISTORY.name, RAFT] if has_programs else [own, RAFT]
+    if has_recovery:
+        cycle.append(DISK.name)
     if has_requests and own not in PICTURES:
         cycle.append(STORE.name)
     cycle = list(dict.fromkeys([*cycle, LOGS]))
@@ -55,13 +65,14 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
     """Choose the picture for a run that names none, given the world at its end.
 
     A run with Kubernetes objects shows those, and one with recent v3 requests shows the store. But
-    a scene (such as an exercise's file) or a cluster that uses v3 by default keeps showing Raft.
+    a scene (such as an exercise's file), real members and a cluster that uses v3 by default keep
+    showing Raft.
     """
     if has_objects(world):
         return KUBERNETES.name
     if world.clients.states:  # the clients of a program
         return STORE.name
-    if is_scene or world.setup.api == V3:
+    if is_scene or world.setup.api == V3 or world.setup.beginnings:
         return RAFT
     requests = [record.request for record in world.clients.latest(RECENT_REQUESTS)]
     return STORE.name if any(isinstance(request, V3Request) for request in requests) else RAFT

@@ -46,7 +46,7 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         hints.append(LOSS)
     view = state.view
     has_pictures = view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
-    if view.switch and has_pictures:
+    if view.switch and (has_pictures or view.switch.picture == "disk"):
         hints.append(KeyHint("tab", "tab", view.switch.label[0].lower() + view.switch.label[1:]))
     cluster = keys.cluster_keys(state, app.player.target_member, has_prompt=app.has_prompt)
     if state.is_playing:

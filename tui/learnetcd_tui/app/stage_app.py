@@ -237,7 +237,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
             **dict.fromkeys(("left", "pageup"), player.back),
             **dict.fromkeys(("plus", "equals_sign"), partial(player.change_speed, +1)),
             "minus": partial(player.change_speed, -1),
-            "home": partial(player.seek, 0),
+            "home": player.rewind,
             "space": player.toggle_play,
             "down": partial(self.move_selection, +1),
             "up": partial(self.move_selection, -1),

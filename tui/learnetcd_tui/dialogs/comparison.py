@@ -1,4 +1,4 @@
-"""Draws two branches side by side: what happens first, the logs, and what the clients were told."""
+"""Draws two branches side by side: what happens first, what the clients were told, and the logs."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def _parts(outcome: Outcome, other: Outcome, title: str, width: int) -> list[lis
         start += draw_sentence(caption, width)
     parts = [start, _draw_end(outcome, other, width)]
     if outcome.clients or other.clients:
-        parts.append(_draw_clients(outcome, other, width))
+        parts.insert(1, _draw_clients(outcome, other, width))
     return parts
 
 

@@ -20,6 +20,7 @@ from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 MIN_CELLS = 3
 READABLE_WIDTH = 20
 MIN_COMMAND_WIDTH = 3
+MIN_LOSS_WIDTH = len(" entry 1 was x")
 MIN_SPACED_WIDTH = 12
 
 INDEX_NAMES = ("commit", "match", "next")
@@ -73,11 +74,13 @@ def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Li
                 line.append(_draw_cell(tile, member, cell_width, frame, is_new, is_subject))
                 term = tile.term
             elif index <= member.snapshot_index:
-                line.add(center_text("snap" if cell_width > 3 else "", cell_width, "▒"), "dim")
+                forms = (text for text in ("snapshot", "snap", "▒") if len(text) <= cell_width)
+                line.add(center_text(next(forms), cell_width), "dim")
             else:
                 line.add(" " * cell_width)
             line.add("╎" if _is_before_gap(index, indexes) else " ", "dim")
-        if replaced := [tile for tile in member.log if tile.was]:
+        replaced = [tile for tile in member.log if tile.was]
+        if replaced and width - line.width >= MIN_LOSS_WIDTH:
             loss = Label(f" entry {replaced[0].index} was ", replaced[0].was)
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)

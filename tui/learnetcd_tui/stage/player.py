@@ -135,6 +135,10 @@ class Player:
         """Go to the previous beat."""
         self.move(self.run.back)
 
+    def rewind(self) -> None:
+        """Go to the beginning."""
+        self.seek(0)
+
     def seek(self, number: int) -> None:
         """Go to a beat."""
         self.move(lambda: self.run.seek(number))

@@ -197,6 +197,14 @@ class SessionPlayer(Player):
         self.move(lambda: idle_time.step_back(self.stage))
         self.notice = self.notice or notice
 
+    def rewind(self) -> None:
+        """Go to the beginning, which in a long run lies before the known beats."""
+        session = self.controller.session
+        if isinstance(session, Session):
+            self.move(lambda: session.seek(min(self.stage.opening_step(), session.view().step)))
+        else:
+            super().rewind()
+
     def move(self, action: Callable[[], object]) -> bool:
         """Pause and run an action on the stage, and let the controller follow it."""
         controller = self.controller
@@ -220,7 +228,7 @@ class SessionPlayer(Player):
 
     def show_picture(self, name: str) -> None:
         """Show the same step in this picture."""
-        if self.move(lambda: self.stage.show(name)):
+        if self.move(lambda: key_defaults.show_picture(self.controller, name)):
             self._last_view = None
 
     def run_line(self, line: str) -> None:
@@ -284,6 +292,8 @@ class SessionPlayer(Player):
             except UserError as error:
                 self.notice = str(error)
                 return
+        if target.kind == "member" and self.stage.chosen_picture:
+            key_defaults.show_picture(self.controller, self.stage.chosen_picture)
         super().select(target)
 
     def prepare_key_defaults(self, key: Key) -> Key:

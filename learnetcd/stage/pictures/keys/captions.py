@@ -71,7 +71,8 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
     leader = leader_of_latest_term(run.situation.world)
     if leader and "elected" in kinds and run.store.member.v3.store.leases.by_id:
         yield Caption(f"S{leader} becomes the leader, and restarts every lease.", leases.RESTARTED)
-    if leader and kinds <= ROUTINE:
+    is_replicating = kinds and run.situation.world.setup.beginnings  # see `live_board`
+    if leader and kinds <= ROUTINE and not is_replicating:
         reason = leases.countdown(run.situation.world)
         if reason is NO_REASON:
             reason = UNCHANGED
