@@ -54,7 +54,7 @@ Choice = tuple[Rank, list[range]]
 
 def width_in_cells(text: str) -> int:
     """The width of text in a monospaced font: two cells for `名`, and none for an accent."""
-    if text.isascii():
+    if text.replace(ELLIPSIS, "").isascii():
         return len(text)
     spacing = [character for character in text if category(character) not in ("Mn", "Me")]
     return len(spacing) + sum(east_asian_width(character) in ("W", "F") for character in spacing)
@@ -120,10 +120,13 @@ def _shorten(
 def _render(text: str, kept: set[int]) -> str:
     """Replace each run of the other characters with an ellipsis, unless that saves nothing."""
     result = ""
-    for is_kept, positions in groupby(range(len(text)), kept.__contains__):
-        run = "".join(text[position] for position in positions)
-        is_narrow = len(run) == width_in_cells(run) == 1
-        result += run if is_kept or is_narrow else ELLIPSIS
+    start = 0
+    for position in sorted({*kept, len(text)}):
+        if hidden := text[start:position]:
+            is_narrow = len(hidden) == 1 and width_in_cells(hidden) == 1
+            result += hidden if is_narrow else ELLIPSIS
+        result += text[position : position + 1]
+        start = position + 1
     return re.sub("…( ?…)+$", ELLIPSIS, result)
 
 

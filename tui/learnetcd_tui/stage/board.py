@@ -47,6 +47,7 @@ BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
 BADGES = {"leader": ("★", "leader"), "candidate": ("○", "vote"), "crashed": ("✕", "wall")}
 COUNTDOWN_CELLS = 4
 MIN_CUT_WIDTH = 12
+MIN_ARROW_LABEL_WIDTH = 24
 
 
 def draw_board(
@@ -314,7 +315,9 @@ def _draw_labels(
             places = _places_around(_marker_x(marker, layout), y, label)
             place(marker.id, label, TONES[marker.tone] or "strong", places)
     for arrow, path in paths.items():
-        label = f" {layout.fit(arrow.label, grid.width // 2)} "
+        columns = len({x for x, _ in path}) - 6  # what fits on the arrow itself
+        room = columns if columns >= MIN_ARROW_LABEL_WIDTH else grid.width // 2
+        label = f" {layout.fit(arrow.label, room)} "
         progress = traveled.get(arrow, 1)
         if arrow.label and progress >= 1:
             place(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
