@@ -163,9 +163,9 @@ def _texts(labels: Iterable[Label], role: str) -> set[str]:
 
 def _key_choices(key: str, others: set[str]) -> Iterator[Choice]:
     """A key keeps the last place where it differs from each other key, and then its end."""
-    shared = {_shared_length(key[::-1], other[::-1]) for other in others - {key}}
-    for length in sorted(shared):
-        yield from _difference_choices(key, max(0, len(key) - 1 - length))
+    shared = {_shared_length(key[::-1], other[::-1]) for other in others}
+    for length in sorted(shared - {len(key)}):  # the longer key shows that difference
+        yield from _difference_choices(key, len(key) - 1 - length)
     name = key.rstrip("/").rfind("/") + 1
     yield Rank.NAME, _backward(name, len(key))[:WORD_LENGTH]
     yield Rank.CONTENT, _backward(max(0, name - 1), len(key))

@@ -57,9 +57,10 @@ class Request:
     @property
     def label(self) -> Label:
         """`put x=1`."""
+        key = self.key.removeprefix("/")  # as on its entry
         if self.value is None:
-            return Label("get ", key_label(self.key), verb="get")
-        return Label("put ", pair_label(self.key, self.value), verb="put")
+            return Label("get ", key_label(key), verb="get")
+        return Label("put ", pair_label(key, self.value), verb="put")
 
     @property
     def method(self) -> str:

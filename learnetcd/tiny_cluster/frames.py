@@ -138,8 +138,18 @@ def _meter(state: State) -> stage.Meter:
     is_committed = state.commit_index >= index
     outcome = "committed" if is_committed else "not committed"
     text = f"{len(yes)} of {size} confirm entry {index}: {outcome}"
+    wordings = (text, f"{len(yes)} of {size}: {outcome}")
     return stage.Meter(
-        "commit", owner, size, QUORUM, yes, no=(), reached=is_committed, text=text, index=index
+        "commit",
+        owner,
+        size,
+        QUORUM,
+        yes,
+        no=(),
+        reached=is_committed,
+        text=text,
+        index=index,
+        wordings=wordings,
     )
 
 

@@ -16,6 +16,7 @@ from learnetcd.labels import fit_label, pair_label, width_in_cells, wrap_label
 from learnetcd.labels.reported import parse_entry
 from learnetcd.session.real.member_status import build_member_view, status_of
 from learnetcd.stage import to_json
+from learnetcd.tiny_cluster.run import open_run
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
 from tests.sample_writes import (
@@ -28,6 +29,7 @@ from tests.sample_writes import (
     sibling_writes,
     stage_with,
 )
+from tests.tiny_cluster.copies import act, play_until
 
 
 @given(st.lists(st.builds(pair_label, KEYS, VALUES), min_size=1, max_size=4), st.integers(1, 70))
@@ -93,6 +95,13 @@ def marks_in(text):
     return set(MARKS) & set(text)
 
 
+def marks_in_diagram(screen):
+    """The marks that are on an arrow, and also in the note of a commit."""
+    rows = screen.splitlines()
+    arrows = "".join(row for row in rows if "◀" in row or "▶" in row)
+    return marks_in(arrows) & marks_in("".join(row for row in rows if "commits" in row))
+
+
 @settings(max_examples=25, phases=(Phase.explicit, Phase.generate))
 @given(sibling_writes(), st.integers(80, 200))
 @example(SAMPLES[0], 80)
@@ -112,6 +121,8 @@ def test_every_picture_tells_writes_apart_and_marks_its_cuts(writes, width):
             assert list(unmarked_cuts(drawn, writes)) == [], drawn
             if picture != "member":  # it shows only the latest request
                 assert marks_in(drawn) == set(MARKS), drawn
+        if picture == "raft":
+            assert marks_in_diagram(terminal) == set(MARKS), terminal
         if beat.board:
             assert overlaps_in_image(beat.board) == []
         if picture != "member":
@@ -191,6 +202,18 @@ def test_a_promotion_has_that_name_in_every_picture():
         labels |= {flight.message.label for beat in beats for flight in beat.flights}
         assert "promote S4" in labels
         assert "add S4" not in labels
+
+
+def test_the_tiny_edition_tells_writes_apart():
+    writes = [Write(key.removeprefix("/"), value) for key, value in SAMPLES[1]]
+    run = open_run()
+    play_until(run, "Only heartbeats")
+    for write in writes:
+        act(run, "Write to S1", "=".join(write))
+        play_until(run, f"responds to put {write.key}={write.value}")
+    screen = in_reading_order(draw_picture(Player(run).state(), 80, 60))
+    assert marks_in_diagram(screen) == set(MARKS)
+    assert list(unmarked_cuts(screen, writes)) == []
 
 
 def test_short_labels_add_nothing_to_a_page():
