@@ -17,6 +17,7 @@ from itertools import zip_longest
 from learnetcd.controller.explanations import explain_target
 from learnetcd.errors import UserError
 from learnetcd.pages import store
+from learnetcd.pages.causes import add_causes
 from learnetcd.pages.page import Clause, Heading, Page, Row
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
@@ -29,13 +30,15 @@ UNEXPLAINED_KINDS = ("row", "record", "step")
 
 
 def build(subject: Subject, page: Page) -> None:
-    """The reason, followed by the member's parts."""
+    """The reason, followed by a row's causes or the member's parts."""
     page.starts_over = True
     if explanation := subject.answer or _explain_selection(subject):
         _explanation(explanation, page)
     else:
         _reason(subject, page)
-    if subject.beat.verdicts is None:  # a table of logs does not say what its members know
+    if subject.selected and subject.selected.kind == "row":
+        add_causes(subject, subject.selected, page)
+    elif subject.beat.verdicts is None:  # a table of logs does not say what its members know
         _parts(subject, page)
 
 

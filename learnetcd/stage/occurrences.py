@@ -32,6 +32,7 @@ ChangeKind = Literal[
     "started",
     "paused",
     "resumed",
+    "violated",
     "cut-off",
     "reconnected",
     # Elections. The object is a term, or the name of the candidate or of the leader.

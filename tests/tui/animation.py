@@ -18,7 +18,7 @@ from textual.strip import Strip
 from learnetcd_tui.app import Application
 from tests.tui.terminal_user import User
 
-KEY_NAMES = {"→": "right", "↵": "enter"}
+KEY_NAMES = {"→": "right", "↑": "up", "↵": "enter"}
 
 SIZE = (88, 28)
 """Columns and rows: a page shows the SVG about 800 pixels wide, and the words can still be read."""
@@ -46,6 +46,7 @@ class AnimationFrame:
     """As the application's help names it; empty for the screen before any key."""
     caption: str
     seconds: float = 4.0
+    presses: int = 1
 
 
 async def animate(application: Application, scenes: list[AnimationFrame], still_frame: int) -> str:
@@ -57,7 +58,7 @@ async def animate(application: Application, scenes: list[AnimationFrame], still_
     async with application.run_test(size=SIZE) as pilot:
         for number, scene in enumerate(scenes):
             if scene.key:
-                await User(pilot).type(KEY_NAMES.get(scene.key, scene.key))
+                await User(pilot).type(*[KEY_NAMES.get(scene.key, scene.key)] * scene.presses)
             await User(pilot).wait()
             rows = application.screen._compositor.render_strips()
             elements.append(f'<g transform="translate({number * WIDTH:g})">')

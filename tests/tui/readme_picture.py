@@ -26,13 +26,15 @@ ELECTION = [
     AnimationFrame("→", "The cluster is ready.", seconds=1.5),
     AnimationFrame("P", "Write a key.", seconds=1.5),
     AnimationFrame("↵", "The leader replicates the entry.", seconds=3),
-    AnimationFrame("→", "The followers acknowledge it.", seconds=3),
-    AnimationFrame("→", "Two of three commit it. The third ack is still on its way."),
+    AnimationFrame(".", "Deliver one message at a time.", seconds=3),
+    AnimationFrame(".", "Deliver one message at a time.", seconds=2),
+    AnimationFrame(".", "Two of three commit it. The third ack is still on its way."),
+    AnimationFrame("↑", "Select any row to light its causes.", seconds=6, presses=5),
     AnimationFrame("?", "Ask why, at any time.", seconds=6),
     AnimationFrame("?", "Ask again for the lines of code that ran.", seconds=6),
 ]
 
-STILL_FRAME = 10
+STILL_FRAME = 11
 """The scene for viewers that ask for less motion."""
 
 

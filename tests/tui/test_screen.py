@@ -14,6 +14,7 @@ from tests.tui.screen_helpers import (
     scene_app,
 )
 from tests.tui.terminal_user import screen_after, use
+from tests.waiting import eventually
 
 WRITE = (*ELECTION, "P", "enter", "right", "right")
 
@@ -154,3 +155,18 @@ def test_the_timeline_tells_a_rewound_crash_from_one_that_has_happened():
         assert "becomes the leader" in user.screen
 
     use(new_app(), scenario)
+
+
+def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter", ".", ".", ".")
+        assert "★ elected" not in user.screen
+        for _ in range(20):
+            user.app.main_screen.picture.on_mouse_scroll_up()
+        await eventually(lambda: "★ elected" in user.screen)
+        await user.type(*["up"] * 5, "?")
+        assert "What led to it" in user.screen
+        assert "S1 → S2" in user.screen
+        assert "S3 → S2" not in user.screen
+
+    use(new_app(), scenario, SMALL)

@@ -65,4 +65,6 @@ def _ahead_of(message: Transit, in_flight: Iterable[Transit]) -> list[str]:
 def _affects(change: Change, sent: Transit) -> bool:
     if change.kind in PROCESS_CHANGES:
         return change.party in sent.link
+    if change.kind in ("timed-out", "forced") and sent.kind == "ballot":
+        return change.party in sent.link  # or else the vote would seem to be for the new term
     return change.kind in ROLE_CHANGES and change.party == sent.sender

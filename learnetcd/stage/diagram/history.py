@@ -120,8 +120,11 @@ class _Same:
 @lru_cache(maxsize=128)
 def _build_section(key: _Same, last: int, single_steps: frozenset[int]) -> Section:
     def as_seen(item: Occurrence) -> Occurrence:
-        if item.step in single_steps and isinstance(item, Transit) and item.phase == "arrived":
-            return item._replace(is_routine=False)
+        """A message that the user has stepped is not routine, and neither is its reply."""
+        if item.step in single_steps and isinstance(item, Transit):
+            is_reply = item.phase == "sent" and item.kind == "heartbeat-reply"
+            if is_reply or item.phase == "arrived":
+                return item._replace(is_routine=False)
         return item
 
     beat = key.beat

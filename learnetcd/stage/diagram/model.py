@@ -48,6 +48,7 @@ class Arrow(NamedTuple):
     repeats: int = 1
     """How many idle heartbeats it stands for. The ID and the step are those of one of them."""
     was_held: bool = False
+    sent_at_ms: int = 0
 
     @property
     def remark(self) -> str:

@@ -11,9 +11,12 @@ A mark never moves past another one on its own lifelines, nor past a fault or a 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from operator import attrgetter
 
 from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
 from learnetcd.stage.occurrences import Party
+
+SAME_MOMENT_MS = 10
 
 
 def pack(rows: Iterable[Row]) -> list[Row]:
@@ -63,6 +66,9 @@ def _can_share(a: Mark, b: Mark) -> bool:
         return False
     if a.sender == b.receiver or a.receiver == b.sender:
         return False
+    are_apart = abs(a.sent_at_ms - b.sent_at_ms) > SAME_MOMENT_MS
+    if a.sender == b.sender and are_apart and min(a.repeats, b.repeats) == 1:
+        return False  # one dot would make them look like one broadcast
     a_low, a_high = sorted(map(lane_order, _parties(a)))
     b_low, b_high = sorted(map(lane_order, _parties(b)))
     return a_high <= b_low or b_high <= a_low or _are_one_round(a, b)
@@ -72,7 +78,8 @@ def _are_one_round(a: Arrow, b: Arrow) -> bool:
     """Whether two heartbeats can be one line, with a head at each receiver."""
     if a.kind != "heartbeat" or a.ending != "arrives" or a.origin != "dot":
         return False
-    return a.receiver != b.receiver and a == b._replace(id=a.id, step=a.step, receiver=a.receiver)
+    looks = attrgetter("sender", "label", "ending", "origin", "repeats")
+    return a.receiver != b.receiver and looks(a) == looks(b)
 
 
 def lane_order(party: Party) -> int:

@@ -72,7 +72,7 @@ class _Builder:
         self._needed = with_causes(occurrences, effects)
         self._bent = bent_messages(occurrences, first.backdrop.cuts)
         transits = [item for item in occurrences if isinstance(item, Transit)]
-        self._ended = {item.id for item in transits if item.phase in ("arrived", "lost")}
+        self._arrived = {item.id for item in transits if item.phase == "arrived"}
         self._held = {item.id for item in transits if item.phase == "held"}
         self._in_flight: dict[str, Arrow] = {}
         """How the arrow of each message continues."""
@@ -126,7 +126,7 @@ class _Builder:
 
     def _free_track(self, sent: Transit) -> Track | None:
         """A column for a message to bend in. Heartbeats leave the further ones to others."""
-        if self._is_idle_reply(sent) and sent.id in self._ended:
+        if self._is_idle_reply(sent) and sent.id in self._arrived:
             return None
         if sent.link in self._backdrop.cuts:  # its way to the column would lead through the wall
             return None
@@ -149,7 +149,7 @@ class _Builder:
         shows_reply = arrow.origin == "dot" and (shows_replies or self._backdrop.has_one_way_cut)
         if end.id in self._needed or arrow.track:
             self._draw(arrow, end.at_ms, self._backdrop)
-        elif shows_reply or not self._is_idle_reply(end):
+        elif shows_reply or ending == "lost" or not self._is_idle_reply(end):
             self._fold(arrow)
 
     def _is_idle_reply(self, transit: Transit) -> bool:
@@ -157,7 +157,7 @@ class _Builder:
 
     def _fold(self, arrow: Arrow) -> None:
         """Draw an idle arrow, or count it on the row of an equal one."""
-        kind = arrow._replace(id="", step=0, repeats=0)
+        kind = arrow._replace(id="", step=0, repeats=0, sent_at_ms=0)
         if kind not in self._folds:
             for other in list(self._folds):
                 if other.kind in REPLIES and other.sender == arrow.receiver:
@@ -190,9 +190,16 @@ def _divider(change: NetworkChange, before: Backdrop, after: Backdrop) -> Divide
 
 
 def _arrow(transit: Transit, origin: Origin) -> Arrow:
-    sender, receiver = transit.link
     return Arrow(
-        transit.id, transit.step, transit.kind, sender, receiver, transit.label, "travels", origin
+        id=transit.id,
+        step=transit.step,
+        kind=transit.kind,
+        sender=transit.sender,
+        receiver=transit.receiver,
+        label=transit.label,
+        ending="travels",
+        origin=origin,
+        sent_at_ms=transit.at_ms,
     )
 
 

@@ -34,8 +34,7 @@ def report_arrival(report: Report, packet: Packet) -> None:
         transit = _transit(report, packet, "lost", is_routine=is_routine)
         transit = transit._replace(causes=_causes_of_loss(report, packet))
     else:
-        is_routine = not step.has(replication.MatchAdvanced)
-        transit = _transit(report, packet, "arrived", is_routine=is_routine)
+        transit = _transit(report, packet, "arrived", is_routine=True)
         transit = transit._replace(names=tuple(_names_of_arrival(step, packet.message)))
     report.occurrences.append(transit)
     report.latest = (transit.id,)
@@ -59,17 +58,16 @@ def report_departures(report: Report) -> None:
 
 
 def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool = False) -> Transit:
-    kind = message_kind(packet.message)
     return Transit(
         id=message_id(*packet.key),
         step=report.step.number,
         at_ms=report.step.at_ms,
         phase=phase,
-        kind=kind,
+        kind=message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
         label=_label(report, packet),
-        is_routine=is_routine and kind in ("heartbeat", "heartbeat-reply", "ack"),
+        is_routine=is_routine and isinstance(packet.message, raft.Heartbeat | raft.HeartbeatReply),
     )
 
 
@@ -99,12 +97,12 @@ def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
 
 
 def _has_no_news(step: Step, packet: Packet) -> bool:
-    """Whether a message is a mere heartbeat, or acknowledges one that carried no entries."""
+    """Whether a message is a mere heartbeat, or the reply to one that only reset a timer."""
     match packet.message:
-        case raft.Heartbeat(read_round=read_round) | raft.HeartbeatReply(read_round=read_round):
-            return not read_round
-        case raft.AppendEntriesReply() if step.packet and not step.has(elections.OldTermIgnored):
-            return message_kind(step.packet.message) == "heartbeat"
+        case raft.Heartbeat(read_round=0):
+            return True
+        case raft.HeartbeatReply(read_round=0):
+            return step.cause is None
         case _:
             return False
 

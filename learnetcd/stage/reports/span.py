@@ -34,4 +34,6 @@ def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occu
         report_departures(report)
         report_process(report)
         report_responses(report, client_names)
+        if step.cause and step.cause.kind == "violation" and step.cause.member:
+            report.add_change("violated", step.cause.member)
         yield from report.occurrences

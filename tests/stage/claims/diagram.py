@@ -209,7 +209,7 @@ class DiagramCheck:
                 continue
             is_touched = is_stepped or message in held or end.step in witness.spared
             self.expect("touched message is drawn", not is_touched, end)
-            can_fold = end.kind in ("Heartbeat", "HeartbeatReply", "AppendEntriesReply")
+            can_fold = end.kind in ("Heartbeat", "HeartbeatReply")
             self.expect("only idle folds", can_fold and not self.had_an_effect(message), end)
         for _, arrow in self.ends.values():
             if witness.ended[arrow.id].kind == "Heartbeat":
@@ -242,7 +242,7 @@ class DiagramCheck:
             lifelines[note.party].append((y, note.step, 1))
         for y, arrow in self.ends.values():
             end = self.witness.ended[arrow.id]
-            is_idle = end.kind.startswith("Heartbeat") or end.kind == "AppendEntriesReply"
+            is_idle = end.kind.startswith("Heartbeat")
             if self.had_an_effect(arrow.id) or not is_idle:
                 lifelines[arrow.receiver].append((y, end.step, 0))
         for party, marks in lifelines.items():

@@ -51,6 +51,9 @@ HEADS = {
 TAILS = {"dot": "●●", "track": "╯╰"}
 """Each for an arrow that points left, and for one that points right."""
 
+PADDED_ROOM = 18
+"""On an arrow of this length, even a shortened label leaves the dot and the head clear."""
+
 
 class Styles(NamedTuple):
     """The styles of an arrow's parts."""
@@ -127,6 +130,8 @@ class PlacedArrow:
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
         if width_of(label) + 3 <= room:
             return f" {label} "
+        if room >= PADDED_ROOM:
+            return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
 
     def _bridge(self, first: int, last: int) -> str:

@@ -1,0 +1,31 @@
+"""The causes of a selected row as a list, for a screen that has no room for the diagram."""
+
+from __future__ import annotations
+
+from learnetcd.controller.target import Target
+from learnetcd.labels import Label
+from learnetcd.pages.page import Heading, Page, Row
+from learnetcd.pages.subject import Subject
+from learnetcd.stage.diagram.history import History
+from learnetcd.stage.diagram.model import Arrow, Divider, Note
+from learnetcd.stage.occurrences import Party
+
+
+def add_causes(subject: Subject, selected: Target, page: Page) -> None:
+    """The chain that the diagram lights, from its start to the selection."""
+
+    def name(party: Party) -> str:
+        return party if isinstance(party, str) else subject.name_of(party)
+
+    diagram = History(subject.run, subject.view).diagram(0, selected.index)
+    chain = diagram.chain(selected.name)
+    page.add(Heading("What led to it", is_aside=True))
+    for mark in (mark for row in diagram.rows for mark in row.marks if mark.id in chain):
+        match mark:
+            case Arrow() if mark.ending != "bends":
+                text = Label(mark.label, ", lost") if mark.ending == "lost" else mark.label
+                page.add(Row(text, label=f"{name(mark.sender)} → {name(mark.receiver)}"))
+            case Note():
+                page.add(Row(mark.text, label=name(mark.party)))
+            case Divider():
+                page.add(Row(mark.text, label="network"))
