@@ -95,8 +95,7 @@ def implied_changes(beat: Sequence[Occurrence]) -> Iterator[str]:
         previous = latest.get(change.party)
         if previous and _implies(change, previous):
             yield previous.id
-        if change.kind != "learned-commit":  # it can come between an append and its fsync
-            latest[change.party] = change
+        latest[change.party] = change
 
 
 def _implies(change: Change, previous: Change) -> bool:
