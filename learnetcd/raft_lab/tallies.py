@@ -19,8 +19,12 @@ def tally(member: Member, ids: Mapping[str, int]) -> Meter:
         is_committed = member.commit_index >= index
         outcome = "committed" if is_committed else "not committed"
         text = f"{len(yes)} of {size} confirm entry {index}: {outcome}"
-        return Meter("commit", owner, size, raft.quorum, yes, (), is_committed, text, index)
+        heading = f"{member.name} counts copies"
+        return Meter(
+            "commit", owner, size, raft.quorum, yes, (), is_committed, text, index, heading=heading
+        )
     yes = (owner, *(ids[peer] for peer in member.peers if peer in raft.votes))
     outcome = "elected" if is_leader else f"needs {raft.quorum - len(yes)} more"
     text = f"{len(yes)} of {size} votes: {outcome}"
-    return Meter("votes", owner, size, raft.quorum, yes, (), is_leader, text)
+    heading = f"{member.name} counts votes"
+    return Meter("votes", owner, size, raft.quorum, yes, (), is_leader, text, heading=heading)

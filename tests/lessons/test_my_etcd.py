@@ -190,5 +190,18 @@ def test_next_leads_through_the_three_notebooks(lesson_folder):
     assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7")]
 
 
+def test_the_section_on_the_code_includes_its_subsections(capsys):
+    assert main(["lesson", "3", "--section", "The code", "--text"]) == 0
+    out = capsys.readouterr().out
+    assert "Exercise 3.6" in out
+    assert "What etcd adds" not in out
+
+
+def test_a_missing_await_is_reported_at_its_line(lesson_folder):
+    text = answer("8.7").replace("await ", "")
+    number = text[: text.index("self.save_records")].count("\n") + 1
+    assert check(lesson_folder, "8.7", text).sentence.startswith(f"7_loop.py, line {number}:")
+
+
 def test_a_submitted_program_is_not_taken_for_the_labs_raft():
     assert classify(PurePosixPath("my_etcd/raft.py"), module_text("raft"), ["18.4"]) == ""

@@ -53,14 +53,15 @@ def check_commit(module: ModuleType) -> str:
         expected = max(before, sorted([len(LOG), *matches])[-raft.quorum])
         situation = (
             f"The leader has {len(LOG)} entries, the last two from its own term. Its commit index "
-            f"is {before}, and `match_index` is {raft.match_index}."
+            f"is {before}, `match_index` is {raft.match_index}, "
+            f"and `next_index` is {raft.next_index}."
         )
         raft.advance_commit()
         if raft.commit_index != expected:
             return f"{situation} Expected commit index {expected}, but got {raft.commit_index}."
         told = [message.body.commit_index for message in raft.outbox]
         if expected > before and told.count(expected) < len(matches):
-            return f"{situation} It commits entry {expected}, but does not tell its followers."
+            return f"{situation} It does not tell its followers the new commit index, {expected}."
     return ""
 
 

@@ -352,7 +352,9 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
     for owner, part in parts:
         label = f"Answer {len(answers) + 1}"
         if solution := owner.solution_in(part):
-            texts.append(wrap_prose(f"({solution.fold}. See {label.lower()}, at the end.)"))
+            texts.append(
+                wrap_prose(f"({solution.fold}. See {label.lower()}, at the end of the chapter.)")
+            )
             answers.append(format_markdown(f"{label}:\n\n{solution.text}"))
             continue
         texts.append(part_text(owner, part, progress))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import dropwhile, takewhile
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -65,10 +66,13 @@ def find_section(
 
 
 def section_text(chapter_text: str, heading: str) -> str:
-    """Cut one section out of a chapter that has been rendered as text."""
-    # In reverse, so that the first of two equal headings wins.
-    sections = {plain(name): body for name, body in reversed(split_sections(chapter_text))}
-    return f"## {heading}{sections[heading].rstrip()}"
+    """Cut one section, with its subsections, out of a chapter that has been rendered as text."""
+    sections = dropwhile(lambda section: plain(section[0]) != heading, split_sections(chapter_text))
+    title, text = next(sections)
+    if f"\n## {title}\n" in chapter_text:
+        for name, body in takewhile(lambda each: f"\n### {each[0]}\n" in chapter_text, sections):
+            text += f"### {name}{body}"
+    return f"## {heading}{text.rstrip()}"
 
 
 def open_section(

@@ -274,7 +274,7 @@ SAFE_COMMIT = Method(
     title="Complete the commit rule",
     task="""
 Here is chapter 5's `advance_commit`; paste in your own if you like. This time, the check runs all
-of its tests. Watch it find Figure 8, and then add this chapter's rule.
+of its tests. Watch it find Figure 8, and then count replicas only for the leader's own term.
 """,
     hints=Hints(
         question="In the failing run, which term is the leader in, and which is its entry from?",
@@ -297,7 +297,8 @@ LOOP = Method(
 Check our first attempt, and step through the write that it loses. Then finish it:
 
 - No vote, acknowledgment or response may leave before the records that it depends on are saved.
-- After applying, call `self.take_snapshot()`, which keeps the log short (chapter 12).
+  Responses come from `apply_committed`.
+- Call `self.take_snapshot()` for each input, which keeps the log short (chapter 12).
 - Finally, wake the watchers: set `self.stepped`, and replace it with a new `trio.Event`.
 """,
     hints=Hints(

@@ -246,8 +246,8 @@ This `recover` skips every line that fails its checksum. Check it, and then fix 
 - Drop a torn write, which is whatever follows the last newline.
 - If a complete line is corrupt, raise `WalError`, and leave the file alone. Beware of an intact
   last line whose *newline* has become another byte: it only looks torn.
-- Before returning, always pass the complete lines to `self.replace`. That removes a torn write,
-  and syncs whatever a killed process has left in the page cache.
+- Before returning, always call `self.replace` with the file's bytes, up to and including the last
+  newline. That removes a torn write, and syncs whatever a killed process left in the page cache.
 """,
     hints=Hints(
         question="After splitting at the newlines, what is the last piece of an undamaged file?",

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 import traceback
+import warnings
+from collections.abc import Container
 from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
@@ -51,15 +53,23 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
             Path(directory, Path(name).name).write_text(text, encoding="utf-8")
         copy = Path(directory, module_file).resolve()
         copy.write_text(spliced.text, encoding="utf-8")
-        mistake = _run_tests(exercise, copy)
+        with warnings.catch_warnings(record=True) as caught:
+            warnings.simplefilter("always", RuntimeWarning)  # such as a missing `await`
+            mistake = _run_tests(exercise, copy, spliced.answer_lines)
     if mistake is None:
         return None
     numbering = _Numbering(spliced, module_file, path.name)
     beats = [numbering.in_beat(beat) for beat in mistake.beats]
-    return Mistake(numbering.in_text(mistake.text), mistake.title, beats)
+    own_warnings = {
+        f"{module_file}, line {warning.lineno}: {warning.message}."
+        for warning in caught
+        if warning.filename == str(copy)
+    }
+    text = "\n".join([*sorted(own_warnings), mistake.text])
+    return Mistake(numbering.in_text(text), mistake.title, beats)
 
 
-def _run_tests(exercise: Method, copy: Path) -> Mistake | None:
+def _run_tests(exercise: Method, copy: Path, own_lines: Container[int]) -> Mistake | None:
     tests = import_module(f"{__package__}.{exercise.module}")  # only Raft's can load without trio
     try:
         mistake: Mistake | None = tests.find_mistake(exercise, copy)
@@ -68,6 +78,7 @@ def _run_tests(exercise: Method, copy: Path) -> Mistake | None:
     except Exception as error:  # a student's code may raise anything
         frames = traceback.extract_tb(error.__traceback__)
         lines = [frame.lineno for frame in frames if frame.filename == str(copy)]
+        lines = [line for line in lines if line in own_lines]
         place = f"{copy.name}, line {lines[-1]}: " if lines else ""
         return Mistake(f"{place}{type(error).__name__}: {error}")
     return mistake

@@ -78,7 +78,7 @@ async def _check_single_member(cluster: Cluster) -> str:
     if member.raft.role != "leader":
         return "no leader is elected. Does the timer run, and does each input reach `step`?"
     if member.stepped.is_set():
-        return "`stepped` stays set, so a watcher would never sleep. Replace it with a new event."
+        return "`stepped` stays set, so a watcher would never sleep. Set it, and then replace it."
 
     notified = []
 

@@ -12,6 +12,7 @@ from learnetcd.raft_lab.film import MISTAKE, record, verdict
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.raft_lab.runner import Failure, first_failure
+from learnetcd.raft_lab.stages import STAGES
 from learnetcd.raft_lab.stages.lab_test import LabTest
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
@@ -20,6 +21,10 @@ from learnetcd_lessons.grading.methods.mistake import Mistake
 
 NO_OP = 'self.propose("")  # §8: committing this no-op also commits all earlier entries'
 HEARTBEAT = "self.broadcast_append()  # this run leaves out the no-op, to be shorter"
+SNAPSHOTS = (
+    "In this run, a snapshot (chapter 12) replaces the start of `log.entries`. "
+    "`log.last`, `log.term_at` and `log.after` allow for that."
+)
 
 
 def find_mistake(exercise: Method, path: Path) -> Mistake | None:
@@ -30,12 +35,18 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         failure = first_failure(program, tests, personal_seeds())
         if failure is None:
             return _check_single_calls(exercise, program)
+        # The student may not know snapshots yet, so prefer a simpler way to show the mistake.
+        has_snapshots = failure.test in STAGES["snapshots"]
+        if has_snapshots and (mistake := _check_single_calls(exercise, program)):
+            return mistake
         program, failure = _without_no_op(program, tests) or (program, failure)
         failure = with_walk_names(program, _with_writes_in_order(failure))
     film = record(program, failure, method=exercise.function)
     beats = [beat if beat.label == MISTAKE else replace(beat, why="") for beat in film.beats[1:]]
     advice = film.advice.replace("Reread ", "See the Raft paper, ")
     text = f"{verdict(failure)}\n{advice}".strip()
+    if has_snapshots:
+        text += f"\n{SNAPSHOTS}"
     return Mistake(text, failure.error.headline, [film.beats[0], *beats])
 
 

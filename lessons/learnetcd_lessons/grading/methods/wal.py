@@ -14,6 +14,7 @@ from unittest.mock import patch
 
 from learnetcd import code_view
 from learnetcd.stage import Beat
+from learnetcd.stage.animation.journal import Journal, Status
 from learnetcd.stage.drawing import Animation
 from learnetcd.text import count
 from learnetcd.tiny.raft import Log
@@ -48,8 +49,10 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
             with redirect_stdout(io.StringIO()):  # only the filmed run may print
                 problem = restarts.check(case)
             if problem:
-                beats = restarts.film(case, problem, path)
-                return Mistake(f"{case.story} {problem}{_quote(case.data)}", TITLE, beats)
+                text = f"{case.story} {problem}{_quote('The file was:', case.data)}"
+                if wal.path.exists() and wal.path.read_bytes() != case.data:
+                    text += _quote("It is now:", wal.path.read_bytes())
+                return Mistake(text, TITLE, restarts.film(case, problem, path))
     return None
 
 
@@ -61,18 +64,21 @@ def _cases(saved: bytes) -> Iterator[_Case]:
         place = "the newline of line" if saved[position] == ord("\n") else "line"
         line = saved.count(b"\n", 0, position) + 1
         yield _Case(f"A bit flips in {place} {line}.", bytes(data), ENTRIES, is_corrupt=True)
+    blank = saved.replace(b"\n", b"\n\n", 1)
+    yield _Case("Line 2 is empty, so it has no checksum.", blank, ENTRIES, is_corrupt=True)
     for end in [len(saved) - 10, *range(len(saved))]:
         whole = saved.count(b"\n", 0, end)
-        yield _Case(f"The power fails while S1 writes line {whole + 1}.", saved[:end], whole)
+        when = "while" if end and saved[end - 1] != ord("\n") else "just before"
+        yield _Case(f"The power fails {when} S1 writes line {whole + 1}.", saved[:end], whole)
     yield _Case("S1 is killed, and its file is intact.", saved, ENTRIES)
     yield _Case("S1 has no file yet.", None, 0)
 
 
-def _quote(data: bytes | None) -> str:
+def _quote(heading: str, data: bytes | None) -> str:
     if not data:
         return ""
     lines = (repr(line)[2:-1] for line in io.BytesIO(data))  # without b'...'
-    return "\n    ".join(["\nThe file was:", *lines])
+    return "\n    ".join([f"\n{heading}", *lines])
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,12 +140,19 @@ class _Restarts:
         else:
             shots.append(("crash", problem, "down", before))
         animation = Animation(["S1"])
+        journal = Journal(animation.ids)
+        beats = []
         for kind, caption, role, entries in shots:
             log = Log()
             log.entries = entries
             frame = animation.frame([animation.member("S1", role, 1, "", log, 0)])
             animation.add(kind, caption, frame, why="", label="", focus="S1")
-        *beats, last = animation.beats
+            if role == "down":
+                journal.stop("S1")
+            else:
+                journal.observe("S1", Status(term=1, entries=entries, saved=entries))
+            beats.append(replace(animation.beats[-1], occurrences=journal.end_beat()))
+        last = beats.pop()
         return [*beats, replace(last, code=code_view.view_of(calls[0], "S1") if calls else None)]
 
     def _prepare(self, case: _Case) -> None:
