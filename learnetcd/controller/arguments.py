@@ -48,6 +48,7 @@ SHORT_FORMS = {
     "connect": _LINK,
     "prevote": "on|off",
     "quota": r"\d+",
+    "timeouts": r"\d+ \d+",
     "take": "snapshot",
     "send": f"snapshot {_MEMBER}",
 }

@@ -22,7 +22,8 @@ class ProfileDifference:
 DIFFERENCES = {
     "empty-entry": ProfileDifference(
         "fig8-etcd",
-        "etcd: a new leader appends a no-op entry, which commits older entries (chapter 8)",
+        "etcd, and any new cluster here: a new leader appends a no-op entry, which commits older "
+        "entries (chapter 8)",
     ),
     "check-quorum": ProfileDifference(
         "check-quorum", "etcd: a leader steps down if it loses contact with a majority (chapter 3)"

@@ -47,7 +47,7 @@ def _explain_target(session: ReadableSession, target: Target) -> Explanation:
     explain = full_session.why_not if is_why_not_question(view, target) else full_session.why
     explanation = explain(subject)
     if target.kind == "message" and (packet := find_selected_packet(view, target)):
-        fields = "   ".join(f"{name}: {value}" for name, value in packet.fields)
+        fields = ", ".join(f"{name}: {value}" for name, value in packet.fields)
         return replace(explanation, lines=(_remark(fields), *explanation.lines))
     return replace(explanation, lines=(*explanation.lines, *_outlook_lines(world, target)))
 

@@ -151,7 +151,8 @@ def menu_rows(filter_name: str, controller: Controller) -> list[Row]:
     return [
         Row(item.command, NO_STATUS, item.detail or item.text, item.group.value)
         for item in menu_items(controller)
-        if item.group in FILTERS[filter_name] and item.concerns(controller.member) and not item.key
+        if item.group in FILTERS[filter_name] and item.concerns(controller.member)
+        if item.command and not item.key
     ]
 
 

@@ -19,11 +19,17 @@ from learnetcd.controller.menu.search import (
     similar_items,
 )
 from learnetcd.core.tracing import member_name
-from learnetcd.pages.places import Place, library_places, view_places
+from learnetcd.pages.places import Place, library_places, term_places, view_places
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd.simulator.language.scene_index import TERMS
 
 MAX_LIBRARY_RESULTS = 8
+
+QUESTION = re.compile(
+    r"(?:what is|what's|what are|what does|define|explain|meaning of) "
+    r"(?:an? |the )?(?P<term>.+?)(?: mean)? ?\??",
+    re.IGNORECASE,
+)
 
 SCREEN_ITEMS = [
     MenuItem(Group.VIEWS, key.label, key.help, keywords, key=key)
@@ -64,8 +70,11 @@ class Menu:
             name = member_name(self.controller.member)
             command = f"{self.controller.session.view().api} put {name} {write[1]}"
             return [MenuItem(Group.REQUESTS, command, f"write {write[1]} at {name}")]
+        question = QUESTION.fullmatch(typed)
+        if question and (definitions := term_places(question["term"])):
+            return [*definitions, *self._related(question["term"])]
         found = find_items(typed, filtered) or find_items(typed, self.items)
-        related = find_items(typed, self.library)[:MAX_LIBRARY_RESULTS]
+        related = [*self._related(typed), *term_places(typed)]
         if found and found[0].command == typed:
             return found + related
         if self._is_command(typed, has_matches=bool(found)):
@@ -81,6 +90,9 @@ class Menu:
         command = typed if self.filter_name or is_scene_command(typed) else ""
         no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
         return [no_match, *(related or similar_items(typed, self.items))]
+
+    def _related(self, typed: str) -> list[MenuItem]:
+        return find_items(typed, self.library)[:MAX_LIBRARY_RESULTS]
 
     def _is_command(self, typed: str, *, has_matches: bool) -> bool:
         if self.filter_name == "disk_faults" and typed in DISK_FAULTS:

@@ -1,4 +1,4 @@
-"""The menu's items that lead somewhere: tabs, pictures, scenes, exports and profiles."""
+"""The menu's items that lead somewhere: tabs, pictures, scenes, exports, profiles and terms."""
 
 from __future__ import annotations
 
@@ -6,12 +6,14 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.controller.controller import Controller
+from learnetcd.controller.glossary import ENTRIES
 from learnetcd.controller.lists import Row, export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.pages.catalog import SECTIONS
+from learnetcd.search import normalize
 from learnetcd.session.session import Session
 
-Kind = Literal["tab", "picture", "scene", "export", "profile"]
+Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -81,6 +83,17 @@ def library_places(controller: Controller) -> list[Place]:
         if row.group == "profiles" and not (row.status or controller.session.is_live):
             places.append(_unlisted("profile", "switch to the profile", row))
     return places + [_unlisted("scene", "open the scene", row) for row in scene_rows(controller)]
+
+
+def term_places(term: str) -> list[Place]:
+    """The glossary's definitions of a term, which may be a plural or a synonym."""
+    forms = {normalize(term), normalize(term).removesuffix("s")}
+    entries = [entry for entry in ENTRIES if normalize(entry.name) in forms]
+    if not entries:
+        entries = [entry for entry in ENTRIES if forms & set(map(normalize, entry.keywords))]
+    return [
+        _unlisted("glossary", "define", Row(entry.name, "", entry.meaning)) for entry in entries
+    ]
 
 
 def _unlisted(kind: Kind, verb: str, row: Row) -> Place:

@@ -36,8 +36,11 @@ def build(subject: Subject, page: Page) -> None:
         _explanation(explanation, page)
     else:
         _reason(subject, page)
-    if subject.selected and subject.selected.kind == "row":
-        add_causes(subject, subject.selected, page)
+    selected = subject.selected
+    if selected and selected.kind == "row":
+        add_causes(subject, selected, page)
+    elif selected and selected.kind == "message":
+        return  # it is between two members, and its story needs the room
     elif subject.beat.verdicts is None:  # a table of logs does not say what its members know
         _parts(subject, page)
 

@@ -7,7 +7,7 @@ import pytest
 from learnetcd.controller.acts.commands import is_command
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.menu import menu_items
-from learnetcd.controller.menu.cluster import QUOTA_ITEM, TWO_CHANGES_ITEM
+from learnetcd.controller.menu.cluster import NO_MAJORITY_ITEM, QUOTA_ITEM, TWO_CHANGES_ITEM
 from learnetcd.controller.menu.search import find_items
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
@@ -35,7 +35,7 @@ def offered(controller):
     return [
         item.command
         for item in items
-        if not item.key and item not in (QUOTA_ITEM, TWO_CHANGES_ITEM)
+        if item.command and not item.key and item not in (QUOTA_ITEM, TWO_CHANGES_ITEM)
     ]
 
 
@@ -56,6 +56,8 @@ def offered(controller):
         ("make S3's disk lie", "disk S3 lying"),
         ("remove node 3", "remove S3"),
         ("split vote", "V"),
+        ("change the election timeout", "timeouts"),
+        ("heartbeat interval", "timeouts"),
     ],
 )
 def test_the_first_result_is_the_action(query, command):
@@ -119,6 +121,31 @@ def test_a_lowered_quota_raises_the_alarm_once_the_database_is_full():
     assert Session.load(controller.session.share_code()).digest() == controller.session.digest()
 
 
+def test_other_timeouts_start_a_cluster_of_the_same_kind_and_keep_the_run():
+    controller = with_leader(5, "etcd-3.5")
+    before = controller.session.digest()
+    run(controller, "timeouts 150 50")
+    view = controller.session.view()
+    assert (len(view.members), view.profile) == (5, "etcd-3.5")
+    assert all(150 <= member.timer.fires_in_ms <= 300 for member in view.members)
+    run(controller, "run until leader")
+    assert controller.session.view().now_ms < 1000
+    assert Session.load(controller.session.share_code()).digest() == controller.session.digest()
+    controller.do("undo")
+    controller.do("undo")
+    assert controller.session.digest() == before
+
+
+@pytest.mark.parametrize(
+    "faults", [("crash S1", "crash S2"), ("pause S1",), ("isolate S1", "add S4")]
+)
+def test_the_menu_says_why_membership_cannot_change(faults):
+    controller = with_leader()
+    assert NO_MAJORITY_ITEM not in menu_items(controller)
+    run(controller, *faults, "run 10 ms")
+    assert find_items("add a learner", menu_items(controller)) == [NO_MAJORITY_ITEM]
+
+
 def test_changing_one_link_leaves_the_others_alone():
     controller = with_leader()
     run(controller, "disconnect 2>3", "isolate S1", "connect S1 S2")
@@ -135,6 +162,11 @@ def test_changing_one_link_leaves_the_others_alone():
         "prevote x",
         "send snapshot 1",
         "take",
+        "timeouts",
+        "timeouts 150",
+        "timeouts 150 150",
+        "timeouts 150 0",
+        "timeouts 50001 100",
         "quota 0",
         "quota 2GB",
         f"quota {2**64}",

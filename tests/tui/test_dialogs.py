@@ -120,11 +120,25 @@ def menu():
         ("figure 8", "scene", "fig8"),
         ("share", "export", "share.code"),
         ("etcd-3.5", "profile", "etcd-3.5"),
+        ("what is a learner", "glossary", "learner"),
+        ("What are terms?", "glossary", "term"),
+        ("what does matchIndex mean", "glossary", "match index"),
+        ("define write-ahead log", "glossary", "WAL"),
     ],
 )
 def test_a_noun_finds_the_place_that_shows_it(menu, typed, kind, name):
     first = menu.find(typed)[0]
     assert (first.kind, first.name) == (kind, name)
+
+
+def test_a_question_in_the_menu_opens_the_definition():
+    async def scenario(user):
+        await user.type("/what is a learner", "enter")
+        assert "without affecting availability" in " ".join(user.screen.replace("│", " ").split())
+
+    app = DialogApp()
+    use(app, scenario, SMALL)
+    assert app.host.calls == []
 
 
 def test_each_tab_and_picture_is_found_by_its_name(menu):

@@ -102,6 +102,17 @@ def test_the_footer_follows_the_situation():
     use(new_app(), scenario, SMALL)
 
 
+@pytest.mark.parametrize(("fault", "repair"), [("K", "U restart S2"), ("C\r", "H heal")])
+def test_the_footer_offers_the_repair_in_every_picture(fault, repair):
+    async def scenario(user):
+        await user.type(*ELECTION, "P\r", fault)
+        for _ in range(4):
+            await user.type("tab")
+            assert all(hint in footer(user) for hint in (repair, "tab show", "? why"))
+
+    use(new_app(), scenario, SMALL)
+
+
 def test_a_selected_message_is_delivered_held_dropped_or_explained():
     async def scenario(user):
         await user.type("right", "up", "L")

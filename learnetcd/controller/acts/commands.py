@@ -18,9 +18,11 @@ from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.errors import LEARNER_NOT_READY
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.member_changes import check_promote
-from learnetcd.session import demonstrations
+from learnetcd.session import demonstrations, opening
+from learnetcd.session.session import Session
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import ChangeSettings, Cut, Heal, Note
+from learnetcd.simulator.defaults import MAX_TIMEOUT_MS, default_setup, with_timeouts
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.language.time_commands import settle_remark
@@ -61,6 +63,8 @@ def more(controller: Controller, text: str) -> None:
             pre_vote(controller, rest)
         case "quota":
             _set_quota(controller, rest)
+        case "timeouts":
+            _start_with_timeouts(controller, rest)
         case "take" | "send":
             _show_snapshot(controller, f"{action} {rest}")
         case _:
@@ -80,6 +84,27 @@ def _set_quota(controller: Controller, text: str) -> None:
         raise UserError(f"Expected a quota of 1 to {MAX_QUOTA_BYTES:,} bytes, found {quota:,}.")
     note = Note(f"Each member's database now has a quota of {quota:,} bytes.")
     controller.session.full().execute([ChangeSettings(f"quota_bytes={quota}"), note])
+
+
+def _start_with_timeouts(controller: Controller, text: str) -> None:
+    """Start a new cluster, because running members keep the timeouts that they have drawn."""
+    _require_simulation(controller)
+    election_text, _, heartbeat_text = text.partition(" ")
+    election_ms = parse_number(election_text, "The election timeout in ms")
+    heartbeat_ms = parse_number(heartbeat_text, "The heartbeat interval in ms, which follows it,")
+    if not 0 < heartbeat_ms < election_ms <= MAX_TIMEOUT_MS // 2:
+        raise UserError(
+            f"Expected an election timeout of up to {MAX_TIMEOUT_MS // 2:,} ms, and then a shorter "
+            f"heartbeat interval of at least 1 ms. Found {text!r}."
+        )
+    old = controller.session.full().history.timeline.setup
+    setup = default_setup(len(old.members), seed=old.seed, profile=old.profile)
+    setup = with_timeouts(setup, (election_ms, 2 * election_ms), heartbeat_ms)
+    controller.switch_run(Session(opening.new_cluster(setup)))
+    controller.notice = (
+        f"Election timeouts are now {election_ms:,} to {2 * election_ms:,} ms, "
+        f"with a heartbeat every {heartbeat_ms:,} ms."
+    )
 
 
 def _act_on_selected_member(controller: Controller, action: str, rest: str) -> None:

@@ -32,6 +32,15 @@ TWO_CHANGES_ITEM = MenuItem(
     needs_simulation=True,
 )
 
+NO_MAJORITY_ITEM = MenuItem(
+    Group.MEMBERSHIP,
+    "",
+    "a membership change needs a leader that reaches a majority",
+    MEMBERSHIP_WORDS,
+    detail="Restart or resume members, or heal the network.",
+)
+"""It does nothing, but explains why the other items are missing."""
+
 QUOTA_ITEM = MenuItem(
     Group.VIEWS,
     "on-call-no-space",
@@ -107,6 +116,8 @@ def leader_items(world: World) -> Iterator[MenuItem]:
             f"{MEMBERSHIP_WORDS} elect leader transfer leadership send take snapshot",
             detail="Membership changes, leadership transfers and snapshots need a leader.",
         )
+    else:
+        yield NO_MAJORITY_ITEM
 
 
 def _transfer_items(world: World, leader: int) -> Iterator[MenuItem]:
@@ -130,6 +141,8 @@ def _membership_items(world: World, leader: int) -> Iterator[MenuItem]:
             detail = f"The leader accepts a membership change once it has applied entry {pending}."
             text = "first, let the pending entries commit"
             yield item("run 500 ms", text, MEMBERSHIP_WORDS, detail=detail)
+        else:
+            yield NO_MAJORITY_ITEM
         return
     configuration = raft.configuration
 
@@ -179,13 +192,20 @@ def _snapshot_items(world: World, leader: int) -> Iterator[MenuItem]:
 
 
 def setting_items(world: World, rules: Iterable[RuleView]) -> Iterator[MenuItem]:
-    """Switch PreVote or a safety rule, or set the quota."""
+    """Switch PreVote or a safety rule, or set the timeouts or the quota."""
     item = partial(MenuItem, Group.SETTINGS, needs_simulation=True)
     detail = "With PreVote, a member raises its term only if a majority would vote for it."
     if demonstrations.uses_pre_vote(world):
         yield item("prevote off", "disable PreVote", "prevote turn switch", detail=detail)
     else:
         yield item("prevote on", "enable PreVote", "prevote turn switch", detail=detail)
+    yield item(
+        "timeouts 150 50",
+        "start a new cluster with other timeouts",
+        "change set shorter longer timing election timeout heartbeat interval",
+        detail="The numbers are etcd's --election-timeout and --heartbeat-interval, in ms. "
+        "Your run is kept as a branch.",
+    )
     yield item(
         f"quota {SMALL_QUOTA_BYTES}",
         f"set the database quota to {SMALL_QUOTA_BYTES:,} bytes",

@@ -46,9 +46,12 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         hints.append(LOSS)
     view = state.view
     has_pictures = view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
-    if view.switch and (has_pictures or view.switch.picture == "disk"):
-        hints.append(KeyHint("tab", "tab", view.switch.label[0].lower() + view.switch.label[1:]))
     cluster = keys.cluster_keys(state, app.player.target_member, has_prompt=app.has_prompt)
+    if view.switch and (has_pictures or view.switch.picture == "disk"):
+        if not (app.tab or app.is_guided):  # Tab's hint would crowd out the way to undo a fault
+            hints += [key for key in cluster if key.name in keys.REPAIR_KEYS][:1]
+            cluster = [key for key in cluster if key not in hints]
+        hints.append(KeyHint("tab", "tab", view.switch.label[0].lower() + view.switch.label[1:]))
     if state.is_playing:
         cluster.remove(keys.PLAY)
     if state.selected_member and not app.tab:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from learnetcd.controller.acts import file_export, membership
 from learnetcd.controller.controller import Controller
+from learnetcd.controller.glossary import GLOSSARY
 from learnetcd.controller.lists import LISTS, Row
 from learnetcd.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.controller.menu.item import MenuItem
@@ -110,6 +111,11 @@ class Dialogs:
                 self._export(place.name)
             case "profile":
                 self.host.perform("profile", place.name)
+            case "glossary":
+                self._define(place.name, GLOSSARY[place.name])
+
+    def _define(self, term: str, meaning: str) -> None:
+        self.app.push_screen(TextDialog(term, partial(prose, meaning), max_width=DEFINITION_WIDTH))
 
     # --- the controller's lists -----------------------------------------------------------------
 
@@ -187,8 +193,7 @@ class Dialogs:
             elif result.lesson is not None:
                 self.host.open_lesson(result.lesson)
             elif result.term:
-                draw = partial(prose, result.text)
-                self.app.push_screen(TextDialog(result.term, draw, max_width=DEFINITION_WIDTH))
+                self._define(result.term, result.text)
             else:
                 self.host.open_scene(name)
 

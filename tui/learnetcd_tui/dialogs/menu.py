@@ -39,7 +39,8 @@ class MenuDialog(Picker[MenuItem]):
     empty_message = "None of these actions is possible now. Type to search all."
 
     def __init__(self, title: str, menu: Menu) -> None:
-        super().__init__(title, "↑↓ move   Enter do it   Tab edit", PLACEHOLDER)
+        placeholder = "type to search" if menu.filter_name else PLACEHOLDER
+        super().__init__(title, "↑↓ move   Enter do it   Tab edit", placeholder)
         self.menu = menu
         self.detail = Static(id="detail")
         self.below = [self.detail]

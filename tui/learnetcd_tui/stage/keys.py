@@ -25,6 +25,8 @@ PARTITION = KeyHint("C", "C", "partition")
 KEPT_KEYS = (MENU, QUIT)
 """These stay at the end of a footer that is too narrow for all keys."""
 
+REPAIR_KEYS = ("H", "U")
+
 MAX_KEYS = 7
 """Even a wide footer has no more keys than this, besides those."""
 
