@@ -281,3 +281,40 @@ def test_lines_measure_and_cut_text_by_columns():
     assert fit("键值存储", 5) == "键值…"
     assert wrap("S1 leads term 2", 9) == ["S1 leads", "term 2"]
     assert format_ms(1240) == "1,240 ms"
+
+
+def test_a_short_entry_leaves_its_room_to_a_long_one():
+    rows = rows_of(played(7, "put S2 /services/web/node1=10.0.0.1:8080", 2))
+    logs = rows[positions(rows, " log ")[0] + 1 :][:3]
+    assert all("no-op ✓" in row and "/services/web/node1=10.0.0.1:8080" in row for row in logs)
+
+
+def test_a_long_note_covers_no_other_lifeline():
+    stage = played(7, "put S2 /services/web/node1=10.0.0.1:8080")
+    for _ in range(2):
+        stage.session.forward()
+        notes = [row for row in rows_of(stage) if "saves" in row and "8080" in row]
+        assert notes
+        assert all(row.count("│") + row.count("┃") == 3 for row in notes)
+
+
+def test_lost_heartbeats_fold_while_a_read_waits():
+    rows = rows_of(played(7, "partition 2|13", "v3 get S2 x", 2), (120, 60))
+    assert any("? ×" in row for row in rows)
+    assert sum("♥ leader?" in row for row in rows) <= 5
+
+
+def test_an_arrow_that_ends_at_a_wall_names_a_distant_receiver():
+    rows = rows_of(played("partition 3|12", "time out S3"))
+    assert [row for row in rows if re.search("to S1 ✕.*vote\\?", row)]
+
+
+def test_pending_messages_keep_their_order_on_a_link():
+    stage = played(7, "put S2 x=1", 2, "put S2 x=2")
+    rows = rows_of(stage, (100, 40))
+    assert positions(rows, "╌ commit 2 ╌") < positions(rows, "╌ x=2 ╌")
+
+
+def test_a_crash_says_which_request_gets_no_response():
+    rows = rows_of(played(7, "put S2 x=1", "put S2 x=2", "crash S2"), (120, 40))
+    assert any("no response to put x=1" in row for row in rows)

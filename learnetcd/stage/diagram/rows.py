@@ -57,8 +57,16 @@ def build_diagram(sections: Sequence[Section], current: Beat) -> Diagram:
 
 
 def pending_messages(frame: Frame) -> list[Message]:
-    """The messages that are under way, from the top of the diagram to its bottom."""
-    return sorted(frame.messages, key=lambda message: message.kind.startswith("heartbeat"))
+    """The messages that are under way. Heartbeats come last, but each link keeps its order."""
+    busy_links = set()
+    idle = set()
+    for message in reversed(frame.messages):
+        link = (message.sender, message.receiver)
+        if message.kind.startswith("heartbeat") and link not in busy_links:
+            idle.add(message.id)
+        else:
+            busy_links.add(link)
+    return sorted(frame.messages, key=lambda message: message.id in idle)
 
 
 class _Builder:

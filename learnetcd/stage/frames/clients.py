@@ -90,6 +90,8 @@ def _short_response(record: ClientRecord, verb: str) -> str:
     answer = record.answer
     if state == "unknown":
         return "no response"
+    if record.outcome == "ended" and not record.notices:
+        return "ended"
     if answer is None or answer.outcome is Outcome.WAITING:
         return join_labels(event_labels(record.notices[-MAX_VISIBLE_EVENTS:]))
     if isinstance(answer, V3MemberResponse) and isinstance(answer.response, RangeResponse):

@@ -55,7 +55,7 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         client = names.get(new.request_id, "client")
         request = [f"request-{new.request_id}"]
         if new.outcome == "unknown":
-            report.add_change("no-response", client, causes=request)
+            report.add_change("no-response", client, _which_request(report, new), causes=request)
         elif new.is_connection_refused:
             report.add_change("refused", client, causes=[f"down-{new.member}"])
         elif notices := new.notices[len(old.notices) :]:
@@ -64,11 +64,16 @@ def report_responses(report: Report, names: Mapping[int, str]) -> None:
         elif old.watches:
             report.add_change("watch-ended", client, causes=request)
         elif not new.watches:
-            label = Label(client_from_record(new).response)
-            world = report.span.after
-            if new.request_id != world.clients.last_id or world.clients.pending:
-                label = Label(label, option(f"to {brief_label(request_summary(new, world))}"))
+            label = Label(client_from_record(new).response, option(_which_request(report, new)))
             _send(report, f"response-{new.request_id}", new, client, label)
+
+
+def _which_request(report: Report, record: ClientRecord) -> str:
+    """`to put x=1`, unless this is the latest request, and no other one is waiting."""
+    world = report.span.after
+    if record.request_id == world.clients.last_id and not world.clients.pending:
+        return ""
+    return Label("to ", brief_label(request_summary(record, world)))
 
 
 def _send(report: Report, id_: str, record: ClientRecord, client: str, label: str) -> None:

@@ -78,7 +78,7 @@ def _label(report: Report, packet: Packet) -> str:
     if isinstance(message, raft.AppendEntries) and not message.entries:
         return _purpose_of_empty_append(report.step, message)
     if isinstance(message, raft.Heartbeat) and message.read_round:
-        return "♥ leader?"
+        return Label("♥", abbreviation(" leader?", "?"))
     if isinstance(message, raft.AppendEntriesReply):
         is_correction = not message.index and not report.step.has(replication.EntriesAccepted)
         return f"term {message.term}" if is_correction else f"ack {message.index}"
@@ -99,8 +99,9 @@ def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
 def _has_no_news(step: Step, packet: Packet) -> bool:
     """Whether a message is a mere heartbeat, or the reply to one that only reset a timer."""
     match packet.message:
-        case raft.Heartbeat(read_round=0):
-            return True
+        case raft.Heartbeat(read_round=read_round):
+            # While a read waits, every heartbeat repeats its question.
+            return not read_round or isinstance(step.decision, decisions.FireTimer)
         case raft.HeartbeatReply(read_round=0):
             return step.cause is None
         case _:

@@ -22,6 +22,8 @@ READABLE_WIDTH = 20
 MIN_COMMAND_WIDTH = 3
 MIN_LOSS_WIDTH = len(" entry 1 was x")
 MIN_SPACED_WIDTH = 12
+MAX_EVEN_LENGTH = 8
+"""Commands up to this length get cells of one width."""
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
@@ -43,7 +45,7 @@ EXPLAINED_ENTRIES = 2
 def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The logs, and if there is room, each commit index and what the latest leader tracks."""
     room = width - len(INDEX_NAMES) * INDEX_WIDTH - 1
-    shown, _ = _lay_out(frame, room - _name_width(frame))
+    shown = _lay_out(frame, room - _name_width(frame))
     is_crowded = width < AMPLE_WIDTH and len(shown) < min(frame.last_index, WANTED_CELLS)
     if width < WIDTH_WITH_INDEXES or is_crowded:
         return draw_entries(frame, subjects, width)
@@ -61,13 +63,14 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The log indexes, and below them each member's entries."""
     name_width = _name_width(frame)
-    indexes, cell_width = _lay_out(frame, width - name_width)
-    lines = [_draw_header(frame, indexes, name_width, cell_width, width)]
+    cell_widths = _lay_out(frame, width - name_width)
+    indexes = list(cell_widths)
+    lines = [_draw_header(frame, cell_widths, name_width, width)]
     for member in frame.members:
         line = _draw_name(member, name_width)
         tiles = {tile.index: tile for tile in member.log}
         term = 0
-        for index in indexes:
+        for index, cell_width in cell_widths.items():
             if tile := tiles.get(index):
                 is_subject = f"entry-{member.id}-{index}" in subjects
                 is_new = tile.term != term or index == frame.diverges_at
@@ -91,38 +94,58 @@ def _name_width(frame: Frame) -> int:
     return min(8, max(width_of(member.name) for member in frame.members)) + len("  ★ ")
 
 
-def _lay_out(frame: Frame, room: int) -> tuple[list[int], int]:
-    """The indexes to show, and the width of their cells. Logs that diverge are shown from there."""
+def _lay_out(frame: Frame, room: int) -> dict[int, int]:
+    """The width of each index to show. Logs that diverge are shown from there."""
     tiles = [tile for member in frame.members for tile in member.log]
     if not tiles:
-        return [], 0
+        return {}
     digits = len(str(max(tile.term for tile in tiles)))
-    longest = max(width_of(Label(tile.text).abbreviated) for tile in tiles)
-    full_width = len("t ") + digits + longest + len("  ✓ ")
+    full_widths = _full_widths(tiles, digits)
+    widest = max(full_widths.values())
     # Long commands get fewer and wider cells.
-    count = max(1, room // (full_width + 1), min(MIN_CELLS, room // (READABLE_WIDTH + 1)))
+    count = max(1, room // (widest + 1), min(MIN_CELLS, room // (READABLE_WIDTH + 1)))
     if frame.diverges_at:
         count = max(count, frame.last_index - frame.diverges_at + 2)
     narrowest = max(digits + 1, len(str(frame.last_index)))
     count = min(count, room // (narrowest + 1))
     indexes = [index for index in frame.columns(count) if index <= frame.last_index]
-    return indexes, min(full_width, room // max(1, len(indexes)) - 1)
+    plain_width = min(full_widths.values())
+    return _share(room, {index: full_widths.get(index, plain_width) for index in indexes})
+
+
+def _full_widths(tiles: Sequence[Tile], digits: int) -> dict[int, int]:
+    """The width in which each index has its tag, its whole command and its mark."""
+    lengths: dict[int, int] = {}
+    for tile in tiles:
+        length = width_of(Label(tile.text).abbreviated)
+        lengths[tile.index] = max(length, lengths.get(tile.index, 0))
+    even_length = min(max(lengths.values()), MAX_EVEN_LENGTH)
+    extra = len("t ") + digits + len("  ✓ ")
+    return {index: max(length, even_length) + extra for index, length in lengths.items()}
+
+
+def _share(room: int, wanted: dict[int, int]) -> dict[int, int]:
+    """Give each cell an equal share. What a short command leaves goes to the longer ones."""
+    share = 0
+    for served, width in enumerate(sorted(wanted.values())):
+        share = room // (len(wanted) - served) - 1
+        if width > share:
+            break
+        room -= width + 1
+    return {index: min(width, share) for index, width in wanted.items()}
 
 
 def _is_before_gap(index: int, indexes: Sequence[int]) -> bool:
     return index + 1 not in indexes and index != indexes[-1]
 
 
-def _draw_header(
-    frame: Frame, indexes: Sequence[int], name_width: int, cell_width: int, width: int
-) -> Line:
+def _draw_header(frame: Frame, cell_widths: dict[int, int], name_width: int, width: int) -> Line:
     grid = Grid(width, 1)
     grid.put(0, 0, " log ", "dim")
-    for column, index in enumerate(indexes):
-        text = f" {index} " if len(str(index)) + 2 <= cell_width else str(index)
-        x = name_width + column * (cell_width + 1) + (cell_width - len(text)) // 2
-        grid.put(x, 0, text, "dim")
-    end = name_width + len(indexes) * (cell_width + 1)
+    end = name_width
+    for index, cell_width in cell_widths.items():
+        grid.put(end, 0, center_text(str(index), cell_width), "dim")
+        end += cell_width + 1
     states = {_state(tile) for member in frame.members for tile in member.log}
     meanings = [text for state, text in LEGEND.items() if state in states]
     if "committed" in states and frame.last_index > EXPLAINED_ENTRIES:
@@ -173,7 +196,8 @@ def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) 
     if tile.state == "memory" and not mark:
         return f"({clip_text(command, room - 2, neighbors)})"
     if width_of(command) + len("  ✓") > room:
-        gap = " " if room > MIN_SPACED_WIDTH else ""  # `t1/a` would read as one key
-        width = room - len(gap + mark)
-        return gap + fit(clip_text(command, width, neighbors), width) + mark
+        if room > MIN_SPACED_WIDTH:  # with room for a mark, so that all copies read the same
+            return f" {clip_text(command, room - len('  ✓'), neighbors)} {mark}"
+        width = room - len(mark)
+        return fit(clip_text(command, width, neighbors), width) + mark
     return f" {command} {mark}"

@@ -16,6 +16,7 @@ from typing import NamedTuple
 from learnetcd.labels import Label
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.model import UNDER_WAY, Arrow
+from learnetcd.stage.occurrences import Party
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
@@ -94,9 +95,13 @@ class PlacedArrow:
             grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
 
     def draw_head(self, grid: Grid, style: str) -> None:
-        """Draw the head."""
+        """Draw the head. If a wall stops it far from its receiver, name that beyond the wall."""
         ending = self._arrow.ending if self._is_complete else "arrives"
         grid.put(self._tip, 0, HEADS[ending][self._direction > 0], style, self._target)
+        if self._is_complete and (name := self._far_member(self._arrow.receiver, self._tip)):
+            text = clip_text(f"to {name}", self._lanes.pitch)
+            x = self._tip + 2 if self._direction > 0 else self._tip - 1 - width_of(text)
+            grid.put(x, 0, text, style, self._target)
 
     def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str]) -> None:
         """Draw the label near the sender. That of a bent arrow's end is behind its corner."""
@@ -122,15 +127,18 @@ class PlacedArrow:
         for party in (arrow.sender, arrow.receiver):
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
-        for forms in ([self._hidden_end()], [arrow.remark, arrow.short_remark]):
-            fitting = (form for form in forms if width_of(label) + width_of(form) < room)
+        sender = self._far_member(arrow.sender, self._start)
+        origin = f"from {sender}" if sender else ""
+        for forms in ([origin], [arrow.remark, arrow.short_remark]):
+            spare = room - width_of(Label(label).abbreviated)
+            fitting = (form for form in forms if width_of(form) < spare)
             if addition := next(fitting, ""):
                 label = Label(label, " ", addition)
         if style == "focus":
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
         if width_of(label) + 3 <= room:
             return f" {label} "
-        if room >= PADDED_ROOM:
+        if room >= PADDED_ROOM and width_of(arrow.label) + 3 > room:
             return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
 
@@ -146,16 +154,10 @@ class PlacedArrow:
             text = ""
         return center_text(text, last - first + 1, "═")
 
-    def _hidden_end(self) -> str:
-        """`from S1` or `to S3`, if the arrow stops short of a member that is not its neighbor."""
-        sender = self._arrow.sender
-        receiver = self._arrow.receiver
-        if isinstance(sender, str) or isinstance(receiver, str):
-            return ""
-        if abs(self._start - self._lanes.x(sender)) > self._lanes.pitch:
-            return f"from {self._backdrop.name(sender)}"
-        if abs(self._find_end() - self._lanes.x(receiver)) > self._lanes.pitch:
-            return f"to {self._backdrop.name(receiver)}"
+    def _far_member(self, party: Party, x: int) -> str:
+        """A member's name, if the arrow's end at `x` is more than a lane away from it."""
+        if isinstance(party, int) and abs(x - self._lanes.x(party)) > self._lanes.pitch:
+            return self._backdrop.name(party)
         return ""
 
     def _find_start(self) -> int:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from learnetcd.labels import Label
-from learnetcd.stage.diagram.model import Arrow, Divider, Note, Row
+from learnetcd.stage.diagram.model import Arrow, Divider, Note, Row, Track
 from learnetcd.stage.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.diagram.arrows import COLORS, FILLS, PlacedArrow, Styles
@@ -62,9 +63,7 @@ def draw_row(
     """Draw a row. Where its labels are shortened, they stay distinct from `neighbors`."""
     grid = Grid(lanes.width, 1)
     draw_lifelines(grid, lanes, row.backdrop, is_faint=emphasis.age == "faint")
-    for track in row.tracks:
-        style = "strong" if track.message in emphasis.lit else emphasis.quiet
-        grid.put(lanes.track_x(track), 0, "┆", style)
+    _draw_tracks(grid, row.tracks, lanes, emphasis)
     if row.waited_ms:
         x = lanes.x(lanes.clients[0]) + 2
         grid.put(x, 0, f"+{row.waited_ms / 1000:.1f} s ", emphasis.quiet)
@@ -72,12 +71,19 @@ def draw_row(
         if isinstance(mark, Divider):
             _draw_divider(grid, mark, row, lanes, emphasis)
         elif isinstance(mark, Note):
-            text = _note_text(mark, _room_for(mark, row, lanes), emphasis, neighbors)
-            x = min(lanes.x(mark.party) - width_of(text) // 2, lanes.width - width_of(text))
-            grid.put(max(0, x), 0, text, _note_style(mark, emphasis), Target.of_mark(mark))
+            room = _room_for(mark, row, lanes)
+            text = _note_text(mark, len(room), emphasis, neighbors)
+            x = min(lanes.x(mark.party) - width_of(text) // 2, room.stop - width_of(text))
+            grid.put(max(room.start, x), 0, text, _note_style(mark, emphasis), Target.of_mark(mark))
     _draw_arrows(grid, row, lanes, emphasis, neighbors)
     tint_cut_off_members(grid, 0, lanes, row.backdrop)
     return grid.lines()[0]
+
+
+def _draw_tracks(grid: Grid, tracks: Iterable[Track], lanes: Lanes, emphasis: Emphasis) -> None:
+    for track in tracks:
+        style = "strong" if track.message in emphasis.lit else emphasis.quiet
+        grid.put(lanes.track_x(track), 0, "┆", style)
 
 
 def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
@@ -90,22 +96,26 @@ def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis
     target = Target.of_mark(divider) if divider.id else None
     grid.put(0, 0, "╌" * lanes.width, line_style, target)
     draw_walls(grid, 0, lanes, row.backdrop)
-    for track in row.tracks:
-        grid.put(lanes.track_x(track), 0, "┆", emphasis.quiet)
+    _draw_tracks(grid, row.tracks, lanes, emphasis)
     if divider.id and divider.id == emphasis.selected:
         grid.put(2, 0, f"▸{divider.text}◂", "focus", target)
     else:
         grid.put(2, 0, f" {divider.text} ", text_style, target)
 
 
-def _room_for(note: Note, row: Row, lanes: Lanes) -> int:
-    """A note reaches halfway to the next one, or else up to the neighboring lifelines."""
-    others = (mark for mark in row.marks if isinstance(mark, Note) and mark is not note)
-    distances = (abs(lanes.x(other.party) - lanes.x(note.party)) - 1 for other in others)
-    room = min([2 * lanes.pitch - 3, *distances])
-    if len(row.marks) > 1:  # it must not be pushed into its neighbor by the edge
-        return min(room, 2 * (lanes.width - lanes.x(note.party)) - 1)
-    return room
+def _room_for(note: Note, row: Row, lanes: Lanes) -> range:
+    """The columns of a note: halfway to the next one, or else up to the neighboring lifelines."""
+    own_x = lanes.x(note.party)
+    noted = {mark.party for mark in row.marks if isinstance(mark, Note)}
+    start = 0
+    stop = lanes.width
+    for party in (*lanes.clients, *lanes.members):
+        x = lanes.x(party)
+        if x < own_x:
+            start = max(start, (x + own_x) // 2 + 1 if party in noted else x + 2)
+        elif x > own_x:
+            stop = min(stop, (x + own_x) // 2 if party in noted else x - 1)
+    return range(start, stop)
 
 
 def _note_text(note: Note, room: int, emphasis: Emphasis, neighbors: frozenset[str]) -> str:
@@ -146,6 +156,8 @@ def _draw_arrows(
     ]
     for placed, styles in styled:
         placed.draw_line(grid, styles.line)
+    ending = {arrow.track for arrow in arrows}
+    _draw_tracks(grid, (track for track in row.tracks if track not in ending), lanes, emphasis)
     for placed, styles in styled:
         placed.draw_label(grid, styles.label, neighbors)
     for placed, styles in styled:
