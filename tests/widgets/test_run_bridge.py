@@ -28,6 +28,12 @@ def test_each_tab_shows_the_write_or_the_tasks(cluster):
         assert text in str(command(bridge, "tab", words=name)["pane"])
 
 
+def test_why_shows_the_keys_that_the_store_has(cluster):
+    page = command(RunBridge(cluster._run), "tab", words="why")["pane"]["page"]
+    parts = {row["label"]: row["text"] for row in page["blocks"][-1]["rows"]}
+    assert parts["Store"] == "x = 1"
+
+
 def test_a_key_acts_on_the_leader_unless_a_member_is_selected(cluster):
     bridge = RunBridge(cluster._run)
     leader = cluster.leader.name
