@@ -54,7 +54,7 @@ def test_a_paused_holder_stays_in_view_and_its_late_write_is_marked():
             ann.pause()
             for _ in range(60):
                 await cluster.client("Bob", latency_ms=25).get("x")
-            assert "Ann: thinks it has lock, token 2, paused" in cluster.draw("store").text
+            assert "Ann: thinks it has the lock, token 2, paused" in cluster.draw("store").text
             ann.resume()
             await ann.put("x", "1")
 
@@ -93,7 +93,7 @@ def test_a_lock_that_is_released_without_a_response_can_be_acquired_again():
         cluster.cut("S1", ann, one_way=True)
         with trio.move_on_after(0.1):
             await ann.delete("lock")
-        assert "thinks it has lock" not in cluster.draw("store").text
+        assert "thinks it has the lock" not in cluster.draw("store").text
         cluster.heal()
         await ann.txn(when=[Key("lock").version == 0], then=[claim])
 
@@ -131,7 +131,7 @@ def test_only_a_request_that_fails_is_drawn_as_rejected():
 def test_a_demo_shows_two_clients_that_both_believe_in_their_lock(name, fault):
     beats = stage_of(simulate_demo(name, fault, naive=True).cluster).beats()
     takeover = next(beat for beat in beats if beat.caption.startswith(("b acquires", "b becomes")))
-    assert "a: thinks it has lock" in takeover.board.description
+    assert "a: thinks it has the lock" in takeover.board.description
     assert "b: holds the lock" in takeover.board.description
     assert "broken" in beats[-1].caption
 

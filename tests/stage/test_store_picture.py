@@ -8,6 +8,7 @@ from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Submit
 from learnetcd.stage import Stage
@@ -216,7 +217,7 @@ def test_lease_countdown_ring_shrinks_and_resets_on_renewal(play):
 def test_a_fenced_write_shows_both_tokens_and_the_skipped_branch(play):
     taken = f"{ANN_LOCKS}; run 3 s; Bob: v3 lease S1 grant 60 id:8; Bob: {LOCK.format('bob', 8)}"
     board = last_board(play(taken))
-    assert card(board, "Ann") == ("bad", "thinks it has lock", "token 2")
+    assert card(board, "Ann") == ("bad", "thinks it has the lock", "token 2")
     assert card(board, "Bob") == ("plain", "holds the lock", "token 4")
     board = last_board(play(f"{taken}; Ann: v3 txn S1 if create(lock)=2 then put file=ann"))
     assert card(board, "Ann") == ("plain", "lost the lock", "token 2")
@@ -359,3 +360,33 @@ def test_a_client_that_still_waits_differs_from_one_that_got_no_response(play):
     commands = "crash S2; crash S3; Bob: v3 put S1 x=a"
     assert card(last_board(play(commands)), "Bob") == ("plain", "waiting…")
     assert card(last_board(play(f"{commands}; crash S1")), "Bob") == ("plain", "no response")
+
+
+def test_a_card_gives_no_single_revision_for_keys_from_several(play):
+    board = last_board(play("v3 put S1 key/a=one; v3 put S1 key/b=two; Ann: v3 get S1 key/ prefix"))
+    assert card(board, "Ann")[-1] == "newest from revision 3"
+
+
+def typed_in_v2(*lines: str) -> Stage:
+    session = Session.open()
+    Prompt(session).run("\n".join(("export ETCDCTL_API=2", *lines)))
+    stage = Stage(session)
+    stage.chosen_picture = "store"
+    return stage
+
+
+def test_a_directory_is_not_shown_as_a_value():
+    stage = typed_in_v2("etcdctl mkdir /jobs")
+    board = last_board(stage)
+    assert "create the directory jobs" in stage.beats()[-1].caption
+    assert card(board, "You")[1] == "wrote jobs/"
+    assert [arrow.label for arrow in board.arrows] == ["put jobs/"]
+
+
+def test_long_v2_events_get_fewer_columns():
+    def columns(key: str) -> tuple[str, ...]:
+        writes = (f"set {key} {number}" for number in range(6))
+        return last_board(typed_in_v2(f"watch --forever {key}", *writes)).columns
+
+    assert columns("/x")[-6:] == ("1", "2", "3", "4", "5", "6")
+    assert columns("/testdir/testkey") == ("…", "4", "5", "6")

@@ -262,6 +262,11 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
         return compose("{who:'s} request to {request} succeeds.", who=who, request=exchange.text)
     if not puts:
         return compose("{who} {who:delete} {key} {at}.", who=who, key=_key(written[0]), at=at)
+    if puts[0].is_dir:
+        template = "{who} {who:update} the directory {key} {at}."
+        if puts[0].created == puts[0].revision:
+            template = "{who} {who:create} the directory {key} {at}."
+        return compose(template, who=who, key=_key(puts[0]), at=at)
     attached = f", attached to lease {lease_label(puts[0].lease)}" if puts[0].lease else ""
     template = "{who} {who:write} {versions} {at}{attached}."
     return compose(template, who=who, versions=_versions(puts), at=at, attached=attached)

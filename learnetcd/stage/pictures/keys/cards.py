@@ -1,6 +1,6 @@
 """A client's card: one line for what it last learned, and one for whether that is still true.
 
-    has color=red             thinks it has lock        wrote color=blue
+    has color=red             thinks it has the lock    wrote color=blue
     stale since revision 3    token 2                   ✓ acknowledged
 
 A card has room for one topic. Each function in `TOPICS` describes one, or returns no lines if it
@@ -49,9 +49,10 @@ def _lock(run: Run, client: Client) -> list[Text]:
     token = _code(f"token {lock.version.revision}")
     if not lock.is_held and beliefs.has_seen_rival(client, lock.version):
         return [Text("lost its place in line", "plain" if lock.knows_of_loss else "bad"), token]
+    if not lock.is_held and lock.knows_of_loss:
+        return [Text("lost the lock"), token]
     if not lock.is_held:
-        belief = Text("lost the lock") if lock.knows_of_loss else Text("thinks it has lock", "bad")
-        return [belief, token]
+        return [Text("thinks it has the lock", "bad"), token]
     if lock.is_waiting:
         return [Text("waits in line", "active"), token]
     locks = (beliefs.last_acquired_lock(run.store, other) for other in run.clients)
@@ -114,7 +115,8 @@ def _watch(run: Run, client: Client) -> list[Text]:
         belief, status = _known_versions(run, newest)
         others = [old for old in known if old not in newest and old.value is not None]
         if others and len(watch.seen) < SCAN_LIMIT:
-            status = Text(f"also has {count(len(others), 'other key')}", "muted")
+            verb = "still has" if newest[-1].value is None else "also has"
+            status = Text(f"{verb} {count(len(others), 'other key')}", "muted")
     else:
         belief = _code(f"{_watch_verb(watch)} ", range_text(watch.keys))
         status = Text("no events yet", "muted")
@@ -202,8 +204,13 @@ def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
         return []
     if stale := _stale_versions(run, known):
         return stale
-    revision = max((version.revision for version in known if version.value is not None), default=0)
-    origin = f"written at {run.store.unit} {revision}" if revision else "up to date"
+    revisions = {version.revision for version in known if version.value is not None}
+    if not revisions:
+        origin = "up to date"
+    elif len(revisions) == 1:
+        origin = f"written at {run.store.unit} {max(revisions)}"
+    else:
+        origin = f"newest from {run.store.unit} {max(revisions)}"
     return [_code(_format_versions("has", known)), Text(origin, "muted")]
 
 

@@ -139,6 +139,8 @@ def _v2_key_exchange(exchange: Exchange, request: KeyRequest) -> Exchange:
         text = Label(f"{request.method.value.lower()} ", key_text(key))
         if request.refresh:
             text = Label("refresh ", key_text(key))
+        elif request.is_dir:
+            text = Label(text, "/")
         elif request.method is not Method.DELETE:
             text = Label(text, "=", value_text(text_to_bytes(request.value)))
         written = (version_of_event(event),) if event else ()

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from learnetcd.core.mvcc.key_range import KeyRange
+from learnetcd.labels import width_in_cells
 from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.board import ColumnBand, Line, Part, Row, Text, Tile, TileStyle, Tone
 from learnetcd.stage.pictures.keys import beliefs
@@ -30,6 +31,9 @@ from learnetcd.stage.pictures.keys.versions import (
 from learnetcd.text import count
 
 MAX_COLUMNS = 7
+WIDE_COLUMNS = 4
+"""How many columns there are if a v2 event is longer than `SHORT_EVENT_WIDTH`."""
+SHORT_EVENT_WIDTH = 12
 GONE = "gone"
 """The ID of the band over the discarded revisions."""
 RESTORE = "restore"
@@ -63,7 +67,7 @@ class Axis(NamedTuple):
         return max(0, min(revision, self.last) - self.first + self.first_column)
 
 
-def recent_axis(run: Run, first_write: int) -> Axis:
+def recent_axis(run: Run, first_write: int, columns: int = MAX_COLUMNS) -> Axis:
     """Return an axis with as many of the latest revisions as fit.
 
     It starts before the revision `first_write` only if the store or a watch is still there.
@@ -72,9 +76,9 @@ def recent_axis(run: Run, first_write: int) -> Axis:
     watches = [client.watch for client in run.clients if client.watch]
     cursors = [watch.revision for watch in watches if watch.revision]
     oldest = min(first_write, now, *cursors)
-    if now - oldest < MAX_COLUMNS:
+    if now - oldest < columns:
         return Axis(oldest, now)
-    revisions = MAX_COLUMNS - 1  # the column `…` holds the older ones
+    revisions = columns - 1  # the column `…` holds the older ones
     return Axis(now - revisions + 1, now, is_cut=True)
 
 
@@ -201,6 +205,9 @@ def draw_v2(run: Run, room: int) -> tuple[Axis, list[Part]]:
         axis = Axis(run.store.revision, run.store.revision)
         return axis, [*_draw_values(run, axis, room)]
     axis = recent_axis(run, first_write=1)
+    events = changes_since(run.store, axis.first)
+    if any(width_in_cells(event.label) > SHORT_EVENT_WIDTH for event in events):
+        axis = recent_axis(run, first_write=1, columns=WIDE_COLUMNS)
     return axis, [*_draw_values(run, axis, room - 1), *_draw_events(run, axis)]
 
 

@@ -63,6 +63,7 @@ class Version:
     expires_ns: int | None = None
     is_expiry: bool = False
     """Whether a v2 event says that the key expired."""
+    is_dir: bool = False
 
     @property
     def row_id(self) -> str:
@@ -81,8 +82,10 @@ class Version:
 
     @property
     def label(self) -> Label:
-        """`x=1`, or `no x`."""
+        """`x=1`, `no x`, or `x/` for a directory."""
         key = key_text(self.key)
+        if self.is_dir:
+            return Label(key, "/")
         return Label("no ", key) if self.value is None else Label(key, "=", value_text(self.value))
 
 
@@ -100,8 +103,14 @@ def key_of_path(path: str) -> bytes:
 def version_of_node(node: Node) -> Version:
     """Convert an existing v2 node that has a client path."""
     value = b"directory" if node.is_dir else text_to_bytes(node.value or "")
-    key = key_of_path(node.key)
-    return Version(key, node.modified_index, value, node.created_index, expires_ns=node.expires_ns)
+    return Version(
+        key_of_path(node.key),
+        node.modified_index,
+        value,
+        node.created_index,
+        expires_ns=node.expires_ns,
+        is_dir=node.is_dir,
+    )
 
 
 def version_of_event(event: Event) -> Version:
