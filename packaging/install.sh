@@ -124,6 +124,9 @@ install_packages() {
     if [ $status -ne 0 ]; then fail "The installation failed. Fix the error above, and try again."; fi
     fingerprint | tee "$venv/installed" >"$stamp"
     if [ "$extra" = dev ]; then fingerprint | tee "$venv/installed-lab" >"$venv/installed-test"; fi
+    if ! command -v learnetcd >/dev/null; then
+        echo "To run learnetcd's other commands, first type: source $venv/bin/activate"
+    fi
 }
 
 if [ -n "$PYTHON" ] && ! describe "$PYTHON" >/dev/null; then

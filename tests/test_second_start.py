@@ -93,6 +93,12 @@ def test_only_the_first_start_installs(clone: Clone, arguments: list[str], comma
     assert clone.make(*arguments) == clone.started(command)
 
 
+def test_the_first_start_says_how_to_put_learnetcd_on_the_path(clone: Clone):
+    assert "source .venv/bin/activate" in clone.make("tui")
+    clone.add_program("learnetcd", "")
+    assert "activate" not in clone.make("lab")
+
+
 def test_a_failed_installation_is_repeated_and_harms_nothing(clone: Clone):
     clone.make("tui")
     assert "The installation failed" in clone.make("lab", fault="offline")

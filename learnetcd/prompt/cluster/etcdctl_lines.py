@@ -146,6 +146,8 @@ def miss_hint(world: World, member: int, request: RangeRequest) -> str:
         namespace, _, name = node.key[1:].partition("/")
         is_user_key = namespace == "1" and not node.is_dir
         if is_user_key and _includes(request, text_to_bytes(name)):
+            if request.key.startswith(b"/"):  # v2 accepts both spellings, so repeat the user's
+                name = f"/{name}"
             return (
                 f"{name} is in the v2 store, which v3 cannot see. "
                 f"Read it with `ETCDCTL_API=2 etcdctl get {shlex.quote(name)}`."

@@ -93,3 +93,11 @@ def test_the_hint_for_an_exec_watch_without_a_flag_makes_it_work(operator):
     start = next(line.text for line in printed if line.kind == "hint").split("`")[1]
     operator.succeeds(f"{start} -- echo changed")
     assert "changed" in operator.types("set /k 2")
+
+
+@pytest.mark.parametrize("key", ["msg", "/msg"])
+def test_a_v3_read_of_a_v2_key_names_it_as_it_was_typed(operator, key):
+    operator.succeeds(f"set {key} hello", "export ETCDCTL_API=3")
+    hint = operator.prompt.run(f"get {key}")[-1].text
+    assert hint.startswith(f"{key} is in the v2 store")
+    assert operator.types(hint.split("`")[1]) == "hello"
