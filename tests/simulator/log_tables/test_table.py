@@ -199,3 +199,7 @@ def test_a_name_below_the_logs_has_an_empty_log(name):
 @pytest.mark.parametrize("row", ["S1 (was down): 1", "S1: 1 (was down)"])
 def test_a_member_that_was_down_is_running(row):
     assert parse_table(f"{row}\nS2: 1 2") == parse_table("S1: 1\nS2: 1 2")
+
+
+def test_logs_that_start_in_the_same_column_start_at_the_same_index():
+    assert parse_table("Alice: 1 1 2\nBob:   1 1\nEve: 1 1").rows == ((1, 1, 2), (1, 1), (1, 1))

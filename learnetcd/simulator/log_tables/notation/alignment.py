@@ -6,7 +6,11 @@ S2  1     2        has no entry at index 2
 
 from __future__ import annotations
 
+import re
+
 from learnetcd.simulator.log_tables.notation.rows import Row
+
+PART_OF_NAME = re.compile(r"[^\W_]|:")
 
 
 def insert_holes(rows: list[Row], heading: Row | None) -> None:
@@ -67,7 +71,7 @@ def _find_columns(rows: list[Row]) -> list[range]:
     for row in rows:
         if len({_column_of(span, columns) for span in row.spans}) < len(row.words):
             return []
-        if row.spans and any(map(str.isalnum, row.text[columns[0].start : row.spans[0].start])):
+        if row.spans and PART_OF_NAME.search(row.text[columns[0].start : row.spans[0].start]):
             return []  # its name reaches into the columns
     return columns
 
