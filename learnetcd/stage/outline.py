@@ -15,6 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 
 from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.progress import checkpoint
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
@@ -128,6 +129,7 @@ class Outline:
         """Divide the recorded run into parts, up to one window past a step."""
         timeline = self.history.timeline
         while (world := self.end).step < min(timeline.played_to, step + WINDOW):
+            checkpoint("Building the timeline", world.step)
             memory = self.parts[-1].memory_after if self.parts else Memory()
             part = self._build_part(world, timeline.played_to, memory)
             if self._continues_last_part(part.span):

@@ -88,6 +88,19 @@ def test_idle_time_takes_one_key_and_one_place_on_the_timeline():
     use(app, scenario, SMALL)
 
 
+def test_a_cancelled_jump_to_the_beginning_stays_where_it_was(monkeypatch):
+    app = app_that_cancels(monkeypatch, "Building the timeline", after=1)
+    app.controller.do("more", "run 40 s")
+    view = app.controller.stage.view()
+
+    async def scenario(user):
+        await user.type("home")
+        assert "Cancelled." in user.screen
+        assert app.state.view.beat.last == view.beat.last
+
+    use(app, scenario, SMALL)
+
+
 def test_home_reaches_the_beginning_of_a_long_run():
     app = new_app()
     app.controller.do("more", "run 60 s")

@@ -7,6 +7,9 @@ and there is no warm-up. A measurement ends when the last byte is written to the
 covers the action, the new picture, the drawing, and up to 17 ms until Textual's next frame. The CPU
 time excludes whatever other programs did in the meantime.
 
+A key may take long if it shows its progress and Esc can cancel it. Its *stall* is therefore the
+longest CPU time between two points at which it can be cancelled, which for most keys is all of it.
+
 Left out: the terminal's own rendering time, the connection to it, and `q`, which quits.
 """
 
@@ -18,6 +21,7 @@ import os
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from itertools import pairwise
 from statistics import median
 from time import perf_counter, process_time
 from typing import NamedTuple
@@ -32,6 +36,7 @@ from learnetcd.controller.keys import key_of_label
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.timeline import FRAME_INTERVAL
 from learnetcd_tui.app import Application
+from learnetcd_tui.long_work import LongWork
 
 SIZE = (120, 40)
 TIMEOUT_S = 300
@@ -63,6 +68,8 @@ class KeyLatency(NamedTuple):
     """The time from the key press to the last byte written to the terminal."""
     cpu_milliseconds: float
     """The CPU time that this process used until it became idle."""
+    stall_milliseconds: float
+    """The longest part of that time in which the key could not be cancelled."""
 
 
 def figures() -> Sequence[Figure]:
@@ -70,9 +77,10 @@ def figures() -> Sequence[Figure]:
     measured = json.loads(output_of([sys.executable, "-m", __name__]))
     *latencies, whole_scene = [KeyLatency(*latency) for latency in measured]
     slowest = max(latencies, key=lambda latency: latency.cpu_milliseconds)
+    worst = max(latencies, key=lambda latency: latency.stall_milliseconds)
     median_ms = median(latency.milliseconds for latency in latencies)
     median_cpu = median(latency.cpu_milliseconds for latency in latencies)
-    key_ratio = slowest.cpu_milliseconds / median_cpu
+    stall_ratio = worst.stall_milliseconds / median_cpu
     asyncio.run(time_paste(1))  # it imports the commands
     short, long = (asyncio.run(time_paste(lines)) for lines in PASTED_LINES)
     setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
@@ -80,7 +88,10 @@ def figures() -> Sequence[Figure]:
         _time("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
         _time("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
         _time("Cost of a key press, median", median_cpu, "CPU time", 50),
-        _ratio("... the slowest key, relative to that", key_ratio, f"the key {slowest.key}", 10),
+        _ratio("... the longest stall, relative to that", stall_ratio, f"the key {worst.key}", 10),
+        Figure(
+            "... the slowest key", f"{slowest.cpu_milliseconds:.0f} ms", f"the key {slowest.key}"
+        ),
         _time("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
         _ratio("Pasting ten times as many puts", long / short, f"CPU time: {long:.1f} s", 12),
     )
@@ -116,6 +127,26 @@ class TimingDriver(HeadlessDriver):
         self.drawn_at = perf_counter()
 
 
+class TimedWork(LongWork):
+    """Records the CPU time of each point at which a key could be cancelled."""
+
+    def __init__(self) -> None:
+        super().__init__(show=lambda text: None)
+        self.cancellable_at: list[float] = []
+
+    def _report(self, label: str, done: int, total: int) -> None:
+        if self._blocks and all(self._blocks):
+            self.cancellable_at.append(process_time())
+
+
+def new_application(session: Session) -> Application:
+    """Build the TUI with a terminal and a progress line that record times."""
+    application = Application(Controller(session), animates=False)
+    application.driver_class = TimingDriver
+    application.long_work = TimedWork()
+    return application
+
+
 def build_long_run() -> Session:
     """Build five members with long logs, just before a checkpoint, where rewinding is slowest."""
     session = Session.open(members=5, api="v3")
@@ -131,8 +162,7 @@ def build_long_run() -> Session:
 
 async def press_all_keys(session: Session) -> list[KeyLatency]:
     """Press all keys of the script."""
-    application = Application(Controller(session), animates=False)
-    application.driver_class = TimingDriver
+    application = new_application(session)
     async with application.run_test(size=SIZE, headless=False) as pilot:
         await pilot.pause()
         return [await press(application, pilot, key) for key in SCRIPT.split()]
@@ -142,6 +172,9 @@ async def press(application: Application, pilot: Pilot[int], key: str) -> KeyLat
     """Press a key and wait until the application is idle."""
     terminal = application._driver
     assert isinstance(terminal, TimingDriver)
+    work = application.long_work
+    assert isinstance(work, TimedWork)
+    work.cancellable_at.clear()
     began = perf_counter()
     cpu_began = process_time()
     terminal.send_message(key_event(key))
@@ -149,16 +182,17 @@ async def press(application: Application, pilot: Pilot[int], key: str) -> KeyLat
     await application.type_ahead.wait_until_handled()
     await pilot.pause()
     seconds = max(terminal.drawn_at, began) - began  # zero if the key drew nothing
-    cpu_seconds = process_time() - cpu_began
-    return KeyLatency(key, 1000 * seconds, 1000 * cpu_seconds)
+    cpu_ended = process_time()
+    points = [cpu_began, *work.cancellable_at, cpu_ended]
+    stall = max(later - earlier for earlier, later in pairwise(points))
+    return KeyLatency(key, 1000 * seconds, 1000 * (cpu_ended - cpu_began), 1000 * stall)
 
 
 async def time_paste(lines: int) -> float:
     """Return the CPU time of pasting this many puts at the prompt of a new cluster."""
     session = Session.open(api="v3")
     session.act("elect S1")
-    application = Application(Controller(session), animates=False)
-    application.driver_class = TimingDriver
+    application = new_application(session)
     async with application.run_test(size=SIZE, headless=False) as pilot:
         await press(application, pilot, "$")
         began = process_time()

@@ -200,10 +200,17 @@ class SessionPlayer(Player):
     def rewind(self) -> None:
         """Go to the beginning, which in a long run lies before the known beats."""
         session = self.controller.session
-        if isinstance(session, Session):
-            self.move(lambda: session.seek(min(self.stage.opening_step(), session.view().step)))
-        else:
+        if not isinstance(session, Session):
             super().rewind()
+            return
+        here = session.view().step
+
+        def jump() -> None:
+            session.seek(min(self.stage.opening_step(), here))
+            self.stage.view()  # the slow part, which the user can cancel here but not in a redraw
+
+        if not self.move(jump):
+            session.seek(here)
 
     def move(self, action: Callable[[], object]) -> bool:
         """Pause and run an action on the stage, and let the controller follow it."""
