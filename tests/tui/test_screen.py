@@ -170,3 +170,16 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
         assert "S3 → S2" not in user.screen
 
     use(new_app(), scenario, SMALL)
+
+
+def test_a_log_that_ends_before_the_shown_entries_does_not_look_empty():
+    app = new_app()
+    app.controller.do("more", "elect S1")
+    for command in ("settle", "crash S3", *["put S1 x=1", "settle"] * 8):
+        app.controller.do("more", command)
+    assert "S3   ◂ ends at 1" in screen_after(app, size=SMALL)
+
+
+def test_a_scene_that_opens_with_a_leader_does_not_announce_an_election():
+    assert "first timer" in screen_after(new_app(), size=SMALL)
+    assert "first timer" not in screen_after(scene_app("two-membership-changes"), size=SMALL)

@@ -63,11 +63,15 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The log indexes, and below them each member's entries."""
     name_width = _name_width(frame)
-    cell_widths = _lay_out(frame, width - name_width)
+    room = width - name_width
+    cell_widths = _lay_out(frame, room)
     indexes = list(cell_widths)
     lines = [_draw_header(frame, cell_widths, name_width, width)]
     for member in frame.members:
         line = _draw_name(member, name_width)
+        if indexes and 0 < member.last_index < indexes[0]:  # a blank row would mean an empty log
+            lines.append(line.add(clip_text(f"◂ ends at {member.last_index}", room), "dim"))
+            continue
         tiles = {tile.index: tile for tile in member.log}
         term = 0
         for index, cell_width in cell_widths.items():

@@ -60,7 +60,8 @@ class Viewport:
             rows[0] = _line_with("↑ earlier causes", rows[0])
         labels = frozenset(_long_labels(rows))
         lines = [self._draw(row, lanes, labels) for row in rows]
-        if not lines and not state.frame.last_index and "timers" in state.view.layers:
+        is_new = not any(member.term or member.log for member in state.frame.members)
+        if not lines and is_new and "timers" in state.view.layers:
             lines.append(_draw_legend(state, lanes))
         lines += [self._draw_blank(lanes)] * (self._height - len(lines))
         return lines[: self._height]
@@ -112,7 +113,10 @@ class Viewport:
         grows = not row.marks or isinstance(row.marks[0], Arrow)
         if progress < 0 or (progress < 1 and not grows):
             return None
-        return Emphasis("now", view.beat.subjects, state.history.evidence, progress=progress)
+        evidence = state.history.evidence
+        if view.beat.topic == "overwrite" and _is_about_new_entry(row):
+            evidence = ()  # it has the index of the discarded entry, which the caption is about
+        return Emphasis("now", view.beat.subjects, evidence, progress=progress)
 
     def _hop_of(self, row: Row) -> int:
         """The part of the animation in which a row appears. What a step sends follows it."""
@@ -136,6 +140,10 @@ def _ids(row: Row) -> set[str]:
 
 def _is_pending(row: Row) -> bool:
     return any(isinstance(mark, Arrow) and mark.ending in UNDER_WAY for mark in row.marks)
+
+
+def _is_about_new_entry(row: Row) -> bool:
+    return any(isinstance(mark, Note) and mark.kind != "discarded" for mark in row.marks)
 
 
 def _has_ended(arrow: Arrow) -> bool:
