@@ -10,7 +10,6 @@ A record's bytes are a page of their own.
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
 
 from learnetcd.controller.target import Target
@@ -18,6 +17,7 @@ from learnetcd.figures.symbols import after_crash_text
 from learnetcd.pages.dump import dump
 from learnetcd.pages.page import Divider, Heading, Page, Row, Style
 from learnetcd.pages.subject import Subject
+from learnetcd.session.build_views.marks import entry_records
 from learnetcd.session.views import MemberView, RecordView
 from learnetcd.stage.model import Frame
 from learnetcd.text import count
@@ -25,8 +25,6 @@ from learnetcd.text import count
 MAX_RECORDS = 100
 MAX_OUTCOME_LINES = 4
 SMALL_STEPS = "To stop between a write and its fsync, step with e."
-ENTRY = re.compile(r"entry (\d+)@(\d+) ?(.*)", re.DOTALL)
-SNAPSHOT = re.compile(r"snapshot (\d+)@(\d+)")
 
 
 def build(subject: Subject, page: Page) -> None:
@@ -92,17 +90,20 @@ def _target(member: MemberView, record: RecordView) -> Target | None:
 
 
 def _in_words(record: RecordView) -> str:
-    if entry := ENTRY.fullmatch(record.text):
-        return entry.expand(r"entry \1 (term \2): \3")
-    if snapshot := SNAPSHOT.fullmatch(record.text):
-        return snapshot.expand(r"snapshot up to entry \1 (term \2)")
-    return record.text
+    position = record.position
+    if position is None:
+        return record.text
+    entry = f"entry {position.index} (term {position.term})"
+    if position.command is None:
+        return f"snapshot up to {entry}"
+    return f"{entry}: {position.command}"
 
 
 def _entry_id(record: RecordView) -> tuple[int, int]:
     """The index and the term, or zeros if the record is not an entry."""
-    entry = ENTRY.fullmatch(record.text)
-    return (int(entry[1]), int(entry[2])) if entry else (0, 0)
+    if record.position is None or record.position.command is None:
+        return 0, 0
+    return record.position.index, record.position.term
 
 
 def _news(subject: Subject) -> dict[tuple[int, int], str]:
@@ -127,8 +128,7 @@ def _buffered_records(member: MemberView) -> list[RecordView]:
     if not (member.alive and member.unsynced_records):
         return []
     first = max(member.durable_index, member.last_index - MAX_RECORDS) + 1
-    entries = member.entries(first, member.last_index)
-    texts = [f"entry {entry.index}@{entry.term} {entry.text}" for entry in entries]
-    if member.unsynced_records > len(texts):
-        texts.append("term, vote and commit index")
-    return [RecordView(text, synced=False) for text in texts]
+    records = list(entry_records(member.entries(first, member.last_index), member.durable_index))
+    if member.unsynced_records > len(records):
+        records.append(RecordView("term, vote and commit index", synced=False))
+    return records

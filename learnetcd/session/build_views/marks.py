@@ -22,7 +22,7 @@ from learnetcd.core.raft.log import RaftLog
 from learnetcd.etcd.disk.directory import SegmentName, SnapshotName
 from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views import dissector
-from learnetcd.session.views import EntryView, FileView, Mark, RecordView
+from learnetcd.session.views import EntryView, FileView, LogPosition, Mark, RecordView
 from learnetcd.simulator.disks.disk import CorruptDiskError, Disk, Record
 from learnetcd.simulator.formatting import hard_state_text, payload_text, record_text
 
@@ -108,11 +108,39 @@ def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
     views = []
     for number, record in disk.last_records(ALL_RECORDS):
         data, crc = dissector.pack_with_crc(*dissector.encode_record(record), crc)
-        pieces = partial(dissector.dissect_record, data)
-        is_synced = number <= disk.synced
-        label = _record_label(record)
-        views.append(RecordView(record_text(record), is_synced, number, data, pieces, label=label))
+        view = RecordView(
+            record_text(record),
+            synced=number <= disk.synced,
+            number=number,
+            data=data,
+            pieces=partial(dissector.dissect_record, data),
+            label=_record_label(record),
+            position=position_of(record),
+        )
+        views.append(view)
     return tuple(views[-count:])
+
+
+def entry_records(entries: Sequence[EntryView], durable_index: int) -> tuple[RecordView, ...]:
+    """The records that hold some entries, where their bytes are not available."""
+    return tuple(
+        RecordView(
+            f"entry {entry.index}@{entry.term} {entry.text}",
+            synced=entry.index <= durable_index,
+            label=entry.label,
+            position=LogPosition(entry.index, entry.term, entry.text),
+        )
+        for entry in entries
+    )
+
+
+def position_of(record: Record) -> LogPosition | None:
+    """Where in the log a record belongs. A term and a vote have no such place."""
+    if isinstance(record, Entry):
+        return LogPosition(record.index, record.term, payload_text(record.payload))
+    if isinstance(record, Snapshot):
+        return LogPosition(record.index, record.term)
+    return None
 
 
 def file_views(disk: Disk) -> tuple[FileView, ...]:

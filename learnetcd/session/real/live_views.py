@@ -45,6 +45,7 @@ from learnetcd.session.views import (
     ClientView,
     ExchangeView,
     FileView,
+    LogPosition,
     MemberView,
     ProxyView,
     RecordView,
@@ -148,6 +149,7 @@ class LiveDetails:
                 data=data,
                 pieces=partial(dissector.dissect_record, data),
                 offset=placed.at.offset,
+                position=_position_of(placed),
             )
             for number, placed, data in list(records)[-count:]
         )
@@ -216,6 +218,15 @@ def record_text(placed: LocatedRecord) -> str:
             return f"{member_name(owner.node_id)}'s log, cluster {owner.cluster_id:x}"
         case RecordType.CRC:
             return f"checksum so far: {placed.at.record.crc:08x}"
+
+
+def _position_of(placed: LocatedRecord) -> LogPosition | None:
+    if placed.type == RecordType.ENTRY:
+        return marks.position_of(mapping.from_entry(raftpb.Entry.decode(placed.data)))
+    if placed.type == RecordType.SNAPSHOT:
+        marker = walpb.Snapshot.decode(placed.data)
+        return LogPosition(marker.index, marker.term)
+    return None
 
 
 def describe_gate_input(about: object) -> str:

@@ -32,6 +32,7 @@ from learnetcd.etcd.api.trace_json import REDACTED, is_safe_to_show, truncate
 from learnetcd.labels import Label
 from learnetcd.labels.entries import entry_label
 from learnetcd.labels.reported import label_from_json, label_to_json, parse_entry
+from learnetcd.session.build_views import marks
 from learnetcd.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
 from learnetcd.session.build_views.keyspace import key_view, last_events, watcher_text
 from learnetcd.session.build_views.v3_keyspace import store_view
@@ -42,7 +43,6 @@ from learnetcd.session.views import (
     Mark,
     MemberView,
     PeerView,
-    RecordView,
     TimerView,
 )
 from learnetcd.session.views.v3_store import (
@@ -270,7 +270,7 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
         entries=lambda first, last: tuple(
             entry for entry in entries if first <= entry.index <= last
         ),
-        records=lambda count: tuple(record_view(status, entry) for entry in entries[-count:]),
+        records=lambda count: marks.entry_records(entries[-count:], status["durable_index"]),
         after_crash=lambda: f"its log up to at least entry {status['durable_index']}",
         keyspace=lambda count: keyspace_view(status["keyspace"], count),
         v3_store=lambda count: v3_store_view(status.get("v3_store", {}), count),
@@ -293,14 +293,6 @@ def entry_mark(status: Mapping[str, Any], index: int) -> Mark:
     if index <= status["commit_index"]:
         return Mark.COMMITTED
     return Mark.DURABLE if index <= status["durable_index"] else Mark.STORED
-
-
-def record_view(status: Mapping[str, Any], entry: EntryView) -> RecordView:
-    """The record that holds an entry."""
-    is_synced = entry.index <= status["durable_index"]
-    return RecordView(
-        f"entry {entry.index}@{entry.term} {entry.text}", is_synced, label=entry.label
-    )
 
 
 def keyspace_view(status: Mapping[str, Any], count: int) -> KeyspaceView:

@@ -20,6 +20,7 @@ from learnetcd.session.views.keyspace import KeyspaceView, KeyView
 from learnetcd.session.views.member import (
     EntryView,
     FileView,
+    LogPosition,
     Mark,
     MemberView,
     PeerView,
@@ -53,6 +54,7 @@ __all__ = [
     "KeyView",
     "KeyspaceView",
     "LandmarkView",
+    "LogPosition",
     "Mark",
     "MarkerView",
     "MemberView",

@@ -72,6 +72,16 @@ class PeerView:
 
 
 @dataclass(frozen=True, slots=True)
+class LogPosition:
+    """The entry in a record, or the last one that a snapshot covers."""
+
+    index: int
+    term: int
+    command: str | None = None
+    """None for a snapshot."""
+
+
+@dataclass(frozen=True, slots=True)
 class RecordView:
     """One record of a member's write-ahead log."""
 
@@ -88,6 +98,7 @@ class RecordView:
     """Its offset in the file, if there is a file."""
     label: str = ""
     """A shorter form of its text, if it has one: `z=4`, `term 2, vote S1`."""
+    position: LogPosition | None = None
 
 
 @dataclass(frozen=True, slots=True)
