@@ -111,6 +111,7 @@ def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
     text = "\n".join(rows_of(stage))
     assert "discards x=9" in text
     assert "entry 2 was x=9" in text
+    assert [text for text in filled(lines_of(stage)) if " " in text] == ["discards x=9"]
 
 
 def test_a_wall_stops_messages_and_a_bridge_passes_it():
