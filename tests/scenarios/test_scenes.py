@@ -13,6 +13,7 @@ import pytest
 
 import learnetcd.simulator
 import learnetcd_lessons
+from learnetcd import Cluster
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.library import load_scene, scene_names, scene_text, scenes
 from learnetcd.simulator.language.scene_header import TOPICS
@@ -139,6 +140,12 @@ def test_a_binary_scene_file_is_rejected(tmp_path):
     (tmp_path / "picture.txt").write_bytes(b"\x89PNG\xff\xfe")
     with pytest.raises(UserError, match="is not valid UTF-8"):
         load_scene(str(tmp_path / "picture.txt"))
+
+
+def test_a_recording_is_not_read_as_a_scene(tmp_path):
+    Cluster(1).save(tmp_path / "run")
+    with pytest.raises(UserError, match="is a recording, not a scene"):
+        load_scene(str(tmp_path / "run"))
 
 
 def test_a_topic_is_not_mistaken_for_a_misspelled_scene():

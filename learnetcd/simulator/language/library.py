@@ -19,6 +19,7 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.search import keywords_of, search
+from learnetcd.simulator import recording
 from learnetcd.simulator.decisions import Decision, Note
 from learnetcd.simulator.language.scene_file import Scene, parse, parse_header
 from learnetcd.simulator.language.scene_header import ALERT, TOPICS
@@ -78,7 +79,10 @@ def load_scene(name: str, seed: int = 1) -> Scene:
         return replace(parse(name, scene_text(name), seed), strict=True)
     path = user_path(name)
     if path.suffix or "/" in name or path.is_file():
-        return parse(path.stem, read_text(path, "scene"), seed)
+        text = read_text(path, "scene")
+        if text.startswith(recording.HEADER):
+            raise UserError(f"{path} is a recording, not a scene. `learnetcd tui FILE` opens it.")
+        return parse(path.stem, text, seed)
     if name.startswith("on-call"):
         raise unknown_name_error("incident", name, INCIDENTS)
     raise _unknown_scene_error(name)
