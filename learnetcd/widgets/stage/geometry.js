@@ -18,6 +18,12 @@ export const distance = (from, to) => Math.hypot(to.x - from.x, to.y - from.y);
 /** The point at a distance from `from`, toward `to`. @type {(from: Point, to: Point, length: number) => Point} */
 export const toward = (from, to, length) => between(from, to, length / (distance(from, to) || 1));
 
+/** The point between `from` and `to` that is nearest to `point`. @type {(from: Point, to: Point, point: Point) => Point} */
+export function nearest(from, to, point) {
+  const product = (point.x - from.x) * (to.x - from.x) + (point.y - from.y) * (to.y - from.y);
+  return between(from, to, clamp(product / distance(from, to) ** 2, 0, 1));
+}
+
 /** The direction from one point to another. @type {(from: Point, to: Point) => number} */
 export const degrees = (from, to) => (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
 

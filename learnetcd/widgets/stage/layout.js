@@ -19,6 +19,8 @@ const MARGIN = 14;
 const HEADER = 22;
 const METER = 82;
 const VALUE = 40;
+/** The corner that a client with a long request can fill. */
+const LARGEST_CLIENT = { x: 72, y: 53, width: 124, height: 88 };
 
 /**
  * @param {number} width
@@ -36,7 +38,8 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
   const row = isNarrow ? tallest : Math.min(tallest, (height - HEADER - METER - MARGIN - 8) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + 6 : 0;
 
-  const side = steadyWidth ? width - steadyWidth : Math.min(hasLogs ? 420 : 340, Math.max(width * 0.38, 220));
+  const leastSide = longestEntry > 14 && width > 570 ? 246 : 220; // for two lines of nine characters
+  const side = steadyWidth ? width - steadyWidth : clamp(width * 0.38, leastSide, hasLogs ? 420 : 340);
   const below = logsHeight + (layers.includes("votes") ? METER : 0) + (hasLogs ? 0 : 20);
   const cluster = {
     width: hasPanel && !isNarrow ? width - side : width,
@@ -52,8 +55,9 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;
-  const centers = ring(ids.length, cluster.width, cluster.height, radius + 20);
-  const corner = { x: isNarrow ? 60 : 72, y: 40, width: isNarrow ? 108 : 124, height: 62 };
+  const centers = belowClient(ring(ids.length, cluster.width, cluster.height, radius + 20), radius, cluster);
+  const cornerWidth = clamp(cluster.width / 2 - radius - 24, 84, isNarrow ? 108 : 124);
+  const corner = { x: cornerWidth / 2 + (isNarrow ? 6 : 10), y: 40, width: cornerWidth, height: 62 };
   const isTaken = centers.some(({ x, y }) => touches(corner, { x, y: y - 6 }, radius + 16));
   const client =
     isTaken && ids.length > 3 ? { ...corner, x: cluster.width / 2, y: cluster.height / 2 + 8 } : corner;
@@ -81,6 +85,15 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
     logs: { ...panel, top: panel.top + HEADER, row, columns, column: (panel.width - 32) / columns },
     meters: { ...panel, top: panel.top + logsHeight, height: height - panel.top - logsHeight - 4 },
   };
+}
+
+/** Move a narrow ring down, if there is room, to keep it out of the client's corner.
+ * @type {(centers: Point[], radius: number, cluster: {height: number}) => Point[]} */
+function belowClient(centers, radius, { height }) {
+  if (!centers.some((center) => touches(LARGEST_CLIENT, center, radius + 12))) return centers;
+  const spare = height - Math.max(...centers.map(({ y }) => y)) - radius - 24;
+  const shift = clamp(spare, 0, LARGEST_CLIENT.height);
+  return centers.map(({ x, y }) => ({ x, y: y + shift }));
 }
 
 /**

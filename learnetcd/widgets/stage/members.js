@@ -1,7 +1,7 @@
 // Members, the links between them, and the client. Each color has a second sign: a leader wears a
 // crown, a crashed member is hollow and crossed, a cut link has a gap.
 
-import { between, degrees, mix, toward } from "./geometry.js";
+import { between, degrees, distance, mix, nearest, toward } from "./geometry.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
 import { arc, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 import { fitLines, widthOf } from "./typesetting.js";
@@ -178,7 +178,23 @@ export function clientBox({ client: least }, latest) {
   return { rows, status, box: { x, y, width, height } };
 }
 
-/** The client, with its latest request and a line to each member that it talks to.
+/** The client's line to a member. It curves around another member, or it would seem to end there.
+ * @type {(layout: Layout, id: number) => Shape} */
+function wire({ client: start, at, ids, radius, reach }, id) {
+  const others = ids.filter((other) => other !== id).map(at);
+  const obstacle = others.find((center) => distance(center, nearest(start, at(id), center)) < reach);
+  let control = between(start, at(id), 0.5);
+  if (obstacle) {
+    // A curve gets only halfway to its control point.
+    const passing = nearest(start, at(id), obstacle);
+    control = toward(obstacle, passing, 2 * (reach + 8) - distance(obstacle, passing));
+  }
+  const end = toward(at(id), control, radius + 4);
+  const d = `M${start.x},${start.y}Q${control.x},${control.y} ${end.x},${end.y}`;
+  return shape("path", { class: "wire", d, fill: "none" });
+}
+
+/** The client, with its latest request and a line to the member that received it.
  * @type {(moment: Moment) => Shape[]} */
 export function client(moment) {
   const { beat, layout, schedule, time } = moment;
@@ -192,9 +208,7 @@ export function client(moment) {
   const attributes = latest && moment.button(`client ${latest.id}`, `${name}, ${latest.request}, ${status}`);
   const element = { class: `client ${state}`, "data-element": `client-${latest?.id}` };
   return [
-    ...[...new Set(clients.map((one) => one.member))]
-      .filter((id) => layout.ids.includes(id))
-      .map((id) => line(layout.client, toward(layout.at(id), layout.client, layout.reach), "wire")),
+    ...layout.ids.filter((id) => id === latest?.member).map((id) => wire(layout, id)),
     shape("g", { key: "client", transform: place(box), ...element, ...attributes }, [
       latest && shape("title", {}, `${latest.request}: ${status}`),
       rectangle(box.width, box.height, 10),

@@ -38,8 +38,8 @@ const BESIDE_PANE = { width: 575, stackedHeight: 470 };
 const STEADY_SHARE = 0.42;
 
 /** These never recede. A member's color shows its role and its health, whatever the caption is about.
- * On a projector, a pale meter or entry cannot be read from the back row. */
-const STEADY = ".member, .owner, .flying, .lost, .log-grid *, .steady :is(.meter, .tile)";
+ * On a projector, a pale meter, entry or response cannot be read from the back row. */
+const STEADY = ".member, .owner, .flying, .lost, .log-grid *, .steady :is(.meter, .tile, .client)";
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
