@@ -16,6 +16,28 @@ from tests.lab.test_lab import save_screenshot
 
 FITS = "element => element.scrollWidth <= element.clientWidth"
 
+COLLIDING_LABELS = """() => {
+  const texts = [...document.querySelectorAll(".diagram .occurrence text")];
+  const boxes = texts.map((text) => text.getBoundingClientRect());
+  const collide = (a, b) => a !== b && Math.abs(a.y - b.y) < 9 && a.x < b.right && b.x < a.right;
+  return texts.filter((_, n) => boxes.some((box) => collide(box, boxes[n])))
+    .map((text) => text.textContent);
+}"""
+
+MEMBERS_UNDER_CLIENT = """() => {
+  const wire = document.querySelector(".wire");
+  const length = wire.getTotalLength();
+  const points = Array.from({ length }, (_, at) => wire.getPointAtLength(at));
+  const { right, bottom } = document.querySelector(".client rect").getBoundingClientRect();
+  const shown = points.map((point) => point.matrixTransform(wire.getScreenCTM()));
+  return [...document.querySelectorAll(".disc")].filter((disc) => {
+    const { x, y, width } = disc.getBoundingClientRect();
+    const r = width / 2;
+    const isOn = (point) => Math.hypot(x + r - point.x, y + r - point.y) < r;
+    return [...shown, { x: right, y: bottom }].some(isOn);
+  }).map((disc) => disc.parentNode.ariaLabel);
+}"""
+
 VIOLATIONS = """async () => {
   const { violations } = await axe.run(".le-pane, .le-picker");
   return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
@@ -129,5 +151,46 @@ def test_selecting_a_commit_lights_its_causes_and_explains_it_without_moving_the
     assert {"You to S2: put x=1", "S2 to S1: x=1", "S1 saves x=1"} <= set(causes)
     assert not any("S3" in cause for cause in causes)
     view.press("Explain")
+    expect(view.stage.locator(".pane-header")).to_contain_text("S2 ✓ commits x=1")
     expect(view.panel).to_contain_text("a quorum has stored it")
     assert view.session.view().step == step
+
+
+def test_why_leads_to_the_http_request(page):
+    view = with_put(page)
+    view.press("Why?", "Show the HTTP request")
+    expect(view.panel).to_contain_text("/etcdserverpb.KV/Put")
+
+
+def with_siblings(page, leader, members=3):
+    """A player with its Diagram open, after two writes whose keys differ only at their ends."""
+    session = Session.open(members=members, seed=7)
+    session.act(f"elect {leader}")
+    for number in (1, 2):
+        session.act(f"put {leader} /services/web/node{number}=10.0.0.{number}:8080")
+        session.act("settle")
+    page.set_viewport_size({"width": 934, "height": 650})  # a cell on a laptop
+    view = StagePage(page, session)
+    view.press("Details")
+    page.evaluate(LAID_OUT)
+    return view
+
+
+@pytest.mark.parametrize(("leader", "members"), [("S1", 3), ("S2", 3), ("S3", 3), ("S1", 5)])
+def test_long_keys_are_readable_beside_the_pane_and_in_it(page, leader, members):
+    view = with_siblings(page, leader, members)
+    save_screenshot(page, f"siblings {leader} of {members}")
+    assert page.evaluate(COLLIDING_LABELS) == []
+    notes = [text for text in view.panel.locator(".note-box").all_text_contents() if "…" in text]
+    assert notes
+    assert [text for text in notes if "node" not in text] == []
+    assert page.evaluate(MEMBERS_UNDER_CLIENT) == []
+
+
+def test_the_keyboard_enters_the_diagram_at_the_present_and_the_selection_stays_in_view(page):
+    view = with_siblings(page, "S2")
+    view.panel.focus()
+    view.type("Tab")
+    expect(view.panel.locator(":focus")).to_have_attribute("data-anchor", "bottom")
+    view.type(*["ArrowUp"] * 8, "Enter")
+    expect(view.panel.get_by_role("button", pressed=True).first).to_be_in_viewport()

@@ -10,8 +10,9 @@ from learnetcd.labels.fitting import forms_by_label
 from learnetcd.pages import Subject
 from learnetcd.stage import to_json
 from learnetcd.stage.diagram.history import History
-from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
+from learnetcd.stage.diagram.model import Arrow, Divider, Mark, Note, Row
 from learnetcd.stage.frames import message_id
+from learnetcd.stage.occurrences import Party
 
 MIN_ROWS = 24
 """The diagram scrolls back at least this far, which is about two screens."""
@@ -30,6 +31,25 @@ def diagram_to_json(subject: Subject) -> dict[str, Any]:
         "selected": selected,
         "chain": sorted(diagram.chain(selected)) if selected else [],
     }
+
+
+def describe_selected_mark(subject: Subject) -> str:
+    """`S2 commits x=1` or `S1 → S2: ack 1`; empty if the diagram lacks the selection."""
+
+    def name(party: Party) -> str:
+        return party if isinstance(party, str) else subject.name_of(party)
+
+    diagram = History(subject.run, subject.view).diagram(0, subject.selected_index("row"))
+    marks = {mark.id: mark for row in diagram.rows for mark in row.marks}
+    match marks.get(_mark_id(subject.selected)):
+        case Arrow() as arrow:
+            return f"{name(arrow.sender)} → {name(arrow.receiver)}: {_text_of(arrow)}"
+        case Note() as note:
+            return f"{name(note.party)} {note.text}"
+        case Divider() as divider:
+            return divider.text
+        case _:
+            return ""
 
 
 def _mark_id(selected: Target | None) -> str:

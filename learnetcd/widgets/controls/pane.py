@@ -12,7 +12,7 @@ from learnetcd.controller.target import Target
 from learnetcd.errors import unknown_name_error
 from learnetcd.pages import Subject, catalog
 from learnetcd.stage import to_json
-from learnetcd.widgets.controls.diagram import diagram_to_json
+from learnetcd.widgets.controls.diagram import describe_selected_mark, diagram_to_json
 
 DIAGRAM = "diagram"
 TITLES = {name: section.title for name, section in catalog.SECTIONS.items()} | {DIAGRAM: "Diagram"}
@@ -56,11 +56,22 @@ class Pane:
             "tabs": {name: TITLES[name] for name in tabs},
             "step": subject.view.beat.last,
             "member": subject.member if self.name in MEMBER_PAGES else 0,
-            "offers": self._selection_offers(subject.selected),
+            "offers": self._offers(subject),
         }
         if self.name == DIAGRAM:
             return state | {"diagram": diagram_to_json(subject)}
-        return state | {"page": to_json(catalog.build(self.name, subject))}
+        page = catalog.build(self.name, subject)
+        if self.name == "why" and subject.selected_index(
+            "row"
+        ):  # the caption is about another step
+            page.heading = describe_selected_mark(subject)
+        return state | {"page": to_json(page)}
+
+    def _offers(self, subject: Subject) -> list[dict[str, Any]]:
+        offers = self._selection_offers(subject.selected)
+        if self.name == "why" and _is_about_request(subject):
+            offers.insert(0, offer("Show the HTTP request", do="tab", words="clients"))
+        return offers
 
     def _selection_offers(self, selected: Target | None) -> list[dict[str, Any]]:
         if selected is None or (selected.kind == "member" and self.name != "why"):
@@ -68,9 +79,16 @@ class Pane:
         offers = [offer("Deselect", do="select")]
         if self.name not in ("why", "code", "record"):
             offers.insert(0, offer("Explain", do="tab", words="why"))
-        if self.name == "why" and selected.kind == "client":
-            offers.insert(0, offer("Show its HTTP request", do="tab", words="clients"))
         return offers
+
+
+def _is_about_request(subject: Subject) -> bool:
+    """Whether a request is selected, or else is in the picture. Only a session has its bytes."""
+    if subject.controller is None:
+        return False
+    if subject.selected:
+        return subject.selected.kind == "client"
+    return bool(subject.beat.after.clients)
 
 
 def offer(label: str, **command: str) -> dict[str, Any]:

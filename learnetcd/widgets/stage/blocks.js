@@ -88,7 +88,7 @@ function listing(lines, showsEnd) {
 /** @param {PageField} field */
 function fieldRow({ hex, size, name, text, depth, is_default }) {
   const bytes = hex.split(" ").length < size ? `${hex} …` : hex;
-  const meaning = span("cell-text", html("b", {}, name), ` ${text}`);
+  const meaning = span("cell-text", html("b", {}, name), text && `: ${text}`);
   meaning.style.setProperty("--depth", String(depth));
   return html(
     "tr",

@@ -6,7 +6,10 @@ import { useForms, widthOf } from "./typesetting.js";
 
 const ROW = 27;
 const MIN_LANE = 64;
+const MIN_NOTE = 166;
 const HEAD = 8;
+/** What a note needs besides its text. */
+const PADDING = 10;
 /** Between a receiver and the nearest bent arrow, and between two of those. */
 const FIRST_TRACK = 18;
 const TRACK = 7;
@@ -47,10 +50,9 @@ export class Diagram {
   draw(area) {
     if (!this.shown || !area.clientWidth) return;
     const { diagram, beat } = this.shown;
-    const { rows } = diagram;
     useForms(diagram.forms);
     const zoom = Number.parseFloat(getComputedStyle(area).fontSize) / BASE_FONT;
-    const names = partiesOf(rows, beat);
+    const names = partiesOf(diagram.rows, beat);
     const parties = [...names.keys()];
     const lane = Math.max(MIN_LANE, area.clientWidth / zoom / parties.length);
     /** @type {Lanes} */
@@ -60,6 +62,7 @@ export class Diagram {
       x: (party) => (parties.indexOf(party) + 0.5) * lane,
       name: (party) => names.get(party) ?? "",
     };
+    const rows = diagram.rows.flatMap((row) => splitIfCrowded(row, lane));
     const height = ROW * Math.max(2, rows.length + 0.5);
     const attributes = {
       viewBox: `0 0 ${lanes.width} ${height}`,
@@ -75,7 +78,7 @@ export class Diagram {
     const layers = [
       lines,
       rows.map((row, number) => backdrop(row, number, lanes, beat)),
-      marks(diagram, lanes),
+      marks({ ...diagram, rows }, lanes),
     ];
     patch(this.#canvas, [
       shape(
@@ -107,6 +110,12 @@ function partiesOf(rows, beat) {
   return names;
 }
 
+/** Notes share a row only if each fits its lane. @type {(row: DiagramRow, lane: number) => DiagramRow[]} */
+function splitIfCrowded(row, lane) {
+  const isCrowded = row.marks.some((mark) => mark.shape === "note" && widthOf(mark.text) > lane - PADDING);
+  return isCrowded ? row.marks.map((mark) => ({ ...row, marks: [mark] })) : [row];
+}
+
 /** @param {number} number */
 const rowCenter = (number) => ROW * (number + 0.6);
 
@@ -136,7 +145,7 @@ function marks({ rows, selected, chain }, lanes) {
       const y = rowCenter(number);
       const descent = ROW * ((lastRows.get(mark.id) ?? number) - number);
       const { label, look, shapes } =
-        mark.shape === "arrow" ? arrow(mark, y + 7, lanes, descent) : note(mark, row, y, lanes);
+        mark.shape === "arrow" ? arrow(mark, row, y + 7, lanes, descent) : note(mark, row, y, lanes);
       const isAnchor = selected ? mark.id === selected : number === rows.length - 1;
       const attributes = {
         key: `${mark.id} ${mark.shape === "arrow" ? mark.origin : ""}`,
@@ -166,20 +175,31 @@ function note(mark, row, y, lanes) {
     return { label: words, look: `is-${tone}`, shapes };
   }
   const x = lanes.x(mark.party);
-  const room = row.marks.length > 1 ? lanes.lane : 1.9 * lanes.lane;
-  const half = Math.min(room, widthOf(fitted(words, room - 10, "")) + 10) / 2;
-  const shapes = [pill(words, Math.max(half, Math.min(x, lanes.width - half)), y, room)];
+  const room = row.marks.length > 1 ? lanes.lane : roomOfLoneNote(x, lanes);
+  const half = Math.min(room, widthOf(fitted(words, room - PADDING, "")) + PADDING) / 2;
+  const center = Math.max(half, Math.min(x, lanes.width - half));
+  const coversNeighbor = half + Math.abs(center - x) > lanes.lane;
+  const pin = shape("circle", { cx: x, cy: y - ROW / 2 + 3, r: 3 }); // on the lifeline of the note's member
+  const shapes = [pill(words, center, y, room), coversNeighbor && pin];
   return { label: `${lanes.name(mark.party)} ${words}`, look: `is-${tone}`, shapes };
+}
+
+/** A note stays clear of the neighboring lifelines, unless that would leave nothing of its key.
+ * @type {(x: number, lanes: Lanes) => number} */
+function roomOfLoneNote(x, { lane, width }) {
+  const reach = 0.95 * lane;
+  const clear = Math.min(x, reach) + Math.min(width - x, reach);
+  return Math.max(clear, MIN_NOTE);
 }
 
 /** @type {(words: string, x: number, y: number, room: number) => Shape} */
 function pill(words, x, y, room) {
-  const shown = fitted(words, room - 10, "");
+  const shown = fitted(words, room - PADDING, "");
   return group({ x, y }, "note-box", [rectangle(widthOf(shown) + 8, ROW - 6, 5), text(0, 0, shown)]);
 }
 
-/** @type {(mark: DiagramArrow, y: number, lanes: Lanes, descent: number) => DrawnMark} */
-function arrow({ kind, sender, receiver, text: words, origin, ending, track }, y, lanes, descent) {
+/** @type {(mark: DiagramArrow, row: DiagramRow, y: number, lanes: Lanes, descent: number) => DrawnMark} */
+function arrow({ kind, sender, receiver, text: words, origin, ending, track }, row, y, lanes, descent) {
   const [from, to] = [lanes.x(sender), lanes.x(receiver)];
   const direction = Math.sign(to - from);
   const turn = to - direction * (FIRST_TRACK + TRACK * track);
@@ -188,9 +208,15 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, y
   else if (ending === "bends") end = turn;
   else if (origin === "track") end = turn + direction * HEAD;
   const path = `M${origin === "track" ? turn : from},${y}H${end}${ending === "bends" ? `v${descent}` : ""}`;
-  const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : Math.abs(to - from);
+  // The arrows of a broadcast lie on each other, so each label takes only the last stretch of its own.
+  const stretches = row.marks
+    .map((other) => (other.shape === "arrow" ? direction * (to - lanes.x(other.receiver)) : 0))
+    .filter((length) => length > 0);
+  const stretch = Math.min(Math.abs(to - from), ...stretches);
+  const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : stretch;
   const center = { x: (origin === "track" ? turn : to) - (direction * room) / 2, y: y - 7 };
-  const shown = fitted(words, room - 4, "");
+  const isAlone = row.marks.length === 1 && origin !== "track";
+  const shown = fitted(words, isAlone ? Math.max(room, 1.5 * lanes.lane) : room - 4, "");
   const hasHead = ending !== "lost" && ending !== "bends";
   return {
     label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${words}`, FATES[ending]]

@@ -29,7 +29,8 @@ export class FocusGroup {
   /** Choose the item at which Tab stops. Call this when the items have changed. */
   update() {
     const items = this.#items();
-    const stop = items.find(containsFocus) ?? items.find((item) => item.matches(".member")) ?? items[0];
+    const preferred = items.find((item) => item.matches(".member, [data-anchor]"));
+    const stop = items.find(containsFocus) ?? preferred ?? items[0];
     for (const item of items) {
       const tabIndex = item === stop ? "0" : "-1";
       if (item.getAttribute("tabindex") !== tabIndex) item.setAttribute("tabindex", tabIndex);

@@ -23,8 +23,8 @@ export class Pane {
   name = "";
   #host;
   #drawn = "";
-  /** The page and the step for which the body was last scrolled. */
-  #scrolled = { name: "", step: -1 };
+  /** The page, the step and the diagram's selection for which the body was last scrolled. */
+  #scrolled = { name: "", step: -1, selected: "" };
   #tabs = html("div", { role: "tablist", ariaLabel: "Details" });
   #header = div("pane-header");
   #body = html("div", { className: "pane-body", role: "tabpanel", tabIndex: 0 });
@@ -111,8 +111,10 @@ export class Pane {
 
     const isNew = name !== this.#scrolled.name;
     if (isNew || page?.starts_over) this.#body.scrollTop = 0;
-    if (isNew || page?.starts_over || step !== this.#scrolled.step) this.#scrollToAnchor();
-    this.#scrolled = { name: page || diagram ? name : "", step };
+    const selected = diagram?.selected ?? ""; // its causes can add rows above it
+    const hasMoved = step !== this.#scrolled.step || selected !== this.#scrolled.selected;
+    if (isNew || page?.starts_over || hasMoved) this.#scrollToAnchor();
+    this.#scrolled = { name: page || diagram ? name : "", step, selected };
   }
 
   /** The buttons stay in place, so that a response does not interrupt a click. @param {PaneState} state */

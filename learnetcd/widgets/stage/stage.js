@@ -201,7 +201,8 @@ export class Stage {
     const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
     this.#hint.textContent = script.interactive && !beat.board ? hint : "";
     const selected = beat.after.members.find(({ id }) => id === script.selected?.member);
-    if (selected) this.#hint.textContent = `${selected.name} is selected`;
+    if (selected && script.selected?.kind === "member")
+      this.#hint.textContent = `${selected.name} is selected`;
     const isFilm = !script.interactive && script.beats.some(({ code }) => code);
     this.element.classList.toggle("has-code", isFilm);
     if (script.pane !== undefined) this.#setTab(script.pane?.name ?? "");
