@@ -94,7 +94,7 @@ def _parts(subject: Subject, page: Page) -> None:
         "HTTP": _http(subject, member) if member.up else "not listening",
         "Raft": _raft(member) if member.up else member.status,
         "WAL": _wal(subject, member),
-        "Store": _store(subject) if member.up else "serves no reads",
+        "Store": _store(subject, member) if member.up else "serves no reads",
         "Snapshot": f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet",
     }
     page.add(Heading(f"Inside {member.name}", is_aside=True))
@@ -139,11 +139,12 @@ def _wal(subject: Subject, member: Member) -> str:
     return "; ".join(parts) or "no entries yet"
 
 
-def _store(subject: Subject) -> str:
+def _store(subject: Subject, member: Member) -> str:
     if subject.controller is not None:
         return store.summary(subject)
     lines = subject.lines_about("store")
     if not lines:
-        return "not visible from here"
+        applied_index = max((tile.index for tile in member.log if tile.applied), default=0)
+        return f"applied up to entry {applied_index}" if applied_index else "not visible from here"
     shown = ", ".join(lines[: store.SUMMARY_KEYS])
     return f"{shown}, …" if len(lines) > store.SUMMARY_KEYS else shown
