@@ -13,7 +13,7 @@ def test_the_fsync_line_precedes_the_first_unsynced_record():
     assert "S1: term 1, vote S1 | entry 1@1 x=1 | entry 2@1 y=2 || fsync || entry 3@1 z=3;" in (
         figure.text
     )
-    assert "a crash now would leave term 1, vote S1, x=1 y=2." in figure.text
+    assert "a crash now would leave term 1, vote S1, x=1, y=2." in figure.text
     dashed = [
         box for box in parse_svg(figure.svg).iter(f"{SVG}rect") if box.get("stroke-dasharray")
     ]
@@ -26,5 +26,5 @@ def test_a_crashed_member_shows_what_its_disk_kept():
     for command in session.script()[:5]:
         session.act(command)
     assert (
-        "fsync || nothing; its disk holds term 1, vote S1, x=1 y=2." in disks(session.view()).text
+        "fsync || nothing; its disk holds term 1, vote S1, x=1, y=2." in disks(session.view()).text
     )

@@ -167,7 +167,7 @@ def describe_after_crash(disk: Disk, surviving: int = 0) -> str:
 
 
 def format_stored_state(stored: StoredState) -> str:
-    """The contents of a disk in one line: `term 2, vote S1, x=1 y=2`."""
+    """The contents of a disk in one line: `term 2, vote S1, x=1, y=2`."""
     parts = [hard_state_text(stored.hard_state)]
     if stored.snapshot.index:
         parts.append(f"snapshot {stored.snapshot.index}@{stored.snapshot.term}")
@@ -177,7 +177,7 @@ def format_stored_state(stored: StoredState) -> str:
 
 def _format_entries(entries: Sequence[Entry], limit: int = 8) -> str:
     """Entries in a row, the last ones if there are many."""
-    text = " ".join(payload_text(entry.payload) for entry in entries[-limit:])
+    text = ", ".join(payload_text(entry.payload) for entry in entries[-limit:])
     dots = "... " if len(entries) > limit else ""
     return f"{dots}{text}" if entries else "no entries"
 

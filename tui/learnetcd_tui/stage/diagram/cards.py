@@ -52,7 +52,8 @@ def draw_cards(frame: Frame, clients: Sequence[Client], lanes: Lanes, selected: 
     requests = {client.name: client for client in clients}
     for name in lanes.clients:
         box = Box(lanes.left(name), 0, lanes.client_width, CARD_ROWS)
-        _draw_client(grid, box, name, requests.get(name), frame.labels)
+        gap = 0 if name == lanes.clients[-1] else 1  # a member's card brings its own
+        _draw_client(grid, box, name, requests.get(name), frame.labels, box.width - gap)
     for member in frame.members:
         box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
         _draw_member(grid, box, member, frame, member.id == selected)
@@ -64,17 +65,17 @@ def draw_cards(frame: Frame, clients: Sequence[Client], lanes: Lanes, selected: 
 
 
 def _draw_client(
-    grid: Grid, box: Box, name: str, client: Client | None, neighbors: Collection[str]
+    grid: Grid, box: Box, name: str, client: Client | None, neighbors: Collection[str], room: int
 ) -> None:
-    """The client's name, its latest request and the response."""
+    """The client's name, its latest request and the response, each at most `room` wide."""
     if client is None:
         grid.put(box.x, 1, center_text(name, box.width), "dim")
         grid.put(box.x + box.width // 2, box.bottom, "╷", "rule")
         return
     target = Target("client", index=client.id)
     grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
-    rows = [(name, "strong"), (clip_text(client.request, box.width, neighbors), "")]
-    for text in wrap_label(client.status, box.width, 2, neighbors):
+    rows = [(name, "strong"), (clip_text(client.request, room, neighbors), "")]
+    for text in wrap_label(client.status, room, 2, neighbors):
         rows.append((text, CLIENT_STYLES.get(client.state, "dim")))
     for y, (text, style) in enumerate(rows):
         grid.put(box.x, y, center_text(text, box.width), style, target)

@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from learnetcd.labels import Label
 from learnetcd.stage.diagram.model import Arrow, Divider, Note, Row, Track
+from learnetcd.stage.occurrences import Party
 from learnetcd.stage.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.diagram.arrows import COLORS, FILLS, PlacedArrow, Styles
@@ -109,7 +110,8 @@ def _room_for(note: Note, row: Row, lanes: Lanes) -> range:
     noted = {mark.party for mark in row.marks if isinstance(mark, Note)}
     start = 0
     stop = lanes.width
-    for party in (*lanes.clients, *lanes.members):
+    parties: list[Party] = [*lanes.clients, *lanes.members]
+    for party in parties:
         x = lanes.x(party)
         if x < own_x:
             start = max(start, (x + own_x) // 2 + 1 if party in noted else x + 2)
