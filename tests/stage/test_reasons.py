@@ -35,7 +35,7 @@ def find(stage, words):
         ("v3 compact S1 2; settle; v3 get S1 x revision:1", "compact", "before revision 2"),
         ("crash S1; put S1 x=1", "is down", "connection was refused"),
         ("disk S2 full; crash S2; disk S2 sound", "works again", "until it is restarted"),
-        ("skew S2 500", "clock", "its own clock"),
+        ("skew S2 500", "S2's clock", "its own clock"),
     ],
 )
 def test_a_response_has_the_reason_for_its_result(picture, script, caption, reason):
