@@ -27,11 +27,13 @@ def check_vote(module: ModuleType) -> str:
         raft.handle_vote_request("S2", request)
         granted = voted_for != "S3" and (last_term, last_index) >= (LOG[-1], len(LOG))
         situation = (
-            f"S1 has voted for {voted_for or 'nobody'}, and its log ends with entry {len(LOG)} of "
+            f"S1's `voted_for` is {voted_for!r}, and its log ends with entry {len(LOG)} of "
             f"term {LOG[-1]}. S2 sends {request}."
         )
         if problem := _check_reply(raft, module.RequestVoteReply(granted)):
             return f"{situation} {problem}"
+        if granted and raft.outbox[0].body.granted is not True:
+            return f"{situation} `step` counts only `granted=True`, not {raft.outbox[0].body}."
         if granted and raft.election_elapsed:
             return f"{situation} S1 grants its vote, but does not reset its election timer."
         if not granted and not raft.election_elapsed:
@@ -52,9 +54,9 @@ def check_commit(module: ModuleType) -> str:
         raft.commit_index = before
         expected = max(before, sorted([len(LOG), *matches])[-raft.quorum])
         situation = (
-            f"The leader has {len(LOG)} entries, the last two from its own term. Its commit index "
-            f"is {before}, `match_index` is {raft.match_index}, "
-            f"and `next_index` is {raft.next_index}."
+            f"The quorum is {raft.quorum} of {len(matches) + 1}. The leader has {len(LOG)} "
+            f"entries, the last two from its own term. Its commit index is {before}, and "
+            f"`match_index` is {raft.match_index}."
         )
         raft.advance_commit()
         if raft.commit_index != expected:
@@ -79,6 +81,7 @@ def check_append(module: ModuleType) -> str:
         )
         if raft.log.last.index != len(LOG):
             return f"{situation} Nothing conflicts, but S1 removes entries."
+        situation += " It shows only that the logs match up to entry 2."
         if raft.commit_index != expected:
             return f"{situation} Expected commit index {expected}, but got {raft.commit_index}."
         if problem := _check_reply(raft, module.AppendEntriesReply(True, 2)):

@@ -40,10 +40,15 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         if has_snapshots and (mistake := _check_single_calls(exercise, program)):
             return mistake
         program, failure = _without_no_op(program, tests) or (program, failure)
+        # A stall shows up far from its cause, often in one of our methods.
+        is_stall = failure.error.headline.startswith("Progress")
+        wrong_call = _check_single_calls(exercise, program) if is_stall else None
         failure = with_walk_names(program, _with_writes_in_order(failure))
     film = record(program, failure, method=exercise.function)
     beats = [beat if beat.label == MISTAKE else replace(beat, why="") for beat in film.beats[1:]]
     advice = film.advice.replace("Reread ", "See the Raft paper, ")
+    if wrong_call:
+        advice = f"Here is one call that goes wrong. {wrong_call.text}"
     text = f"{verdict(failure)}\n{advice}".strip()
     if has_snapshots:
         text += f"\n{SNAPSHOTS}"

@@ -119,6 +119,7 @@ class _Restarts:
         if self._recover() != [*found, added]:
             return "S1 starts and saves y=1, but cannot read its log at the second restart."
         if not replace_file.called:
+            self._prepare(case)  # so that the report does not quote our y=1
             return (
                 "S1 starts without calling `replace`, so a power failure can still harm its file."
             )
