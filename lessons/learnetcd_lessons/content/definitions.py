@@ -40,7 +40,8 @@ def markdown_listing(module: str, names: Sequence[str], excerpts: Sequence[str] 
         code = dedent("\n".join(_excerpt(code, excerpt) for excerpt in excerpts))
         place += f", in {names[0]}"
     elif classes := [name.partition(".")[0] for name in names if "." in name]:
-        place += f", class {classes[0]}"
+        label = "class" if len(classes) == len(names) else "with methods of"
+        place += f", {label} {classes[0]}"
     return f"```python\n# {place}\n{code}\n```"
 
 

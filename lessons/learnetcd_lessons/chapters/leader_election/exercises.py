@@ -253,9 +253,10 @@ VOTE = Method(
 This `handle_vote_request` says yes to anyone. Check it as it is, and watch it elect two leaders.
 Then fix one failure at a time, until it does all this:
 
-- It grants the vote only under this chapter's two conditions. A request can arrive twice, so a
-  candidate that already has the vote gets it again.
-- It saves a granted vote, and only in that case resets the election timer.
+- It grants at most one vote per term. `self.voted_for` is `""` until then. A request can arrive
+  twice, so a candidate that already has the vote gets it again.
+- It denies a candidate whose log is less up to date than ours, which ends in `self.log.last`.
+- It records a granted vote with `self.save`, and only in that case resets the election timer.
 - It always replies.
 
 `step` has already dealt with the terms, so the request belongs to `self.term`.

@@ -52,8 +52,8 @@ HOW_MANY_PROBES = Predict(
     name="how_many_probes",
     title="Count the rejections",
     task="""
-S3 restarts just as S2 is elected. S2's first AppendEntries names its own last entry as the previous
-entry. Compare the two logs: how many of S2's guesses does S3 reject before it accepts one?
+S2 is about to be elected, just as S3 restarts. S2's first AppendEntries names its own last entry as
+the previous entry. How many of S2's guesses does S3 reject before it accepts one?
 """,
     hints=Hints(
         question="What is the last entry that the two logs share, and where does S2 start?",
@@ -239,8 +239,8 @@ APPEND = Method(
 This `handle_append` is our first attempt: it replaces the tail. Check it, and watch what goes
 wrong. Keep its first branch, and fix one failure at a time:
 
-- Unless the log has `request.previous_term` at `request.previous_index`, change nothing. Reply
-  `False`, with any earlier index, down to 0, which always matches.
+- If the log doesn't have `request.previous_term` at `request.previous_index`, only reply `False`,
+  with an earlier index for the leader to try. Index 0 always matches.
 - Save an entry only if the log lacks it, or has a conflicting one.
 - Follow the leader's commit index, but never backward, and not beyond the last index that this
   request covers. Your entries after that may be the wrong ones.
@@ -263,8 +263,8 @@ wrong. Keep its first branch, and fix one failure at a time:
 
 TWO_LEADERS = Quiz(
     name="two_leaders",
-    question="S1, which won term 1, is partitioned, and S2 has just won term 2. Without "
-    "CheckQuorum, what is S1's role?",
+    question="S1, which won term 1, is partitioned, and S2 has just won term 2. Under the "
+    "paper's rules, what is S1's role?",
     options=(
         Right(
             "It is still the leader of term 1, but it can't commit anything.",
