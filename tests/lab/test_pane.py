@@ -124,6 +124,16 @@ def test_the_pane_neither_moves_next_nor_breaks_a_word(page):
     assert {"receive", "append"} <= set(view.stage.locator(".board text").all_text_contents())
 
 
+def test_a_phone_breaks_no_word_of_the_write_path(page):
+    page.set_viewport_size({"width": 356, "height": 844})  # the site's column on a phone
+    view = StagePage(page, played(chapter_by_number(2).scene("write-and-read")))
+    view.press(*["Next"] * 5)
+    page.evaluate(LAID_OUT)
+    save_screenshot(page, "write path on a phone")
+    texts = set(view.stage.locator(".board text").all_text_contents())
+    assert {"receive", "append", "commit", "respond"} <= texts
+
+
 def test_the_keyboard_alone_reaches_the_bytes_of_a_followers_record(page):
     view = with_put(page)
     view.type("PageDown")

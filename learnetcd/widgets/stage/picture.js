@@ -22,6 +22,8 @@ const BACKWARD_SPEED = 3;
 const BOARD_ZOOMS = [1.3, 1.15];
 /** Beside the pane, a board shrinks until it fits with its words whole. */
 const PANE_ZOOMS = [1, 0.93, 0.86, 0.8, 0.72, 0.65, 0.58];
+/** On a phone, it shrinks only a little, and only if that keeps its words whole. */
+const PHONE_ZOOMS = [1, 0.93, 0.86, 0.8];
 const SMALLEST_ZOOM = 0.5;
 const MIN_ZOOMED_WIDTH = 540;
 /** What a narrow picture of three members needs. */
@@ -303,13 +305,22 @@ export class Picture {
     const zooms = BOARD_ZOOMS.filter(
       (zoom) => !this.#steadyWidth && width / zoom >= MIN_ZOOMED_WIDTH && zoom <= (old?.zoom ?? zoom),
     );
-    const zoom = zooms.find((tried) => boards.every((board) => this.#layOut(board, tried).isRoomy)) ?? 1;
-    const heights = boards.map((board) => this.#layOut(board, zoom).leastHeight);
+    const roomy = zooms.find((tried) => boards.every((board) => this.#layOut(board, tried).isRoomy));
+    const zoom = roomy ?? this.#zoomForWholeWords(Math.min(1, old?.zoom ?? 1));
+    const heights = boards.map((board) => this.#layOut(board, zoom).leastHeight * Math.min(1, zoom));
     const needed = Math.max(old?.needed ?? 0, ...heights);
     // In the next frame, because this changes the size that is being observed.
     requestAnimationFrame(() => this.onHeight(Math.ceil(needed)));
     this.#fitted = { key, height, boards, zoom, needed };
     return zoom;
+  }
+
+  /** @param {number} largest */
+  #zoomForWholeWords(largest) {
+    if (this.#size.width >= NARROW) return largest;
+    /** @param {number} zoom */
+    const keepsWords = (zoom) => !this.boards.some((board) => breaksWord(this.#layOut(board, zoom), board));
+    return PHONE_ZOOMS.find((zoom) => zoom <= largest && keepsWords(zoom)) ?? largest;
   }
 
   /** @type {(board: Board, zoom: number) => BoardLayout} */
