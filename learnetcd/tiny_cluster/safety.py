@@ -84,7 +84,7 @@ class Safety:
         if not state.is_up or state.applied_index != state.commit_index:
             return
         first = self._applied.setdefault(state.applied_index, state)
-        if first.store != state.store:
+        if first.store != state.store or first.versions != state.versions:
             reason = (
                 f"After entry {state.applied_index}, {state.name}'s store differs from "
                 f"the one that {first.name} had."

@@ -6,6 +6,7 @@ count toward a majority are added if the class keeps them as the tiny edition do
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any
@@ -62,6 +63,8 @@ class State:
     commit_index: int = 0
     applied_index: int = 0
     store: dict[str, str] = field(default_factory=dict)
+    versions: dict[str, object] = field(default_factory=dict, compare=False)
+    """The `modified_index` of each key, which a compare-and-swap depends on."""
     timer: tuple[int, int] | None = field(default=None, compare=False)
     """The ticks that are left of its election timeout, and its whole length."""
     supporters: frozenset[str] | None = field(default=None, compare=False)
@@ -95,6 +98,7 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
     vote = getattr(raft, "voted_for", None)
     if not isinstance(vote, str):
         vote = saved.voted_for if saved and saved.term == raft.term else ""
+    nodes = _nodes(member.store)
     return State(
         name,
         role,
@@ -105,7 +109,8 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         leader=str(raft.leader or ""),
         commit_index=raft.commit_index,
         applied_index=getattr(member, "applied_index", raft.commit_index),
-        store=_store(member.store),
+        store={key: str(node.value) for key, node in nodes.items()},
+        versions={key: getattr(node, "modified_index", None) for key, node in nodes.items()},
         timer=None if role == "leader" else _timer(raft),
         supporters=_supporters(raft, log.last_index),
     )
@@ -129,10 +134,17 @@ def _supporters(raft: Any, last_index: int) -> frozenset[str] | None:  # noqa: A
     return None
 
 
-def _store(store: object) -> dict[str, str]:
-    """The keys, if the class keeps them as the tiny edition does."""
+def _nodes(store: object) -> dict[str, Any]:
+    """The nodes by key, from the attribute `nodes`, or else from the store's only mapping."""
     nodes = getattr(store, "nodes", None)
-    if not isinstance(nodes, dict):
-        return {}
-    values = {key: getattr(node, "value", None) for key, node in nodes.items()}
-    return {str(k).removeprefix("/"): str(v) for k, v in values.items() if v is not None}
+    if not isinstance(nodes, Mapping):
+        attributes = getattr(store, "__dict__", {}).values()
+        mappings = [value for value in attributes if isinstance(value, Mapping)]
+        if len(mappings) != 1:
+            return {}
+        nodes = mappings[0]
+    return {
+        str(key).removeprefix("/"): node
+        for key, node in nodes.items()
+        if getattr(node, "value", None) is not None
+    }

@@ -229,3 +229,29 @@ def test_a_server_with_renamed_handlers_is_filmed_with_ours(tmp_path, capsys):
     assert main(["check", "tiny", str(copy), "--stage", "run.html"]) == 0
     assert "201 Created" in (tmp_path / "run.html").read_text("utf-8")
     assert "`handle_client`, which your server.py lacks" in capsys.readouterr().out
+
+
+def test_a_store_may_rename_its_dictionary(tmp_path):
+    folder = copy_with(tmp_path, "store.py", {})
+    source = folder / "store.py"
+    source.write_text(source.read_text("utf-8").replace("self.nodes", "self.data"), "utf-8")
+    cluster = TinyCluster(folder)
+    cluster.put("x", "1")
+    assert cluster.leader.store == {"x": "1"}
+    assert main(["check", "tiny", str(folder), "--seeds", "1"]) == 0
+
+
+def test_a_snapshot_that_forgets_the_index_is_noticed(tmp_path):
+    forgetful = {"self.index, rows = json.loads(data)": "_, rows = json.loads(data)"}
+    cluster = TinyCluster(with_snapshots(tmp_path, {"store.py": forgetful}))
+    cluster.put("x", "1")
+    follower = cluster.followers[0]
+    follower.crash()
+    cluster.put("x", "2")
+    cluster.put("x", "3")
+    follower.restart()
+    cluster.run(500)
+    cluster.put("x", "4")
+    cluster.run(500)
+    assert follower.store == cluster.leader.store
+    assert [violation.invariant for violation in cluster.violations] == ["state machine safety"]

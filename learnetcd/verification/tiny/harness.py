@@ -5,7 +5,9 @@ cluster doesn't recover and converge once the faults end.
 """
 
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Any
 from unittest.mock import patch
 
 import trio
@@ -155,10 +157,20 @@ async def check_recovery(cluster: Cluster, result: Run) -> None:
     stores = [member.store for member in cluster.members.values()]
 
     def have_converged() -> bool:
-        return all(store.nodes == stores[0].nodes for store in stores)
+        first, *others = [_read_locally(cluster.edition, store) for store in stores]
+        return all(other == first for other in others)
 
     if not await cluster.wait_until(have_converged):
         raise ViolationError("Convergence: the stores still differ after the faults ended.")
+
+
+def _read_locally(edition: Edition, store: Any) -> dict[str, object]:  # noqa: ANN401 (a student's class)
+    """Read each key as the server does, so that a store may keep its keys in any way."""
+    nodes = {}
+    for key in KEYS:
+        with suppress(edition.store.EtcdError):
+            nodes[key] = store.get(key).node
+    return nodes
 
 
 async def _read_with_retries(cluster: Cluster, result: Run, key: str) -> None:
