@@ -69,7 +69,10 @@ class TinyCluster:
         same calls give the same run.
         """
         if not isinstance(folder, str | Path | None):
-            raise UserError(f"Expected a folder, but got {folder!r}. Pass a class as `raft=`.")
+            raise UserError(
+                f"Expected a folder, but got {folder!r}. A TinyCluster always has three members, "
+                "so write `TinyCluster()`. To try a class of your own, pass it as `raft=`."
+            )
         sources = read_sources(folder, raft, member)
         seed = arguments.whole_number("seed", seed)
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
