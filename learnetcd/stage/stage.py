@@ -121,7 +121,9 @@ class Stage:
                 stops = tuple(replace(stop, label=table.with_names(stop.label)) for stop in stops)
             number = bisect_left([stop.step for stop in stops], step)
             single_steps = session.history.stops(session.history.timeline.branch).single_steps
-            if (move := single_steps.get(step)) and _shows_move(session, move, stops, number):
+            move = single_steps.get(step)
+            is_written = outline.storyboard.overrides_single_step(step)
+            if move and not is_written and _shows_move(session, move, stops, number):
                 beat = outline.single_step(source_of_beats(picture), passages, move).beat
             elif stops[number].step == step:
                 beat = passages[number].beat

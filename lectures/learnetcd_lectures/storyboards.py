@@ -38,6 +38,7 @@ class StoryboardWriter:
             part.caption or self._scene_storyboard.question,
             client_names=dict(self._client_names),
             decisions=self._decisions,
+            is_lecture=True,
         )
 
     def first_step_where(self, condition: Condition) -> int:

@@ -81,6 +81,11 @@ class Storyboard:
     goals: tuple[Goal, ...] = ()
     """What the stage invites the reader to try."""
     shows_terms: bool = True
+    is_lecture: bool = False
+
+    def overrides_single_step(self, step: int) -> bool:
+        """Whether a written caption replaces that of `.` here. A lecture may press that key."""
+        return self.is_lecture and any(caption.last == step for caption in self.captions)
 
     def for_run(self, decisions: Iterable[Decision]) -> Storyboard:
         """Return the part that applies to a run, which ends where the run leaves the script."""

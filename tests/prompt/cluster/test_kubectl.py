@@ -145,7 +145,7 @@ def test_a_line_from_a_recording_without_kubectl_sends_nothing():
         (
             "etcdctl get /registry/deployments/default/web",
             "You",
-            ["get …s/default/web", "got 1 key"],
+            ["get /registry/deployments/default/web", "got 1 key"],
         ),
         ("kubectl get pods", "You", ["list Pods", "got 2 Pods"]),
         ("kubectl get pods; put x 1", "You", ["put x=1", "OK"]),
@@ -153,7 +153,7 @@ def test_a_line_from_a_recording_without_kubectl_sends_nothing():
         (
             "Ann$ watch /registry/pods/default/ --prefix",
             "Ann",
-            ["watch …pods/default/*", "watching"],
+            ["watch /registry/pods/default/*", "watching"],
         ),
     ],
 )
