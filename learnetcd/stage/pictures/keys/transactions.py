@@ -43,7 +43,7 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
     has_failed = isinstance(response, TxnResponse) and not response.succeeded
     notes = []
     if txn.compare:
-        notes.append(_condition_note(run, exchange, txn.compare))
+        notes += _condition_notes(run, exchange, txn.compare)
     notes.append(_branch_note("then", txn.success, is_skipped=has_failed))
     if txn.failure or has_failed:
         notes.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
@@ -61,24 +61,25 @@ def failed_on(run: Run, exchange: Exchange) -> list[Version]:
     return []
 
 
-def _condition_note(run: Run, exchange: Exchange, compares: Sequence[Compare]) -> Text:
-    """The `if` line, with a check mark or a cross once the response has arrived."""
-    condition = Label(
-        "if ", _join_first(map(_describe_comparison, compares), MAX_COMPARES, " and ")
-    )
+def _condition_notes(run: Run, exchange: Exchange, compares: Sequence[Compare]) -> list[Text]:
+    """A line for each comparison, with a check mark or a cross once the response has arrived."""
+    first, *others = _first_few(map(_describe_comparison, compares), MAX_COMPARES)
+    lines = [Label("if ", first), *(Label("and ", other) for other in others)]
     if not isinstance(exchange.response, TxnResponse):
-        return Text(condition)
+        return [Text(line) for line in lines]
     if exchange.response.succeeded:
-        return Text(Label(condition, " ✓"))
-    reason = _failure_reason(run, compares, _compared_revision(exchange))
-    suffix = Label(" (", reason, ")") if reason else ""
+        lines[-1] = Label(lines[-1], " ✓")
+        return [Text(line) for line in lines]
     # The cross comes first: between two numbers, it would read as a product.
-    return Text(Label("✕ ", condition, suffix), style="refusal")
+    lines[0] = Label("✕ ", lines[0])
+    if reason := _failure_reason(run, compares, _compared_revision(exchange)):
+        lines[-1] = Label(lines[-1], " (", reason, ")")
+    return [Text(line, style="refusal") for line in lines]
 
 
 def _branch_note(keyword: str, branch: Sequence[RequestOp], *, is_skipped: bool) -> Text:
     requests = (request_text(operation.request) for operation in branch)
-    body = _join_first(requests, MAX_OPERATIONS, ", ") or "nothing"
+    body = join_labels(_first_few(requests, MAX_OPERATIONS)) or "nothing"
     if is_skipped:
         return Text(Label(f"{keyword} ", body), "muted", "struck")
     return Text(Label(f"{keyword} ", body), "active", "code")
@@ -139,9 +140,9 @@ def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
     return None
 
 
-def _join_first(labels: Iterable[str], limit: int, separator: str) -> Label:
-    """Join the first few labels, and an ellipsis for any others."""
+def _first_few(labels: Iterable[str], limit: int) -> list[str]:
+    """The first labels, and an ellipsis for any others."""
     first = list(islice(labels, limit + 1))
     if len(first) > limit:
         first[-1] = "…"
-    return join_labels(first, separator)
+    return first
