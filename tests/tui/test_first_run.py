@@ -172,6 +172,6 @@ def test_a_large_recording_is_announced_before_it_is_read(
     small.write_text("no recording\n")
     large.write_text("no recording\n" + "-" * LARGE_RECORDING_BYTES)
     for path in (small, large):
-        with pytest.raises(UserError, match="this is not a learnetcd recording"):
+        with pytest.raises(UserError, match="is not a learnetcd recording"):
             open_session(build_parser().parse_args(["tui", "--recording", str(path)]))
     assert capsys.readouterr().err == f"Reading {large} (2 MB) ...\n"

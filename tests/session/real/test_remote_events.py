@@ -1,5 +1,6 @@
 """What servers tell becomes a story; what makes no sense does not."""
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -52,10 +53,11 @@ def test_old_steps_are_dropped_without_renumbering(monkeypatch: pytest.MonkeyPat
 def test_clients_are_renumbered_from_one_and_get_their_outcomes():
     events, long = RemoteEvents(), 7587899091096004098
     events.add_event(line("RequestReceived", request_id=long, request="put /x=1"), "S1", 1)
-    assert events.clients == (ClientView(1, "put /x=1 → S1", "pending", "", ""),)
+    pending = ClientView(1, "put /x=1 → S1", "pending", "", "", label="put /x=1", receiver="S1")
+    assert events.clients == (pending,)
     sentence = f"S1 answers client c{long}."
     events.add_event(line("RequestAnswered", sentence, request_id=long, answer="done"), "S1", 1)
-    assert events.clients == (ClientView(1, "put /x=1 → S1", "done", "done", ""),)
+    assert events.clients == (replace(pending, outcome="done", result="done"),)
     assert texts(events)[-1] == "S1 answers client c1."
 
 
