@@ -117,7 +117,7 @@ def test_a_scene_can_set_the_watch_expression(tmp_path: Path):
     session.act("elect S1")
     assert "can_commit = True" in screen_after(new_app(session))
     cluster = Cluster(session=session)
-    assert "can_commit = True" in cluster.shown["panes"][0]["body"]
+    assert "can_commit = True" in cluster.shown["stage"]["status"]
     cluster.close()
 
 

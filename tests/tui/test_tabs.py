@@ -383,3 +383,11 @@ def test_a_violation_is_a_word_on_the_screen_and_leads_to_its_step():
     app = Application(controller, animates=False)
     assert "VIOLATED: " in screen_after(app, "!j", "down", "enter", size=(80, 24))
     assert controller.session.view().step == violated.violated_at
+
+
+def test_a_timer_that_fires_while_the_screen_closes_draws_nothing():
+    app = new_app()
+    screen_after(app, "?")
+    last_state = app.state
+    app.redraw()
+    assert app.state is last_state

@@ -122,7 +122,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def redraw(self) -> None:
         """Show the current state, and start the clock if anything is going to move."""
-        if self._clock is None:  # there is no screen yet
+        if self._clock is None or not self.is_running:  # the screen is not there, or is closing
             return
         with self.long_work.watch(can_cancel=False):
             state = self.screen_state()
