@@ -225,6 +225,12 @@ class Stage:
             return None
         return min(bisect_left([stop.step for stop in stops], step), len(stops) - 1)
 
+    def nearest_mark(self, direction: int) -> int | None:
+        """The number of the next (1) or previous (-1) beat that has a label on the timeline."""
+        view = self.view()
+        numbers = range(view.number + direction, len(view.stops) if direction > 0 else 0, direction)
+        return next((number for number in numbers if view.stops[number].label), None)
+
     def packet(self, message: str) -> PacketView:
         """The message in flight with this id, for `Session.drop` and similar actions."""
         for packet in self.session.view().packets:

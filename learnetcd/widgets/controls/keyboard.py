@@ -41,6 +41,9 @@ PICKER_KEYS = [
     name for name, key in BROWSER_KEYS.items() if key.prompt or key.action in (*LISTS, "menu")
 ]
 
+MARK_KEYS = {"[": -1, "]": 1}
+"""Beyond the timeline's marks, these keys search the whole run."""
+
 QUESTIONS = ("outlook", "compare_reads")
 """The actions whose answer appears under Why."""
 
@@ -66,6 +69,8 @@ class Keyboard:
             self.picker = self.search(name, "")
         elif name == "Enter":
             controller.do("deliver" if controller.selected_packet else "next_beat")
+        elif name in MARK_KEYS and (number := controller.stage.nearest_mark(MARK_KEYS[name])):
+            self.perform("seek", str(controller.stage.view().stops[number].step))
         elif name in BROWSER_KEYS:
             key = self._aim(BROWSER_KEYS[name])
             had_message = controller.selected_packet is not None

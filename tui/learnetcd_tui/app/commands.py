@@ -188,10 +188,8 @@ class Commands:
 
     def _go_to_mark(self, by: int, action: str) -> None:
         """The timeline has only the nearby beats. Beyond them, `action` searches the whole run."""
-        view = self.player.stage.view()
-        numbers = range(view.number + by, len(view.stops) if by > 0 else 0, by)
-        if marked := [number for number in numbers if view.stops[number].label]:
-            self.player.seek(marked[0])
+        if number := self.player.stage.nearest_mark(by):
+            self.player.seek(number)
         else:
             self.controller.do(action)
 
