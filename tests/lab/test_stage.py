@@ -469,7 +469,8 @@ def test_a_browser_draws_the_log_indexes_of_the_model(page: Page):
 
 def test_a_shortened_entry_does_not_lose_a_member(still_page: Page):
     view = StagePage(still_page, scene("joint-commit"))
-    expect(view.stage.locator(".tile").first.locator(".code").last).to_contain_text("remove S2")
+    lines = view.stage.locator(".tile").first.locator(".code").all_text_contents()
+    assert "remove S2, S3" in " ".join(lines)
 
 
 def test_the_browser_shows_what_a_candidate_will_need(still_page: Page):

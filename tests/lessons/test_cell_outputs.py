@@ -11,7 +11,8 @@ from learnetcd import platforms
 from learnetcd.figures.figure import Figure
 from learnetcd_book.notebook_lab import browser_cell, join_lines
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.content.lesson import Cell, Suggestion
+from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.content.unnumbered import tutorial_after
 from learnetcd_lessons.jupyter import notebook, plots
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot
@@ -88,12 +89,12 @@ def test_a_browser_gets_the_stored_plot_instead_of_a_cell_that_would_fail():
 
 def test_without_unix_a_notebook_shows_what_real_members_did(monkeypatch):
     monkeypatch.setattr(platforms, "IS_UNIX", False)
-    chapter = chapter_by_number(2)
-    parts = [part for part in chapter.body() if isinstance(part, Cell | Suggestion)]
-    simulated, *real = [cell for part in parts for cell in notebook.part_cells(chapter, part)]
-    assert simulated["cell_type"] == "code"
-    assert {cell["cell_type"] for cell in real} == {"markdown"}
-    assert real[1]["source"][0].startswith("<img ")
+    tutorial = tutorial_after(8).subfolder()
+    parts = [part for part in tutorial.body() if isinstance(part, Cell)]
+    *simulated, real = [cell for part in parts for cell in notebook.part_cells(tutorial, part)]
+    assert {cell["cell_type"] for cell in simulated} == {"code"}
+    assert real["cell_type"] == "markdown"
+    assert "m3 returns red" in "".join(real["source"])
 
 
 def test_a_graph_displays_without_the_dot_program(tmp_path, monkeypatch):

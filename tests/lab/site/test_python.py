@@ -128,6 +128,8 @@ def test_a_later_visit_restores_a_snapshot_unless_it_is_stale_or_damaged(
                 archive.writestr(name, content)
         python_runtime.write_bundle(python)
         assert not visit_restores_snapshot()
+        page.get_by_role("button", name="Details").click()
+        page.get_by_role("tab", name="More").click()
         expect(page.get_by_text("Link to this run")).to_have_attribute("href", re.compile("#new"))
 
         damaged = {"oldVersion": version, "damage": "not a snapshot", "longestMs": PYTHON_MS}
