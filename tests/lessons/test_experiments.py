@@ -119,7 +119,7 @@ def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
     run = results(3)
     downtimes = run["downtimes"]
-    assert run.printed(2) == "inf"
+    assert run.printed(4) == "inf"
     assert max(downtimes[50]) < max(downtimes[5]) < inf
     assert median(downtimes[50]) < PAPER_MEDIAN_MS < median(downtimes[5])
 
