@@ -124,7 +124,8 @@ def _shown_client(subject: Subject) -> ClientView | None:
 def _invite(subject: Subject, page: Page) -> None:
     """Explain how to send a request, from another terminal if the members are real."""
     if commands := subject.session.invitation:
-        page.say("No requests yet. Run one of these in another terminal:")
+        # The members' own requests above it would fill a small pane.
+        page.add(Row("No requests yet. Run one of these in another terminal:", anchor="top"))
         page.blocks += map(Command, commands)
         page.say("It blocks until you step or play through its commit.", "dim")
     elif subject.has_keys:
