@@ -22,7 +22,8 @@ from learnetcd.core.raft.log import RaftLog
 from learnetcd.etcd.disk.directory import SegmentName, SnapshotName
 from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views import dissector
-from learnetcd.session.views import EntryView, FileView, LogPosition, Mark, RecordView
+from learnetcd.session.views import EntryView, FileView, Mark, RecordView
+from learnetcd.session.views.member import LogPosition
 from learnetcd.simulator.disks.disk import CorruptDiskError, Disk, Record
 from learnetcd.simulator.formatting import hard_state_text, payload_text, record_text
 

@@ -45,13 +45,13 @@ from learnetcd.session.views import (
     ClientView,
     ExchangeView,
     FileView,
-    LogPosition,
     MemberView,
     ProxyView,
     RecordView,
     TaskView,
     WorkView,
 )
+from learnetcd.session.views.member import LogPosition
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Disk
 from learnetcd.simulator.formatting import hard_state_text, message_text, payload_text, request_text

@@ -20,7 +20,6 @@ from learnetcd.session.views.keyspace import KeyspaceView, KeyView
 from learnetcd.session.views.member import (
     EntryView,
     FileView,
-    LogPosition,
     Mark,
     MemberView,
     PeerView,
@@ -54,7 +53,6 @@ __all__ = [
     "KeyView",
     "KeyspaceView",
     "LandmarkView",
-    "LogPosition",
     "Mark",
     "MarkerView",
     "MemberView",
