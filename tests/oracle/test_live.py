@@ -270,6 +270,7 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
     terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=("--live", "--data-dir", str(folder)))
     try:
         terminal.wait_for("In another terminal")
+        terminal.wait_for("★ leader")
         terminal.press("h")
         screen = "\n".join(row[2:-2].rstrip() for row in terminal.wait_for("curl").splitlines())
         line = screen[screen.index("ETCDCTL_API=3") : screen.index("curl")].strip()
@@ -278,8 +279,8 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
         )
         terminal.wait_for("A client is waiting")
         terminal.press("Escape")
-        terminal.wait_for("? why  P put")
-        terminal.press("Tab", ".")
+        terminal.wait_for("P put  ? why")
+        terminal.press(".")
         terminal.wait_for("waiting…")
         assert client.poll() is None
         for _ in range(60):

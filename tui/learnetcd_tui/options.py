@@ -24,9 +24,11 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.simulator.defaults import default_setup
 from learnetcd.simulator.language.library import SUFFIX
+from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.recording import HEADER
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.share import is_share_code
+from learnetcd.stage.pictures.catalog import RAFT
 from learnetcd.text import printable, user_path
 
 if TYPE_CHECKING:
@@ -188,6 +190,8 @@ def open_live_session(args: argparse.Namespace) -> Session:
     except BaseException:
         session.close()
         raise
+    if scene is None and not stop_at:  # open on the members, since the store is still empty
+        session.history.storyboard = Storyboard(RAFT)
     return session
 
 
