@@ -61,9 +61,8 @@ class Pane:
         if self.name == DIAGRAM:
             return state | {"diagram": diagram_to_json(subject)}
         page = catalog.build(self.name, subject)
-        if self.name == "why" and subject.selected_index(
-            "row"
-        ):  # the caption is about another step
+        if self.name == "why" and subject.selected_index("row"):
+            # The caption below the pane is about another step.
             page.heading = describe_selected_mark(subject)
         return state | {"page": to_json(page)}
 
