@@ -8,13 +8,14 @@ import os
 import signal
 import sys
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
 from hypothesis import settings
 
-from learnetcd import compiled
+from learnetcd import compiled, garbage_collection
 from tests import tiers
 
 pytest_plugins = ["tests.freezing"]
@@ -42,6 +43,16 @@ def pytest_collection_finish() -> None:
     """Keep the garbage collector from scanning the imported modules and the tests over and over."""
     gc.freeze()
     gc.set_threshold(20_000)
+
+
+@pytest.fixture(autouse=True)
+def _restore_garbage_collection() -> Iterator[None]:
+    """Undo the tuning of a server in this process, which would freeze later tests' objects."""
+    thresholds = gc.get_threshold()
+    yield
+    gc.set_threshold(*thresholds)
+    with suppress(ValueError):
+        gc.callbacks.remove(garbage_collection._freeze_survivors)
 
 
 def pytest_runtest_setup() -> None:
