@@ -51,7 +51,7 @@ MAX_ROWS = 400
 AXIS = 62
 """The width of the time axis on the left."""
 EDGE = 70
-"""The distance from the axis to the first member's line."""
+"""The distance from the axis to the first member's line, unless a marker needs more."""
 ROW = 44
 PILL = 22
 """The height of a marker in a stack of markers."""
@@ -101,7 +101,10 @@ class Diagram:
         self.rows = rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
         self.gap = max(MIN_GAP, min(MAX_GAP, gap))
-        lines_width = AXIS + self.gap * (len(self.span.members) - 1) + 2 * EDGE
+        self._marker_texts = {marker.text for marker in self.span.signs if marker.member}
+        longest = max((width_of(text, SMALL) for text in self._marker_texts), default=0)
+        self.edge = max(EDGE, min(self.gap / 2, longest / 2 + 12))
+        lines_width = AXIS + self.gap * (len(self.span.members) - 1) + 2 * self.edge
         text_width = max(width_of(rows.title()), width_of(LEGEND, SMALL))
         self.width = max(lines_width, text_width + 32)
         self._place_rows(axis)
@@ -133,7 +136,7 @@ class Diagram:
 
     def x(self, member: int) -> float:
         """Return the x coordinate of a member's line."""
-        return AXIS + EDGE + self.gap * self.span.members.index(member)
+        return AXIS + self.edge + self.gap * self.span.members.index(member)
 
     # -- the picture ----------------------------------------------------------------------------
 
@@ -232,7 +235,7 @@ class Diagram:
         _, receiver = message.link
         for marker in self.rows.markers[message.ended_step]:
             if marker.member == receiver:
-                return pill_width(marker) / 2
+                return self._pill_width(marker) / 2
         return 0
 
     def _draw_label(self, message: MessageView) -> Markup:
@@ -275,8 +278,8 @@ class Diagram:
         """Draw a marker on its member's line."""
         x = self.x(marker.member)
         color = marker_color(marker)
-        width = pill_width(marker)
-        text = pill_text(marker)
+        width = self._pill_width(marker)
+        text = pill_text(marker, self.edge, self._marker_texts)
         box = opaque_box(color, x=x - width / 2, y=y - 10, width=width, height=20, rx=10)
         return group(box, draw_text(x, y, text, color, at="middle", size=SMALL), tip=marker.text)
 
@@ -286,15 +289,18 @@ class Diagram:
         across = line((AXIS + 12, y), (self.width - 16, y), color, 1.6, "8 5")
         return Markup(across + draw_backed_text(AXIS + 18, y - 11, marker.text, color, size=SMALL))
 
-
-def pill_text(sign: MarkerView) -> str:
-    """Return a marker's text, truncated to fit."""
-    return truncate_to_width(sign.text, 2 * EDGE - 24, SMALL)
+    def _pill_width(self, marker: MarkerView) -> float:
+        return pill_width(marker, self.edge, self._marker_texts)
 
 
-def pill_width(sign: MarkerView) -> float:
+def pill_text(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> str:
+    """Return a marker's text, shortened to extend at most `edge` to either side of its line."""
+    return truncate_to_width(sign.text, 2 * edge - 24, SMALL, neighbors)
+
+
+def pill_width(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> float:
     """Return a marker's width."""
-    return width_of(pill_text(sign), SMALL) + 16
+    return width_of(pill_text(sign, edge, neighbors), SMALL) + 16
 
 
 def marker_color(sign: MarkerView) -> str:

@@ -14,8 +14,14 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from learnetcd.core.member.api_v3.v3_descriptions import describe_event
-from learnetcd.core.member.request import KeyRequest, Outcome, Request, WatchRequest
+from learnetcd.core.member.request import (
+    KeyRequest,
+    MemberResponse,
+    Outcome,
+    Request,
+    V3MemberResponse,
+    WatchRequest,
+)
 from learnetcd.core.raft.messages import (
     AppendEntries,
     AppendEntriesReply,
@@ -24,10 +30,13 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.raft.messages import RequestPreVoteReply as PreVoteReply
 from learnetcd.core.store.event import Event
+from learnetcd.core.wire.rpcpb.kv import RangeResponse
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
-from learnetcd.labels import Label, abbreviation, join_labels
+from learnetcd.labels import Label, abbreviation, join_labels, pair_label
 from learnetcd.labels.entries import entry_label
+from learnetcd.labels.requests import request_label
+from learnetcd.labels.responses import event_labels, range_response_label
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.build_views.step_narration import FAULTS
 from learnetcd.session.views import MarkerView, MessageView, SpanView, StepView, StretchView
@@ -40,9 +49,7 @@ from learnetcd.simulator.formatting import (
     key_text,
     message_name,
     message_text,
-    node_text,
     outcome_text,
-    request_text,
 )
 from learnetcd.simulator.network import Packet, PacketKey, describe_cut
 from learnetcd.simulator.timeline import Timeline
@@ -221,12 +228,12 @@ class SpanBuilder:
             self._add_marker(record.member, "client", label_of_response(record))
         for number, count in sorted(notice_counts.items()):
             for notice in clients[number].notices[count:]:
-                for text in labels_of_notice(notice):
-                    self._add_marker(clients[number].member, "client", f"c{number} {text}")
+                for label in labels_of_notice(notice):
+                    self._add_marker(clients[number].member, "client", Label(f"c{number} ", label))
 
     def _record_request(self, record: ClientRecord) -> None:
         """Record a new request, and its response if that was immediate."""
-        label = f"c{record.request_id} {label_of_request(record.request)}"
+        label = Label(f"c{record.request_id} ", request_label(record.request))
         self._add_marker(record.member, "client", label)
         has_response = record.answer is not None and record.answer.outcome is not Outcome.WAITING
         if has_response and is_about_a_key(record.request):
@@ -250,14 +257,6 @@ def message_label(message: Message) -> str:
             return kind
 
 
-def label_of_request(request: Request) -> str:
-    """Return a label for a request; a watch starting at index 7 is `watch x ≥7`."""
-    if not isinstance(request, WatchRequest):
-        return request_text(request)
-    since = f" ≥{request.since_index}" if request.since_index else ""
-    return f"watch {key_text(request.key)}{since}"
-
-
 def is_about_a_key(request: Request) -> bool:
     """Whether a request is about one key, so that its response is short enough for a label."""
     return isinstance(request, KeyRequest | WatchRequest) or is_single_key_read(request)
@@ -265,17 +264,29 @@ def is_about_a_key(request: Request) -> bool:
 
 def label_of_response(record: ClientRecord) -> str:
     """Return a request's outcome, including the value for a read: `c2 done x=1`."""
-    if is_about_a_key(record.request):
-        return client_line(record)
-    return f"c{record.request_id} {outcome_text(record.outcome)}"
+    outcome = f"c{record.request_id} {outcome_text(record.outcome)}"
+    if not is_about_a_key(record.request):
+        return outcome
+    if pair := _pair_read(record):
+        return Label(f"{outcome} ", pair)
+    return client_line(record)
+
+
+def _pair_read(record: ClientRecord) -> Label | None:
+    """Return the key and the value that a read has found, if it has."""
+    match record.answer:
+        case V3MemberResponse(response=RangeResponse() as response):
+            return range_response_label(response)
+        case MemberResponse(event=Event(action="get", node=node)) if not node.is_dir:
+            return pair_label(key_text(node.key), node.value or "")
+        case _:
+            return None
 
 
 def labels_of_notice(notice: Event | WatchResponse) -> list[str]:
-    """Return labels for a watch notification: `event x=1`, or `event -x` for a deleted key."""
-    if isinstance(notice, WatchResponse):
-        if notice.canceled:
-            return ["too late"]
-        return [f"event {describe_event(event).removeprefix('put ')}" for event in notice.events]
-    if notice.is_removal:
-        return [f"event -{key_text(notice.node.key)}"]
-    return [f"event {node_text(notice.node)}"]
+    """Return labels for a watch notification: `sees put x=1`."""
+    if isinstance(notice, WatchResponse) and notice.canceled:
+        return ["too late"]
+    if isinstance(notice, WatchResponse) and not notice.events:
+        return []
+    return [Label("sees ", event) for event in event_labels([notice])]

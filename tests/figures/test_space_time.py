@@ -1,12 +1,15 @@
 """Space-time diagrams: every message once, roles and faults marked, the text says the same."""
 
+import re
 from collections import Counter
+from itertools import product
 
 import pytest
 
 from learnetcd.cli import streams
 from learnetcd.errors import UserError
 from learnetcd.figures.space_time import AXES, space_time
+from learnetcd.session.session import Session
 from tests.figures.drawings import parse_svg, play_scene, svg_texts
 
 FIRST_ELECTION = """\
@@ -45,6 +48,20 @@ def test_every_message_of_the_span_is_drawn_once(scene: str, axis: str):
 def test_elections_faults_and_commits_are_labeled():
     texts = svg_texts(space_time(play_scene("cut-leader").span(1, 110)).svg)
     assert {"L t1", "commit 1", "cut 1|23", "L t2", "heal", "c1 done"} <= set(texts)
+
+
+@pytest.mark.parametrize("api", ["v2", "v3"])
+def test_requests_for_sibling_keys_get_different_labels(api):
+    session = Session.open(api=api)
+    session.act("elect S1")
+    for name in ("node1", "node2"):
+        session.act(f"put S1 /services/web/{name}=10.0.0.1:8080")
+        session.act("settle")
+        session.act(f"get S1 /services/web/{name}")
+        session.act("settle")
+    texts = svg_texts(space_time(session.span(1, session.view().length)).svg)
+    for start, name in product(("put", "get", "done"), ("node1", "node2")):
+        assert any(re.match(rf"c\d {start} .*{name}", text) for text in texts), (start, texts)
 
 
 def test_the_svg_description_names_the_leader():
