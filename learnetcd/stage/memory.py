@@ -20,6 +20,7 @@ from learnetcd.core.tracing.elections import (
     VoteCounted,
 )
 from learnetcd.core.tracing.membership import ReadIndexGiven
+from learnetcd.core.tracing.replication import EntriesRemoved
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
@@ -42,6 +43,13 @@ class _EntryCopy(NamedTuple):
     term: int
 
 
+class _Discard(NamedTuple):
+    """The end of one member's log, which it no longer has."""
+
+    member: int
+    indexes: range
+
+
 class ElectionWin(NamedTuple):
     """An election that was won."""
 
@@ -61,6 +69,8 @@ class Memory:
     """The votes of the candidates that have just given up."""
     committed: frozenset[_EntryCopy] = frozenset()
     """The entries that a member knew to be committed before it crashed."""
+    discarded: frozenset[_Discard] = frozenset()
+    """The entries that members have overwritten, or lost with their disks."""
     lost: tuple[Message, ...] = ()
     """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
     read: Meter | None = None
@@ -77,6 +87,7 @@ class Memory:
             victories=self._victories_after(span),
             defeats=tuple(_defeats(span)),
             committed=self.committed | _forgotten_commits(span),
+            discarded=self.discarded.union(_discards(span)),
             lost=self._lost_after(span),
             read=_confirmed_read(span),
             furthest=self._furthest_after(span),
@@ -107,8 +118,11 @@ class Memory:
             meters.append(self.read)
         for victory in filter(is_visible, self.victories):
             meters += victory.meters
-        members = tuple(_mark_committed_entries(member, self.committed) for member in frame.members)
+        members = tuple(map(self._annotate_member, frame.members))
         return replace(frame, members=members, meters=(*meters, *frame.meters), lost=self.lost)
+
+    def _annotate_member(self, member: Member) -> Member:
+        return _with_own_losses(_mark_committed_entries(member, self.committed), self.discarded)
 
     def _victories_after(self, span: Span) -> tuple[ElectionWin, ...]:
         victories = {victory.leader: victory for victory in self.victories}
@@ -198,6 +212,31 @@ def _forgotten_commits(span: Span) -> set[_EntryCopy]:
             for index in range(first, commit_index + 1):
                 forgotten.add(_EntryCopy(member, index, log.entry(index).term))
     return forgotten
+
+
+def _discards(span: Span) -> Iterator[_Discard]:
+    """The entries that a span removes from each log, by a truncation or by a disk fault."""
+    for step in span.steps:
+        for member, event in step.events:
+            if isinstance(event, EntriesRemoved):
+                yield _Discard(member, range(event.first, event.last + 1))
+    for member in span.before.member_ids:
+        before = world_queries.last_index(span.before, member)
+        after = world_queries.last_index(span.after, member)
+        if after < before:
+            yield _Discard(member, range(after + 1, before + 1))
+
+
+def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:
+    """Show a lost entry only in the logs that once had an entry in its place."""
+    if not any(tile.was for tile in member.log):
+        return member
+    own = [discard.indexes for discard in discarded if discard.member == member.id]
+    log = []
+    for tile in member.log:
+        is_own = any(tile.index in indexes for indexes in own)
+        log.append(tile if is_own else replace(tile, was=""))
+    return replace(member, log=tuple(log))
 
 
 def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -> Member:

@@ -151,8 +151,9 @@ def test_a_committed_entry_that_is_lost_leaves_a_trace():
     assert session.view().clients[0].truth.startswith("lost")
     session.put(3, "x", "2")
     session.advance(500)
-    (tile,) = stage.view().beat.after.members[2].log
-    assert (tile.text, tile.was) == ("x=2", "x=1")
+    _, overwritten, new_leader = stage.view().beat.after.members
+    assert [(tile.text, tile.was) for tile in overwritten.log] == [("x=2", "x=1")]
+    assert [(tile.text, tile.was) for tile in new_leader.log] == [("x=2", "")], "it never had x=1"
 
 
 def test_a_first_election_is_not_called_another_try():
