@@ -149,6 +149,8 @@ def _run_v2(context: Context, arguments: Sequence[str]) -> Steps[int]:
         context.hint_once(v2.TIME_IS_STOPPED)
     elif "Couldn't find a member" in ended.text:
         context.hint(etcdctl_lines.MEMBER_IDS)
+    elif verb in ("get", "ls") and not ended.exit_code and not {"--quorum", "-q"} & {*arguments}:
+        context.hint_once(v2.LOCAL_READ)
     return ended.exit_code
 
 

@@ -63,6 +63,7 @@ VERBS = (
 REAL_MEMBERS = "In a terminal, start `learnetcd cluster`, and run it with `learnetcd ctl`."
 V3_BACKUP = "Here, `ETCDCTL_API=3 etcdctl snapshot save FILE` works, but saves only v3's keys."
 TIME_IS_STOPPED = "Time stops while the prompt waits. To let a TTL run out, type `sleep SECONDS`."
+LOCAL_READ = "The member read its own store. A v2 read is drawn only if you add `--quorum`."
 
 
 def is_selected(context: Context) -> bool:

@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from learnetcd.prompt import Prompt
-from learnetcd.prompt.cluster import etcdctl_lines
+from learnetcd.prompt.cluster import etcdctl_lines, v2
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import Setup
 from tests.ctl import v2_tutorial
@@ -30,6 +30,13 @@ def test_keys_and_directories_work_as_in_an_old_tutorial(operator, capsys):
     assert "Key not found" in operator.types("get a")
     assert Prompt(Session.load(operator.session.share_code())).lines() == operator.prompt.lines()
     assert capsys.readouterr() == ("", "")
+
+
+def test_the_first_read_that_is_not_drawn_says_so(operator):
+    operator.succeeds("set x 1")
+    reads = ["get --quorum x", "get x", "etcdctl ls"]
+    printed = [[shown.text for shown in operator.prompt.run(read)] for read in reads]
+    assert [v2.LOCAL_READ in texts for texts in printed] == [False, True, False]
 
 
 def test_a_watch_reports_each_change(operator):
