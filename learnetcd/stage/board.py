@@ -28,6 +28,9 @@ loss, but never a correct refusal. Color is never the only sign, because the tex
 
 TileStyle = Literal["filled", "outline", "dashed"]
 
+MAX_NOTES = 3
+"""The lines of text that a row has room for."""
+
 
 @fast_dataclass(frozen=True, slots=True)
 class Text:
@@ -70,7 +73,7 @@ class Row:
     group: str = ""
     """Neighboring rows of one group share a box with this title: `S2's disk`."""
     notes: tuple[Text, ...] = ()
-    """At most three lines of text on the row, after its last tile or line."""
+    """At most `MAX_NOTES` lines of text on the row, after its last tile or line."""
     is_code: bool = False
     """Whether the label is a key."""
     evidence: tuple[str, ...] = ()

@@ -231,6 +231,19 @@ def test_a_fenced_write_shows_both_tokens_and_the_skipped_branch(play):
     ]
 
 
+@pytest.mark.parametrize("count", [1, 2, 3])
+@pytest.mark.parametrize("version", [0, 1], ids=["succeeds", "fails"])
+@pytest.mark.parametrize("otherwise", ["", " else get a"])
+def test_a_transaction_shows_all_its_comparisons_and_its_branches(play, count, version, otherwise):
+    keys = ["ann", "ben", "cid"][:count]
+    condition = " and ".join(f"version({key})={version}" for key in keys)
+    beats = play(f"Ann: v3 txn S1 if {condition} then put a=1{otherwise}").beats()
+    response = next(beat for beat in beats if beat.topic == "transaction")
+    text = " ".join(notes(response.board, "Ann"))
+    assert text.removeprefix("✕ ").startswith("if ann")
+    assert all(word in text for word in (*keys, "then put a=1", otherwise))
+
+
 @pytest.mark.parametrize(
     ("ending", "note", "missed"),
     [

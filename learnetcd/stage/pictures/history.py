@@ -18,7 +18,19 @@ from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
+from learnetcd.stage.board import (
+    MAX_NOTES,
+    Arrow,
+    Board,
+    Card,
+    Line,
+    Marker,
+    Part,
+    Row,
+    Text,
+    Tile,
+    Tone,
+)
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
@@ -32,7 +44,6 @@ from learnetcd.stage.sentence import Actor, Noun
 MAX_COLUMNS = 7
 MAX_CLIENTS = 4
 MAX_KEYS = 2
-MAX_NOTES = 3
 BY_START = attrgetter("start")
 
 

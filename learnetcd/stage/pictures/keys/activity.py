@@ -7,7 +7,7 @@ from collections.abc import Container, Iterable
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.labels import Label, join_labels
-from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
+from learnetcd.stage.board import MAX_NOTES, Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
 from learnetcd.stage.pictures.contents import client_fault_notes
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
@@ -20,7 +20,6 @@ from learnetcd.stage.pictures.keys.versions import Version, latest_version, revi
 from learnetcd.text import text_to_bytes
 
 MAX_ARROWS = 3
-MAX_NOTES = 3
 
 _ROW_HEAD = -1
 """The first column of a line that starts at the head of its row."""
@@ -61,8 +60,9 @@ class ClientActivityDrawing:
         card = build_client_card(self._run, client)
         if card.tone == "bad":
             self._add_evidence_against_belief()
-        self._notes += client_fault_notes(self._run.situation.world, client.name)
-        notes = tuple(self._notes[-MAX_NOTES:])
+        faults = client_fault_notes(self._run.situation.world, client.name)
+        # A transaction can do without its last line, but not without its `if`.
+        notes = (*self._notes[-MAX_NOTES:][: MAX_NOTES - len(faults)], *faults)
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
 

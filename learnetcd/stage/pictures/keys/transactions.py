@@ -15,7 +15,7 @@ from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.rpcpb.kv import Compare, CompareResult, RequestOp, TxnRequest, TxnResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.labels import Label, abbreviation, join_labels
-from learnetcd.stage.board import Text
+from learnetcd.stage.board import MAX_NOTES, Text
 from learnetcd.stage.pictures.keys.beliefs import tests_absence
 from learnetcd.stage.pictures.keys.clients import Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text, request_text
@@ -41,13 +41,13 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
     response = exchange.response
     has_succeeded = isinstance(response, TxnResponse) and response.succeeded
     has_failed = isinstance(response, TxnResponse) and not response.succeeded
-    notes = []
-    if txn.compare:
-        notes += _condition_notes(run, exchange, txn.compare)
-    notes.append(_branch_note("then", txn.success, is_skipped=has_failed))
-    if txn.failure or has_failed:
-        notes.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
-    return notes
+    branches = [_branch_note("then", txn.success, is_skipped=has_failed)]
+    if txn.failure or (has_failed and len(txn.compare) == 1):  # others need the line
+        branches.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
+    if not txn.compare:
+        return branches
+    lines = _condition_lines(txn.compare, MAX_NOTES - len(branches))
+    return [*_with_outcome(lines, run, exchange, txn.compare), *branches]
 
 
 def failed_on(run: Run, exchange: Exchange) -> list[Version]:
@@ -61,10 +61,18 @@ def failed_on(run: Run, exchange: Exchange) -> list[Version]:
     return []
 
 
-def _condition_notes(run: Run, exchange: Exchange, compares: Sequence[Compare]) -> list[Text]:
-    """A line for each comparison, with a check mark or a cross once the response has arrived."""
+def _condition_lines(compares: Sequence[Compare], max_lines: int) -> list[Label]:
+    """A line for each comparison. Those that are left over share the last line."""
     first, *others = _first_few(map(_describe_comparison, compares), MAX_COMPARES)
-    lines = [Label("if ", first), *(Label("and ", other) for other in others)]
+    clauses = [Label("if ", first), *(Label("and ", other) for other in others)]
+    last = min(len(clauses), max_lines) - 1
+    return [*clauses[:last], join_labels(clauses[last:], " ")]
+
+
+def _with_outcome(
+    lines: list[Label], run: Run, exchange: Exchange, compares: Sequence[Compare]
+) -> list[Text]:
+    """A condition's lines, with a check mark or a cross once the response has arrived."""
     if not isinstance(exchange.response, TxnResponse):
         return [Text(line) for line in lines]
     if exchange.response.succeeded:
