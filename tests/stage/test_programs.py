@@ -1,5 +1,6 @@
 """The pictures of a program's run, which show what each of its clients knew."""
 
+import re
 from contextlib import closing, suppress
 from functools import partial
 from random import Random
@@ -134,6 +135,14 @@ def test_a_demo_shows_two_clients_that_both_believe_in_their_lock(name, fault):
     assert "a: thinks it has the lock" in takeover.board.description
     assert "b: holds the lock" in takeover.board.description
     assert "broken" in beats[-1].caption
+
+
+@pytest.mark.parametrize("name", ["discovery", "balance"])
+def test_a_registered_instance_is_not_said_to_hold_a_lock(name):
+    beats = stage_of(simulate_demo(name, "paused", naive=False).cluster).beats()
+    boards = "\n".join(beat.board.description for beat in beats)
+    assert "/services/" in boards
+    assert not re.search("holds|the lock", boards)
 
 
 async def work_under_random_faults(cluster, chance):

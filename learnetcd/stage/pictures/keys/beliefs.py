@@ -41,6 +41,8 @@ from learnetcd.stage.pictures.keys.versions import (
 
 LOCK_WORDS = (b"lock", b"leader", b"election")
 """The store has no notion of a lock, so we take these words in a key as a sign of one."""
+REGISTRY_WORD = b"service"
+"""An instance registers itself just as it would take a lock, so only this word tells them apart."""
 RECENT_REVISIONS = 10
 """How far back to search for a change that a client has missed."""
 
@@ -262,7 +264,8 @@ def _acquired_lock(exchange: Exchange) -> Version | None:
     only_creates = all(version.key in absent for version in exchange.written)
     for version in exchange.written:
         has_lock_name = any(word in version.key for word in LOCK_WORDS)
-        if version.key in absent and (has_lock_name or (version.lease and only_creates)):
+        is_claim = version.lease and only_creates and REGISTRY_WORD not in version.key
+        if version.key in absent and (has_lock_name or is_claim):
             return version
     return None
 
