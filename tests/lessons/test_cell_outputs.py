@@ -14,6 +14,7 @@ from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.content.unnumbered import tutorial_after
 from learnetcd_lessons.jupyter import notebook, plots
+from learnetcd_lessons.jupyter.cell_output import CellOutput
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.jupyter.plot_slider import slider
@@ -34,6 +35,12 @@ def test_every_plot_has_a_threshold_and_its_finding_as_alt_text():
                 (stored,) = notebook.written_cell(cell, result)["outputs"]
                 assert f'alt="{escape(result.text)}"' in "".join(stored["data"]["text/html"])
     assert numbers == [3, 5, 6, 8, 9, 10, 12, 15, 16]
+
+
+def test_a_verdict_shows_names_as_code_and_everything_else_as_text():
+    page = CellOutput("`<b>` is in `my_etcd/`.\nOne ` here,\nand ` here.")._repr_mimebundle_()
+    expected = "<code>&lt;b&gt;</code> is in <code>my_etcd/</code>.\nOne ` here,\nand ` here."
+    assert expected in page["text/html"]
 
 
 def test_a_plain_matplotlib_cell_is_drawn_too():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import re
 from dataclasses import dataclass, field
 
 from learnetcd.figures.figure import Figure
@@ -30,7 +31,8 @@ class CellOutput:
         """Return the text and the picture as HTML, for a notebook."""
         # Without these classes, Jupyter typesets the text between two prompts' `$` as mathematics.
         attributes = 'class="tex2jax_ignore mathjax_ignore" style="white-space: pre-wrap"'
-        paragraph = f"<p {attributes}>{html.escape(self.text)}</p>"
+        text = re.sub("`([^`\n]+)`", r"<code>\1</code>", html.escape(self.text))
+        paragraph = f"<p {attributes}>{text}</p>"
         picture = self.figure.svg if self.figure else ""
         if self.page:
             style = "width: 100%; height: 620px; border: 0"
