@@ -24,7 +24,6 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.simulator.defaults import default_setup
 from learnetcd.simulator.language.library import SUFFIX
-from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.recording import HEADER
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.share import is_share_code
@@ -172,7 +171,7 @@ def open_live_session(args: argparse.Namespace) -> Session:
     if scene is not None:
         size = size or len(scene.setup.members)
         api = None
-    start: Callable[..., LiveSession] = LiveSession
+    start: Callable[..., LiveSession] = partial(LiveSession, picture=RAFT)  # the store is empty
     if stop_at := getattr(args, "stop_at", None):
         start = partial(FilteredSession, stop_at=stop_at)
     session = start(
@@ -190,8 +189,6 @@ def open_live_session(args: argparse.Namespace) -> Session:
     except BaseException:
         session.close()
         raise
-    if scene is None and not stop_at:  # open on the members, since the store is still empty
-        session.history.storyboard = Storyboard(RAFT)
     return session
 
 

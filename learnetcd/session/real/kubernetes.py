@@ -28,7 +28,6 @@ DEFAULT_PREFIXES = tuple(
 class KubernetesSession(FilteredSession):
     """Stepped members, and the kube-apiserver and controllers that use them."""
 
-    picture = "kubernetes"
     client_name = "kube-apiserver"
     client_timeout_s = 34
     """A constant in k8s.io/apiserver (pkg/endpoints/handlers/rest.go), which no flag changes."""
@@ -39,7 +38,14 @@ class KubernetesSession(FilteredSession):
         """Start the members on free ports. `stop_at` replaces the usual prefixes."""
         control_plane.find_programs()  # if one is missing, fail before any member starts
         self._prefixes = tuple(stop_at) or DEFAULT_PREFIXES
-        super().__init__(stop_at=(), seed=seed, default_ports=False, api=V3, wall_ms=wall_ms)
+        super().__init__(
+            stop_at=(),
+            seed=seed,
+            default_ports=False,
+            api=V3,
+            picture="kubernetes",
+            wall_ms=wall_ms,
+        )
 
     def make_ready(self) -> None:
         """Start Kubernetes. Its own writes pass, and only later ones stop."""

@@ -67,9 +67,6 @@ MAX_STARTUP_STEPS = 1000
 class LiveSession(Session):
     """Real members that advance only when the user steps them."""
 
-    picture = "store"
-    """What the stage shows at first, unless there is a scene."""
-
     def __init__(
         self,
         size: int | None = None,
@@ -81,15 +78,17 @@ class LiveSession(Session):
         proxy: bool = False,
         default_ports: bool = True,
         api: str | None = None,
+        picture: str = "store",
         wall_ms: int,
     ) -> None:
         """Start members in `folder` or a temporary directory, optionally with a proxy.
 
-        `api` is as for `Session.open`.
+        `api` is as for `Session.open`. The stage opens on `picture`, unless there is a scene.
         """
         require_unix("Running real members")
         self._scene = scene
         """The initial scene (see `real_scene`)."""
+        self.picture = picture
         self._temp_folder: TemporaryFolder | None = None
         if folder is None:
             self._temp_folder = TemporaryFolder()
