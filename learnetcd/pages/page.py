@@ -165,8 +165,3 @@ class Page:
         """Keep the row that was just added in sight, with those before it."""
         if self.blocks and isinstance(table := self.blocks[-1], Table):
             table.rows[-1] = replace(table.rows[-1], anchor="bottom")
-
-
-def with_arrows(text: str) -> str:
-    """Replace the `->` of a recording's syntax."""
-    return text.replace("->", "→")

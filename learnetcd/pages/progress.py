@@ -6,7 +6,7 @@ from learnetcd.controller import display
 from learnetcd.controller.target import Target
 from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.figures.symbols import format_ms
-from learnetcd.pages.page import Page, Row, Style, with_arrows
+from learnetcd.pages.page import Page, Row, Style
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import Narration
 
@@ -49,7 +49,7 @@ def build_choices(subject: Subject, page: Page) -> None:
     choices = subject.session.choices()
     for index, choice in enumerate(choices):
         when = f"in {format_ms(choice.in_ms)}" if choice.in_ms else "now"
-        page.add(Row(with_arrows(choice.text), "", Target("choice", index=index), note=when))
+        page.add(Row(choice.text, "", Target("choice", index=index), note=when))
     if not choices:
         page.say("Nothing: no timer is running, and no message is in flight.", "dim")
     page.cursor = Target("choice", index=min(subject.controller.cursor, len(choices) - 1))

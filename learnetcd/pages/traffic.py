@@ -21,7 +21,7 @@ from itertools import groupby
 from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import arrival_text, client_response_text
 from learnetcd.pages.dump import dump
-from learnetcd.pages.page import Command, Heading, Page, Row, Style, with_arrows
+from learnetcd.pages.page import Command, Heading, Page, Row, Style
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import ClientView, PacketView, PieceView
 from learnetcd.text import count, printable
@@ -71,8 +71,7 @@ def _link(subject: Subject, packet: PacketView) -> str:
 
 
 def _text(packet: PacketView) -> str:
-    text = with_arrows(packet.text)
-    return f"copy of {text}" if packet.copy else text
+    return f"copy of {packet.text}" if packet.copy else packet.text
 
 
 def build_clients(subject: Subject, page: Page) -> None:
@@ -82,7 +81,7 @@ def build_clients(subject: Subject, page: Page) -> None:
     for client in subject.cluster.clients:
         target = Target("client", index=client.id)
         row = Row(
-            with_arrows(client.text),
+            client.text,
             target=target,
             label=f"c{client.id}",
             note=client_response_text(client),

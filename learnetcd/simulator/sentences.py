@@ -144,8 +144,8 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return f"From now on, an fsync on {member_name(member)} takes {duration} ms."
         case decisions.Note(sentence=sentence):
             return sentence
-        case decisions.TypeLine(quoted=quoted):
-            return f"You type {quoted}."
+        case decisions.TypeLine(line=line):
+            return f'You type "{line}".'
         case decisions.LoseNext():
             return _loss_sentence(decision)
         case decisions.SetTimer(member=member, ticks=ticks):

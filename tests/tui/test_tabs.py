@@ -8,6 +8,7 @@ import pytest
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.target import Target
 from learnetcd.pages import Subject, catalog
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.stage.model import to_json
 from learnetcd.stage.run import Film
@@ -391,3 +392,18 @@ def test_a_timer_that_fires_while_the_screen_closes_draws_nothing():
     last_state = app.state
     app.redraw()
     assert app.state is last_state
+
+
+@pytest.mark.parametrize("value", ["a->b", "名前", "a is not b", "[b]a[/b]", 'a "b"'])
+def test_every_page_shows_a_value_as_it_was_typed(value):
+    controller = controller_after("elect S1")
+    Prompt(controller.session).run(f"etcdctl put k '{value}'")
+    texts = dict.fromkeys(["why", "store", "disk", "events", "messages", "clients"], "")
+    for number in range(len(controller.stage.view().stops)):
+        controller.stage.seek(number)
+        for name in texts:
+            texts[name] += page_text(name, subject_of(controller), width=300)
+    assert f"k = {value}" in texts.pop("store")
+    assert [name for name, text in texts.items() if f"k={value}" not in text] == []
+    assert f"k={value} → S1" in texts["clients"]
+    assert f"put k '{value}'" in texts["events"]

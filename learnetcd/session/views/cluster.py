@@ -43,7 +43,7 @@ class ClientView:
 
     id: int
     text: str
-    """`put z=4 -> S1`."""
+    """`put z=4 → S1`."""
     outcome: str
     """"pending", "done", "refused" or "unknown"; of a watcher "watching", "told" or "ended"."""
     result: str
