@@ -14,6 +14,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import (
     KeyRequest,
     MemberResponse,
@@ -30,13 +31,14 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.raft.messages import RequestPreVoteReply as PreVoteReply
 from learnetcd.core.store.event import Event
-from learnetcd.core.wire.rpcpb.kv import RangeResponse
+from learnetcd.core.wire.rpcpb import values
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
-from learnetcd.labels import Label, abbreviation, join_labels, pair_label
+from learnetcd.labels import Label, abbreviation, join_labels, key_label, option, pair_label
 from learnetcd.labels.entries import entry_label
-from learnetcd.labels.requests import request_label
-from learnetcd.labels.responses import event_labels, range_response_label
+from learnetcd.labels.requests import request_label, stored_pair_label
+from learnetcd.labels.responses import range_response_label
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.build_views.step_narration import FAULTS
 from learnetcd.session.views import MarkerView, MessageView, SpanView, StepView, StretchView
@@ -233,7 +235,7 @@ class SpanBuilder:
 
     def _record_request(self, record: ClientRecord) -> None:
         """Record a new request, and its response if that was immediate."""
-        label = Label(f"c{record.request_id} ", request_label(record.request))
+        label = Label(f"c{record.request_id} ", label_of_request(record.request))
         self._add_marker(record.member, "client", label)
         has_response = record.answer is not None and record.answer.outcome is not Outcome.WAITING
         if has_response and is_about_a_key(record.request):
@@ -255,6 +257,17 @@ def message_label(message: Message) -> str:
             return f"no match at {message.index}" if rejected else f"match {message.index}"
         case _:
             return kind
+
+
+def label_of_request(request: Request) -> str:
+    """Return a label for a request; a watch starting at index 7 is `watch x ≥7`."""
+    match request:
+        case WatchRequest(key=key, since_index=index):
+            return Label("watch ", key_label(key_text(key)), f" ≥{index}" if index else "")
+        case V3Request(message=RangeRequest(serializable=True)):
+            return Label(request_label(request), option("serializable"))
+        case _:
+            return request_label(request)
 
 
 def is_about_a_key(request: Request) -> bool:
@@ -284,9 +297,21 @@ def _pair_read(record: ClientRecord) -> Label | None:
 
 
 def labels_of_notice(notice: Event | WatchResponse) -> list[str]:
-    """Return labels for a watch notification: `sees put x=1`."""
-    if isinstance(notice, WatchResponse) and notice.canceled:
-        return ["too late"]
-    if isinstance(notice, WatchResponse) and not notice.events:
-        return []
-    return [Label("sees ", event) for event in event_labels([notice])]
+    """Return labels for a watch notification: `event x=1`, or `event -x` for a deleted key."""
+    if isinstance(notice, WatchResponse):
+        if notice.canceled:
+            return ["too late"]
+        return [Label("event ", _v3_change(event)) for event in notice.events]
+    key = key_text(notice.node.key)
+    if notice.is_removal:
+        return [Label("event -", key_label(key))]
+    if notice.node.is_dir:
+        return [Label("event ", key_label(f"{key}/"))]
+    return [Label("event ", pair_label(key, notice.node.value or ""))]
+
+
+def _v3_change(event: values.Event) -> Label:
+    pair = event.kv or values.KeyValue()
+    if event.type == values.EventType.DELETE:
+        return Label("delete ", key_label(pair.key))
+    return stored_pair_label(pair.key, pair.value)
