@@ -184,7 +184,7 @@ class Board:
 
     @property
     def parts(self) -> tuple[Part, ...]:
-        """Everything that has an ID. That of a row stands for its head and its notes."""
+        """All parts with an ID. A row's ID covers its head and its notes."""
         return (*self.rows, *self.tiles, *self.lines, *self.bands, *self.markers, *self.arrows)
 
     @property

@@ -13,7 +13,7 @@ which the two are compared. As a result, a live run has the same views, trace, i
 recording as a simulated one, and every step checks the simulator against real members.
 
 Network conditions exist only in the copy. A partition, a pause or a slow link is simply a decision
-not to let a message through the gate. A server is told of them only for what it does by itself,
+not to let a message through the gate. A server learns of them only for what it does by itself,
 such as forwarding a lease's renewal.
 
 A proxy in front of the members has no gate and isn't part of the copy; it runs in real time. The
@@ -238,7 +238,7 @@ class LiveSession(Session):
 
     @locked
     def advance(self, ms: int) -> None:
-        """Advance the members' time by `ms`, running everything that becomes due."""
+        """Advance the members' time by `ms`, running any work that becomes due."""
         self._stepper.raise_pending_error()
         super().advance(ms)
 

@@ -243,7 +243,7 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
 
 
 def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
-    """Where a call takes effect. A write without a response goes on until it does."""
+    """Where a call takes effect. A write without a response is extended until it does."""
     point = chart.point_of.get(call)
     _, last = chart.columns.bars[call]
     member = f"S{call.record.member}"

@@ -61,7 +61,7 @@ class ClientActivityDrawing:
         if card.tone == "bad":
             self._add_evidence_against_belief()
         faults = client_fault_notes(self._run.situation.world, client.name)
-        # A transaction can do without its last line, but not without its `if`.
+        # Make room at the end, so that a transaction keeps its `if` line.
         notes = (*self._notes[-MAX_NOTES:][: MAX_NOTES - len(faults)], *faults)
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))

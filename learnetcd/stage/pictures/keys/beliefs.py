@@ -1,4 +1,4 @@
-"""Beliefs: what a client has been told, and where that differs from the store.
+"""Beliefs: what a client has received, and where that differs from the store.
 
 A client knows only its own responses and events. Everything here compares those with the store, so
 no author has to say that a client is wrong.
@@ -42,13 +42,13 @@ from learnetcd.stage.pictures.keys.versions import (
 LOCK_WORDS = (b"lock", b"leader", b"election")
 """The store has no notion of a lock, so we take these words in a key as a sign of one."""
 REGISTRY_WORD = b"service"
-"""An instance registers itself just as it would take a lock, so only this word tells them apart."""
+"""Registering a service uses the same request as acquiring a lock, so we rely on the key."""
 RECENT_REVISIONS = 10
 """How far back to search for a change that a client has missed."""
 
 
 def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
-    """The last that a client heard about the present state of each key, most recent last."""
+    """The version of each key that a client believes to be current, most recent last."""
     known: dict[bytes, Version] = {}
     for exchange in exchanges:
         if exchange.kind == "read" and exchange.requested_revision:

@@ -42,7 +42,7 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
     has_succeeded = isinstance(response, TxnResponse) and response.succeeded
     has_failed = isinstance(response, TxnResponse) and not response.succeeded
     branches = [_branch_note("then", txn.success, is_skipped=has_failed)]
-    if txn.failure or (has_failed and len(txn.compare) == 1):  # others need the line
+    if txn.failure or (has_failed and len(txn.compare) == 1):  # or no room is left
         branches.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
     if not txn.compare:
         return branches
@@ -130,7 +130,7 @@ def _compared_field(compare: Compare) -> str:
 
 
 def _field_text(message: Compare | KeyValue, field: str) -> str:
-    """Format a field. One that the client has left unset counts as empty or zero."""
+    """Format a field. An unset field counts as empty or zero."""
     if field == "value":
         return value_text(message.value or b"")
     return str(getattr(message, field) or 0)
