@@ -165,6 +165,8 @@ class Modules:
         own_builtins = vars(builtins) | {"__import__": partial(self._import, name), "open": opener}
         vars(module).update(__file__=path, __builtins__=own_builtins)
         exec(compile_text(text, path), vars(module))
+        if self._sources.snapshot_count and "SNAPSHOT_COUNT" in vars(module):
+            vars(module)["SNAPSHOT_COUNT"] = self._sources.snapshot_count
         return module
 
     def _import(

@@ -32,9 +32,11 @@ LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
 MAX_OUTPUT_LINES = 10
 
 
-def open_run(folder: str | Path | None = None, seed: int = 1) -> TinyRun:
+def open_run(
+    folder: str | Path | None = None, seed: int = 1, snapshot_count: int | None = None
+) -> TinyRun:
     """Start three members of the tiny edition, or of a copy of its folder."""
-    return TinyRun(read_sources(folder), seed, title_of(folder))
+    return TinyRun(read_sources(folder, snapshot_count=snapshot_count), seed, title_of(folder))
 
 
 async def _new_recorder(world: World) -> Recorder:

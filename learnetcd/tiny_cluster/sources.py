@@ -29,6 +29,8 @@ class Sources:
     """The text of each file or cell. It is empty if Python has not kept it."""
     raft: type | None = None
     member: type | None = None
+    snapshot_count: int | None = None
+    """What replaces the modules' `SNAPSHOT_COUNT`."""
 
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
@@ -37,7 +39,10 @@ class Sources:
 
 
 def read_sources(
-    folder: str | Path | None = None, raft: type | None = None, member: type | None = None
+    folder: str | Path | None = None,
+    raft: type | None = None,
+    member: type | None = None,
+    snapshot_count: int | None = None,
 ) -> Sources:
     """Read a copy of the tiny edition. Our modules stand in for any that it lacks."""
     files = {file.stem: file for file in FOLDER.glob("[!_]*.py")}
@@ -59,7 +64,15 @@ def read_sources(
             raise UserError(f"Expected a class for `{keyword}`, but got {given!r}.")
     for path in _files_of(raft) | _files_of(member):
         texts.setdefault(path, _cached_text(path))
-    return Sources({name: str(file) for name, file in files.items()}, texts, raft, member)
+    if snapshot_count and member:
+        raise UserError(
+            "snapshot_count= cannot change a class that is given as member=. "
+            "Set the count in that class's `take_snapshot`."
+        )
+    if snapshot_count and not any("SNAPSHOT_COUNT" in text for text in texts.values()):
+        raise UserError(f"{folder} has no SNAPSHOT_COUNT to change. Define it in member.py.")
+    paths = {name: str(file) for name, file in files.items()}
+    return Sources(paths, texts, raft, member, snapshot_count)
 
 
 def file_name(path: str) -> str:

@@ -36,10 +36,7 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
             _add_beat(stepper, step, calls[step["member"]])
         return stepper.animation.beats
 
-    sources = read_sources()
-    path = sources.paths["member"]
-    text = f"{sources.texts[path]}SNAPSHOT_COUNT = {SNAPSHOT_COUNT}\n"
-    host = Host(replace(sources, texts={**sources.texts, path: text}), seed)
+    host = Host(read_sources(snapshot_count=SNAPSHOT_COUNT), seed)
     try:
         return host.call(walk)
     finally:

@@ -35,6 +35,17 @@ def trace_of(seed):
     return steps
 
 
+def test_a_low_snapshot_count_brings_a_snapshot_after_a_few_writes():
+    cluster = TinyCluster(snapshot_count=3)
+    saved = []
+    cluster.on(lambda _member, verb, subject: saved.append((verb, type(subject).__name__)))
+    for value in "123":
+        cluster.put("x", value)
+    assert ("saves", "Snapshot") in saved
+    with pytest.raises(UserError, match="snapshot_count must be at least 1"):
+        TinyCluster(snapshot_count=0)
+
+
 def test_the_seed_determines_the_run():
     assert trace_of(1) == trace_of(1) != trace_of(2)
 

@@ -62,10 +62,12 @@ class TinyCluster:
         seed: int = 1,
         raft: type | None = None,
         member: type | None = None,
+        snapshot_count: int | None = None,
     ) -> None:
         """Start the tiny edition, or a copy of its folder.
 
-        The classes `raft` and `member` replace its `Raft` and its `Member`. The same seed and the
+        The classes `raft` and `member` replace its `Raft` and its `Member`. With `snapshot_count`,
+        a member takes a snapshot after that many entries instead of 100. The same seed and the
         same calls give the same run.
         """
         if not isinstance(folder, str | Path | None):
@@ -73,7 +75,9 @@ class TinyCluster:
                 f"Expected a folder, but got {folder!r}. A TinyCluster always has three members, "
                 "so write `TinyCluster()`. To try a class of your own, pass it as `raft=`."
             )
-        sources = read_sources(folder, raft, member)
+        if snapshot_count is not None:
+            snapshot_count = arguments.whole_number("snapshot_count", snapshot_count, low=1)
+        sources = read_sources(folder, raft, member, snapshot_count)
         seed = arguments.whole_number("seed", seed)
         self._run = TinyRun(sources, seed, title_of(folder, raft or member))
         self._hooks = TinyHooks(self._run)

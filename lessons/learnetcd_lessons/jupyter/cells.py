@@ -171,11 +171,11 @@ class Lesson(Checker):
         print(my_etcd.describe(self._program_parent))
         return self._program_parent / OWN_FOLDER
 
-    def my_cluster(self) -> object:
+    def my_cluster(self, *, snapshot_count: int | None = None) -> object:
         """A `TinyCluster` of the learner's etcd."""
         if sys.platform == "emscripten":
             return CellOutput("Stepping through your etcd needs trio, which a browser cannot run.")
-        cluster = learnetcd.TinyCluster(self.my_etcd())
+        cluster = learnetcd.TinyCluster(self.my_etcd(), snapshot_count=snapshot_count)
         cluster.step()  # the opening shows the loop, which answers an exercise
         return cluster
 
