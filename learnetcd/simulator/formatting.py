@@ -298,6 +298,23 @@ NAMES = {
 }
 """The name under which each kind is displayed. Commands accept the kind as well as the name."""
 
+NOUNS: dict[type[Message], str] = {
+    RequestVote: "vote request",
+    RequestVoteReply: "vote",
+    RequestPreVote: "pre-vote request",
+    RequestPreVoteReply: "pre-vote",
+    AppendEntries: "AppendEntries",
+    AppendEntriesReply: "acknowledgment",
+    Heartbeat: "heartbeat",
+    HeartbeatReply: "heartbeat reply",
+    InstallSnapshot: "snapshot",
+    TimeoutNow: "TimeoutNow",
+    ForwardProposal: "forwarded request",
+    ForwardTransfer: "transfer request",
+    ForwardRead: "read request",
+    ForwardReadReply: "read index",
+}
+
 
 def message_kind(message: Message) -> str:
     """The identifier of a message's kind: `append`, `vote request`."""
@@ -305,8 +322,21 @@ def message_kind(message: Message) -> str:
 
 
 def message_name(message: Message) -> str:
-    """The name of a message for display: `AppendEntries`, `RequestVote`."""
+    """The name of a message's type, as a scene writes it: `AppendEntries`, `RequestVote`."""
     return NAMES[message_kind(message)]
+
+
+def message_noun(message: Message) -> str:
+    """What captions, explanations and menus call a message: `vote request`, `rejection`."""
+    match message:
+        case RequestVoteReply(granted=False) | RequestPreVoteReply(granted=False):
+            return "rejection"
+        case AppendEntriesReply(rejected=True):
+            return "rejection"
+        case AppendEntriesReply(index=0):
+            return "reply"  # it acknowledges nothing, and only carries the term
+        case _:
+            return NOUNS[type(message)]
 
 
 def kind_from_name(name: str) -> str:

@@ -388,6 +388,8 @@ class Beat:
     """At a table of logs, the grid to draw while the reason is shown."""
     occurrences: tuple[Occurrence, ...] = ()
     """What happened in it, from which the sequence diagram is built."""
+    subject_index: int = 0
+    """The index of the entry that the caption and the tally are about; 0 if there is none."""
 
     @property
     def hops(self) -> list[Hop]:

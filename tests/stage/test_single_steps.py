@@ -14,9 +14,9 @@ from learnetcd.core.raft.messages import Message
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, StepSize
-from learnetcd.simulator import decisions, sentences
+from learnetcd.simulator import decisions, formatting, sentences
 from learnetcd.stage import Stage
-from learnetcd.stage.captions import arrivals, details
+from learnetcd.stage.captions import details
 from learnetcd.stage.diagram.history import History
 from learnetcd.stage.diagram.model import Arrow, Note
 from learnetcd.stage.diagram.notes import WORDINGS
@@ -100,7 +100,7 @@ def subclasses(base):
 
 
 def test_every_kind_of_message_has_a_name_in_captions():
-    assert names(subclasses(Message)) == names(arrivals.NOUNS)
+    assert names(subclasses(Message)) == names(formatting.NOUNS)
 
 
 def test_every_kind_of_event_has_a_caption():

@@ -6,42 +6,16 @@ from learnetcd.core.raft import messages as raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import elections, membership, replication
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.details import EFFECTS, event_caption
 from learnetcd.stage.captions.phrases import Caption, entries_noun, messages_noun
-from learnetcd.stage.frames.messages import message_kind
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import Reason, routine
 from learnetcd.stage.reasons.elections import HEARTBEAT
 from learnetcd.stage.sentence import Noun, Sentence, compose
 from learnetcd.stage.steps import Step
-
-NOUNS: dict[type[raft.Message], str] = {
-    raft.RequestVote: "vote request",
-    raft.RequestVoteReply: "vote",
-    raft.RequestPreVote: "pre-vote request",
-    raft.RequestPreVoteReply: "pre-vote",
-    raft.AppendEntries: "AppendEntries",
-    raft.AppendEntriesReply: "acknowledgment",
-    raft.Heartbeat: "heartbeat",
-    raft.HeartbeatReply: "heartbeat reply",
-    raft.InstallSnapshot: "snapshot",
-    raft.TimeoutNow: "TimeoutNow",
-    raft.ForwardProposal: "forwarded request",
-    raft.ForwardTransfer: "transfer request",
-    raft.ForwardRead: "read request",
-    raft.ForwardReadReply: "read index",
-}
-
-
-def message_noun(message: raft.Message) -> str:
-    """What a sentence calls a message."""
-    if message_kind(message) in ("crossed-ballot", "reject"):
-        return "rejection"
-    if isinstance(message, raft.AppendEntriesReply) and not message.index:
-        return "reply"  # it acknowledges nothing, and only carries the term
-    return NOUNS[type(message)]
 
 
 def name_message(packet: Packet) -> Sentence:

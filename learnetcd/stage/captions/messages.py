@@ -12,9 +12,10 @@ from learnetcd.core.tracing.elections import ElectionNotStarted
 from learnetcd.labels import Label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.arrivals import Arrival, has_election_timer, message_noun
+from learnetcd.stage.captions.arrivals import Arrival, has_election_timer
 from learnetcd.stage.captions.details import detail_caption
 from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
