@@ -71,6 +71,12 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
         stage.get_by_role("tab", name="Disk").click()
         expect(details).to_contain_text("Entry 2: term 1, x=1")
         save_screenshot(page, "the tiny edition's disks")
+        for focused in (stage.get_by_role("button", name="Back", exact=True), stage):
+            focused.focus()
+            page.keyboard.type("px=1abmjt")  # a notebook would cut, add and convert cells
+            expect(stage).to_contain_text("not available")
+            expect(page.locator(".jp-CodeCell")).to_have_count(len(CELLS))
+            expect(focused).to_be_focused()
         run_cell(page, 3)
         expect(cells.nth(3)).to_contain_text("('leader', {'x': '1'})")
     assert set(PAGE_ERRORS) <= {"[anywidget] Failed to initialize model."}

@@ -214,7 +214,7 @@ def test_a_recording_opens_with_its_past(c: Cluster, tmp_path):
 
 def test_the_manual_lists_the_keys_that_are_left_to_the_browser():
     manual = (ROOT / "docs/notebooks.md").read_text("utf-8")
-    (line,) = re.findall("The player leaves these keys.*", manual)
+    (line,) = re.findall("The player lacks these keys.*", manual)
     assert re.findall("`(.+?)`", line.lower()) == [label.lower() for label in LEFT_TO_BROWSER]
 
 

@@ -1,9 +1,33 @@
-// The keyboard: a widget takes only the keys that it uses, and leaves the others to the notebook or the page.
+// The keyboard: a focused widget takes every character, and leaves shortcuts to the notebook or the page.
+
+/** Which keys each element hides from the notebook.
+ * @type {WeakMap<EventTarget, (event: KeyboardEvent) => boolean>} */
+const suppressors = new WeakMap();
+const MARK = "data-lm-suppress-shortcuts";
+/** The target of the last key, if that was hidden. @type {Element | undefined} */
+let marked;
 
 /** Whether a key belongs to the host, as Ctrl+S and Shift+Enter do. Shift with a character only selects it.
- * @param {KeyboardEvent} event */
-export function isShortcut({ key, ctrlKey, metaKey, altKey, shiftKey }) {
-  return ctrlKey || metaKey || altKey || (shiftKey && (key.length > 1 || key === " "));
+ * So do Option and AltGr with a symbol: a German Mac has `[` on Option+5. @param {KeyboardEvent} event */
+export function isShortcut(event) {
+  const { key, ctrlKey, metaKey, altKey, shiftKey } = event;
+  if (metaKey) return true;
+  const isSymbol = /^[^a-zA-Z0-9 ]$/.test(key);
+  if (isSymbol) return ctrlKey && !event.getModifierState("AltGraph");
+  return ctrlKey || altKey || (shiftKey && (key.length > 1 || key === " "));
+}
+
+/** Keep characters that nothing in a widget has used from the notebook, where `x` cuts the cell.
+ * @param {HTMLElement} element @param {(key: string) => void} [onUnused] */
+export function keepCharacters(element, onUnused) {
+  /** @param {KeyboardEvent} event */
+  const isCharacter = (event) => /^\S$/u.test(event.key) && !isShortcut(event);
+  suppressShortcuts(element, isCharacter);
+  element.addEventListener("keydown", (event) => {
+    if (!isCharacter(event)) return;
+    event.stopPropagation();
+    if (!(/** @type {Element} */ (event.target).matches(":read-write"))) onUnused?.(event.key);
+  });
 }
 
 /** Whether a key is Ctrl+S, or ⌘S. @param {KeyboardEvent} event */
@@ -20,11 +44,19 @@ export function allowOnlySave(element) {
 /** Turn off some of the notebook's shortcuts in an element.
  * @param {HTMLElement} element @param {(event: KeyboardEvent) => boolean} isSuppressed */
 export function suppressShortcuts(element, isSuppressed) {
-  /** @param {KeyboardEvent} event */
-  const decide = (event) => element.toggleAttribute("data-lm-suppress-shortcuts", isSuppressed(event));
+  suppressors.set(element, isSuppressed);
   // Notebook 7 captures keys on the document, so only a listener on the window comes first.
-  element.addEventListener("focusin", () => addEventListener("keydown", decide, true));
-  element.addEventListener("focusout", () => removeEventListener("keydown", decide, true));
+  element.addEventListener("focusin", () => addEventListener("keydown", markTarget, true));
+  element.addEventListener("focusout", () => removeEventListener("keydown", markTarget, true));
+}
+
+/** The notebook's shortcuts match the focused element itself, so a mark on an ancestor would come too late.
+ * @param {KeyboardEvent} event */
+function markTarget(event) {
+  marked?.removeAttribute(MARK);
+  const isSuppressed = event.composedPath().some((node) => suppressors.get(node)?.(event));
+  marked = isSuppressed ? /** @type {Element} */ (event.target) : undefined;
+  marked?.setAttribute(MARK, "");
 }
 
 /** Keep a key from the browser and the notebook. @param {Event} event */

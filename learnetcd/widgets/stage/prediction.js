@@ -8,7 +8,7 @@
 // The verdict appears when the run has reached its end.
 
 import { initialize } from "./kernel.js";
-import { consume, isShortcut } from "./keys.js";
+import { consume, isShortcut, keepCharacters } from "./keys.js";
 import { answers } from "./popups.js";
 import { button, div, html, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
@@ -129,6 +129,7 @@ function render({ model, el }) {
     open: (number) => (number === model.get("question").number ? show() : model.send({ number })),
   });
   const show = () => predictions.ask(model.get("question"));
+  keepCharacters(el);
   const stopFollowingTheme = followTheme(el);
   el.append(predictions.element);
   const warn = () => predictions.warn(model.get("warning"));

@@ -2,7 +2,7 @@
 // Python has the verdicts, and shows the run that refutes a wrong answer in a widget of its own.
 
 import { initialize } from "./kernel.js";
-import { consume, isShortcut } from "./keys.js";
+import { isShortcut, keepCharacters } from "./keys.js";
 import { answers } from "./popups.js";
 import { div, html, withCode } from "./shapes.js";
 import { followTheme } from "./theme.js";
@@ -26,9 +26,7 @@ function render({ model, el }) {
     if (isShortcut(event)) return;
     const letter = event.key.toUpperCase();
     if (event.key === " " || event.key === "Enter") event.stopPropagation(); // the browser clicks the button
-    if (!/^[A-Z]$/.test(letter)) return;
-    consume(event); // or the notebook would add, cut or delete a cell
-    if (letters.includes(letter)) model.send({ letter });
+    if (letter.length === 1 && letters.includes(letter)) model.send({ letter });
   });
   const show = () => {
     const { letter, text = "", tone = "" } = model.get("reply");
@@ -38,6 +36,7 @@ function render({ model, el }) {
   };
   model.on("change:reply", show);
   show();
+  keepCharacters(el);
   const stopFollowingTheme = followTheme(el);
   el.append(quiz);
   return () => {

@@ -2,7 +2,7 @@
 // `learnetcd_lessons/grading/edited_raft.py` answers its requests, in the site's worker or a notebook's kernel.
 
 import { connect } from "./kernel.js";
-import { allowOnlySave, isSave } from "./keys.js";
+import { allowOnlySave, isSave, keepCharacters } from "./keys.js";
 import { button, div, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
@@ -160,6 +160,7 @@ async function render({ model, el }) {
   void ask({ raft: "walk" }).then(
     ({ script }) => script && openWalk(el, script, { ask, makeEditor: makeTextArea }),
   );
+  keepCharacters(el);
   return followTheme(el);
 }
 

@@ -2,6 +2,7 @@
 // It is an anywidget module. The book runs it too, with a model of its own.
 
 import { connect } from "./kernel.js";
+import { keepCharacters } from "./keys.js";
 import { OnCall } from "./on_call.js";
 import { contrast } from "./popups.js";
 import { Stage } from "./stage.js";
@@ -53,6 +54,7 @@ function render({ model, el, menu, patienceMs = PATIENCE_MS }) {
   });
   const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");
   if (difference) stage.element.append(contrast(difference));
+  keepCharacters(el, (key) => (onCall ?? stage).notify(`The key ${key} is not available here.`));
   const stopFollowingTheme = followTheme(el);
   el.append(stage.element);
 
