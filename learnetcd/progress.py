@@ -19,17 +19,23 @@ from contextvars import ContextVar
 from itertools import count
 from typing import TypeVar
 
+from learnetcd.errors import UserError
+
 Item = TypeVar("Item")
 
 ERASE = "\x1b[K"
 """Clears the rest of the line."""
 
 
+class CancelledError(UserError):
+    """The user has cancelled the work at a checkpoint."""
+
+
 listener: ContextVar[Callable[[str, int, int], None] | None] = ContextVar("listener", default=None)
 
 
 def checkpoint(label: str, done: int = 0, total: int = 0) -> None:
-    """Report progress where the work can safely stop. Cancelling raises `UserError`."""
+    """Report progress where the work can safely stop. Cancelling raises `CancelledError`."""
     if report := listener.get():
         report(label, done, total)
 

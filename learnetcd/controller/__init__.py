@@ -11,4 +11,7 @@ Modules, in reading order: `target`, `view_state`, `keys`, `arguments`, `explana
 `score`, `on_call`, `controller`, `key_defaults`, `display`, `playback`, `idle_time`; `lists`,
 `start_here`, `differences`, `glossary` (what a user can select or look up). `acts/` contains the
 actions, and `menu/` offers those that are possible.
+
+A run without a session, such as the tiny edition's, has the same keys: `run_controller`,
+`run_moves`, `run_undo`, `run_menu`.
 """

@@ -10,7 +10,6 @@ from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.stage import Frame, Member
 from learnetcd.stage.pictures.catalog import ABOUT_A_MEMBER
 from learnetcd.stage.pictures.disk import DISK
-from learnetcd.stage.run import Action, Run, Verb
 
 
 def default_member(members: tuple[Member, ...]) -> int:
@@ -61,17 +60,10 @@ def follow_move(controller: Controller, before: Frame, after: Frame) -> None:
         controller.deselect()
 
 
-def find_action(run: Run, verb: Verb, member: int = 0, message: str = "") -> Action | None:
-    """In a run without a session, the action for the selection. Without one, prefer the leader."""
-    actions = [
-        action
-        for action in run.actions()
-        if action.verb == verb and action.message in ("", message)
-    ]
-    if member and verb != "restart":
-        actions = [action for action in actions if action.member in (0, member)]
-    member = member or default_member(run.view().beat.after.members)
-    return min(actions, key=lambda action: action.member != member, default=None)
+def isolating_groups(isolated: int, members: tuple[Member, ...]) -> str:
+    """The partition that cuts one member off: `2|13`."""
+    others = "".join(str(member.id) for member in members if member.id != isolated)
+    return f"{isolated}|{others}"
 
 
 def with_default(key: Key, controller: Controller, members: tuple[Member, ...]) -> Key:
@@ -111,6 +103,5 @@ def _with_default_write(key: Key, member_name: str, value: int) -> Key:
 
 
 def _with_default_partition(key: Key, isolated: int, members: tuple[Member, ...]) -> Key:
-    others = "".join(str(member.id) for member in members if member.id != isolated)
     prompt = f"type groups such as 1|23, or just Enter to isolate S{isolated}"
-    return replace(key, argument=f"{isolated}|{others}", prompt=prompt)
+    return replace(key, argument=isolating_groups(isolated, members), prompt=prompt)

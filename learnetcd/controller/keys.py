@@ -29,6 +29,11 @@ class Key:
     argument: str = ""
     """A fixed argument for the action, such as a member number or a pane name."""
 
+    @property
+    def name(self) -> str:
+        """The first of Textual's names."""
+        return self.keys.partition(",")[0]
+
 
 HIDDEN = "hidden"
 """The group of a key that still works, but that no help lists because another key replaces it."""
@@ -127,7 +132,7 @@ KEYS = (
         argument="http"),
     Key("k", "k", "show", "open", "show the store: keys, leases and watchers",
         argument="v3 keys"),
-    Key("i", "i", "show", "open", "show a real member's tasks",
+    Key("i", "i", "show", "open", "show the tasks of a real or a tiny member",
         argument="tasks"),
     Key("t", "t", "light", "open", "switch between light and dark colors"),
     Key("escape", "Esc", "escape", "open", "deselect, or close a list or the pane"),

@@ -11,7 +11,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Literal, Protocol
+from typing import Any, Literal, NamedTuple, Protocol
 
 from learnetcd.code_view import CodeView
 from learnetcd.stage.code import NO_CODE
@@ -38,6 +38,19 @@ class Action:
     question: str = ""
     """What to ask the user first, such as `key=value`; empty for most actions."""
     default: str = ""
+
+    @property
+    def prompt(self) -> str:
+        """The question as a view asks it."""
+        return f"{self.text}: type {self.question}, or just Enter for {self.default}"
+
+
+class Bookmark(NamedTuple):
+    """A place in a run, to which it can return even after an action has replaced its beats."""
+
+    number: int
+    moments: tuple[Any, ...] = ()
+    """Whatever the run keeps for each beat."""
 
 
 class Beats(Protocol):
@@ -77,6 +90,14 @@ class Run(Beats, Protocol):
 
     def details(self, topic: Topic, member: int) -> Sequence[str]:
         """The lines that describe a member's store, disk or tasks; none if they are unknown."""
+
+    def bookmark(self) -> Bookmark:
+        """The current place."""
+        return Bookmark(self.view().number)
+
+    def return_to(self, bookmark: Bookmark) -> None:
+        """Go to a place, with the beats that were ahead of it."""
+        self.seek(bookmark.number)
 
 
 class Film(Run):

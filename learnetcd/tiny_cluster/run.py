@@ -16,9 +16,10 @@ from threading import current_thread
 from learnetcd.code_view import CodeView
 from learnetcd.errors import UserError
 from learnetcd.progress import checkpoint
+from learnetcd.simulator.network import describe_cut, parse_cut
 from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
-from learnetcd.stage.run import Action, Run, Topic
+from learnetcd.stage.run import Action, Bookmark, Run, Topic
 from learnetcd.tiny_cluster.guard import Place
 from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
 from learnetcd.tiny_cluster.machine import NAMES
@@ -30,6 +31,7 @@ from learnetcd.tiny_cluster.world import Hook, World
 TITLE = "The tiny edition"
 LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
 MAX_OUTPUT_LINES = 10
+LOCAL_READ = " --consistency=s"
 
 
 def open_run(
@@ -182,6 +184,17 @@ class TinyRun(Run):
         self.number = max(0, min(number, len(self.moments) - 1))
         return self.view()
 
+    def bookmark(self) -> Bookmark:
+        """The current place."""
+        return Bookmark(self.number, tuple(self.moments))
+
+    def return_to(self, bookmark: Bookmark) -> None:
+        """Go to a place, with the moments that were ahead of it."""
+        if bookmark.moments[-1] is not self.moments[-1]:
+            self._engine = None
+        self.moments[:] = bookmark.moments
+        self.number = bookmark.number
+
     # Acting
 
     def actions(self) -> Sequence[Action]:
@@ -199,6 +212,9 @@ class TinyRun(Run):
                 what += f" ({seen[what]})"
             actions.append(self._action(f"Deliver {what}", Command("deliver", message=message.id)))
             actions.append(self._action(f"Drop {what}", Command("drop", message=message.id)))
+        text = "Partition the network"
+        question = "groups such as 1|23"
+        actions.append(Action("partition", text, self._cut, question=question, default="1|23"))
         if frame.groups:
             actions.append(self._action("Heal the network", Command("heal")))
         return actions
@@ -224,6 +240,17 @@ class TinyRun(Run):
         member = NAMES.index(command.name) + 1 if command.name else 0
         return Action(command.verb, text, lambda _: self.perform(command), member, command.message)
 
+    def _cut(self, answer: str) -> None:
+        names = dict(enumerate(NAMES, start=1))
+        sides = describe_cut(parse_cut(answer.strip(), names), names).split("|")
+        if sorted("".join(sides)) != [str(member) for member in names]:
+            raise UserError(
+                f"Expected groups of all members, such as 1|23, but got {answer!r}. "
+                "The tiny edition cannot cut a single link."
+            )
+        groups = tuple(tuple(names[int(digit)] for digit in side) for side in sides)
+        self.perform(Command("partition", groups=groups))
+
     def _put(self, name: str, answer: str) -> None:
         key, equals, value = answer.partition("=")
         if not equals or not key.strip():
@@ -231,6 +258,10 @@ class TinyRun(Run):
         self.perform(Command("put", name, key=key.strip(), value=value.strip()))
 
     def _get(self, name: str, is_local: bool, answer: str) -> None:
-        if not answer.strip():
+        key = answer.strip()
+        if key.endswith(LOCAL_READ):
+            key = key.removesuffix(LOCAL_READ).strip()
+            is_local = True
+        if not key:
             raise UserError("Expected a key, such as x.")
-        self.perform(Command("get", name, key=answer.strip(), is_local=is_local))
+        self.perform(Command("get", name, key=key, is_local=is_local))

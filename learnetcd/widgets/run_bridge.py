@@ -1,6 +1,6 @@
 """The commands and the script of a run without a session, such as a `TinyCluster`'s.
 
-It has the commands of `stage_bridge` that move, select, open a tab or press a key, and one more:
+It has the commands of `stage_bridge` that move, select, undo or press a key, and one more:
 
     {"do": "act", "target": "Write to S1", "words": "x=1"}
 """
@@ -10,126 +10,119 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from learnetcd.controller.key_defaults import find_action
+from learnetcd.controller.keys import Key
+from learnetcd.controller.run_controller import RunController
+from learnetcd.controller.run_menu import RunMenu
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages import Subject
 from learnetcd.stage import to_json
-from learnetcd.stage.run import Action, Run, Verb
+from learnetcd.stage.run import Action, Run, Topic
+from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS
 from learnetcd.widgets.controls.pane import DIAGRAM, Pane
 from learnetcd.widgets.controls.picker import Choice, Picker
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS, parse_click_target
-
-VERBS: dict[str, Verb] = {
-    ".": "step",
-    "Enter": "deliver",
-    "X": "drop",
-    "P": "put",
-    "G": "get",
-    "T": "time_out",
-    "K": "crash",
-    "U": "restart",
-    "C": "partition",
-    "H": "heal",
-}
-VERB_KEYS = {verb: key for key, verb in VERBS.items()}
-PAGE_KEYS = {"k": "store", "d": "disk", "i": "tasks", "I": "tasks", "p": DIAGRAM}
-PICKER_KEYS = ["/", "P", "G"]
 
 IMPOSSIBLE = "That is not possible at this step."
 
 
 class RunBridge:
-    """A run, with the user's selection and the open tab."""
+    """A run's controller, with the open tab and the open picker."""
 
     def __init__(self, run: Run) -> None:
         self._run = run
         self._pane = Pane("code")  # such a run is about its code
-        self._selected: Target | None = None
+        self.controller = RunController(run)
         self._picker: Picker | None = None
 
     def execute(self, command: object) -> None:
         """Execute a command, or raise `UserError`."""
         self._picker = None
-        number = self._run.view().number
-        self._dispatch(command)
-        has_moved = self._run.view().number != number
-        if has_moved and self._selected and self._selected.kind != "member":
-            self._selected = None
-
-    def _dispatch(self, command: object) -> None:
+        controller = self.controller
         match command:
             case {"do": "next"}:
-                self._run.next()
+                controller.move(self._run.next)
             case {"do": "seek", "step": int(number)}:
-                self._run.seek(number)
+                controller.move(partial(self._run.seek, number))
             case {"do": "act", "target": str(target), "words": str(answer)}:
-                actions = {_id_of(action): action for action in self._run.actions()}
-                if target not in actions:
-                    raise UserError(IMPOSSIBLE)
-                actions[target].perform(answer)
+                controller.perform(self._action_with_id(target), answer)
+            case {"do": "undo"}:
+                controller.undo_action()
             case {"do": "tab", "words": str(name)}:
                 self._pane.open(name)
                 if not name:
-                    self._selected = None
+                    controller.selected = None
             case {"do": "select", "target": str(target)} if target.startswith("message "):
-                self._selected = Target("flight", name=target.removeprefix("message "))
+                controller.selected = Target("flight", name=target.removeprefix("message "))
             case {"do": "select", "target": str(target)} if not target.startswith("client "):
-                self._selected = parse_click_target(target)
+                controller.selected = parse_click_target(target)
             case {"do": "select", "row": dict(fields)}:
-                self._selected = Target.from_json(fields)
+                controller.selected = Target.from_json(fields)
             case {"do": "select"}:
-                self._selected = None
-            case {"do": "key", "words": str(name)}:
-                self._press(name)
+                controller.selected = None
+            case {"do": "key", "words": str(name)} if name in BROWSER_KEYS:
+                self._press(BROWSER_KEYS[name])
             case {"do": "search", "target": str(key), "words": str(typed)}:
                 self._picker = self._search(key, typed)
             case {"do": "choose", "target": str(key), "words": str(typed), "index": int(index)}:
                 self._search(key, typed).choose(index)
 
-    def _press(self, name: str) -> None:
-        has_message = self._selected is not None and self._selected.kind == "flight"
-        if name in PAGE_KEYS:
-            self._pane.toggle(PAGE_KEYS[name])
-        elif name.isdecimal():
-            self._selected = Target("member", member=int(name))
-        elif name == "Enter" and not has_message:
-            self._run.next()
-        elif name in VERBS:
-            self._perform(self._action_of(name))
-
-    def _search(self, key: str, typed: str) -> Picker:
-        if key in VERBS:
-            action = self._action_of(key)
-            title = f"{action.text}: type {action.question}, or just Enter for {action.default}"
-            return Picker(key, typed, title, (), partial(action.perform, typed or action.default))
-        choices = [
-            Choice(action.text, partial(self._perform, action), VERB_KEYS[action.verb])
-            for action in self._run.actions()
-            if all(word in action.text.lower() for word in typed.lower().split())
-        ]
-        return Picker(key, typed, "Actions", choices)
-
-    def _perform(self, action: Action) -> None:
-        if action.question:
-            self._selected = Target("member", member=action.member)
-            self._picker = self._search(VERB_KEYS[action.verb], "")
+    def _press(self, key: Key) -> None:
+        if key.action == "space_time":
+            self._pane.toggle(DIAGRAM)
+        elif key.action == "menu":
+            self._picker = self._search(key.label, "")
         else:
-            action.perform(action.default)
+            self._show(self.controller.press(key))
 
-    def _action_of(self, key: str) -> Action:
-        selected = self._selected or Target("member")
-        action = find_action(self._run, VERBS[key], selected.member, selected.name)
-        if action is None:
-            raise UserError(IMPOSSIBLE)
-        return action
+    def _begin(self, action: Action) -> None:
+        self._show(self.controller.begin(action))
+
+    def _show(self, result: Action | Topic | None) -> None:
+        if isinstance(result, Action):
+            self._picker = self._search(_id_of(result), "")
+        elif result:
+            self._pane.toggle(result)
+
+    def _search(self, name: str, typed: str) -> Picker:
+        """The picker of a key, or of an action that was chosen in the menu."""
+        if name == "/":
+            return Picker(name, typed, "Actions", self._menu_choices(typed))
+        if name in self._picker_keys():
+            action = self.controller.action_of(BROWSER_KEYS[name])
+        else:
+            action = self._action_with_id(name)
+        submit = partial(self.controller.perform, action, typed)
+        return Picker(name, typed, action.prompt, (), submit)
+
+    def _menu_choices(self, typed: str) -> list[Choice]:
+        menu = RunMenu(self.controller)
+        choices = []
+        for item in menu.find(typed):
+            if item.key is None:
+                perform = partial(self._begin, menu.actions[item])
+            elif item.key in BROWSER_KEYS.values():
+                perform = partial(self._press, item.key)
+            else:
+                continue
+            choices.append(Choice(item.text, perform, item.command, item.group.value))
+        return choices
+
+    def _picker_keys(self) -> list[str]:
+        return [name for name in PICKER_KEYS if self.controller.has_key(BROWSER_KEYS[name])]
+
+    def _action_with_id(self, action_id: str) -> Action:
+        for action in self.controller.actions():
+            if _id_of(action) == action_id:
+                return action
+        raise UserError(IMPOSSIBLE)
 
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
         run = self._run
         view = run.view()
         first = max(0, view.number - PRELOADED_BEATS)
-        subject = Subject(run, view, self._selected, details=run.details)
+        subject = Subject(run, view, self.controller.selected, details=run.details)
         return {
             "title": view.title,
             "layers": view.layers,
@@ -141,10 +134,11 @@ class RunBridge:
             "is_live": False,
             "interactive": True,
             "pane": self._pane.state(subject) if self._pane.name else None,
-            "keys": [*VERBS, *PAGE_KEYS, *(str(member.id) for member in view.beat.after.members)],
-            "picker_keys": PICKER_KEYS,
+            "keys": list(BROWSER_KEYS),
+            "picker_keys": self._picker_keys(),
             "picker": self._picker.to_json() if self._picker else None,
-            "selected": to_json(self._selected),
+            "selected": to_json(self.controller.selected),
+            "can_undo": self.controller.history.has_action,
             "step_label": "One step",
         }
 

@@ -10,7 +10,8 @@ from learnetcd.controller.lists import LISTS
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
-from learnetcd_tui.app.commands import COMMON_KEYS, TABS, Commands
+from learnetcd_tui.app.commands import TABS, Commands
+from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.stage.session_player import SessionPlayer
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use

@@ -50,3 +50,36 @@ def test_the_list_of_actions_asks_what_to_write(cluster):
     script = command(bridge, "choose", target=picker["key"], words="y=2", index=0)
     client = script["beats"][-1]["after"]["clients"][-1]
     assert (client["request"], client["member"]) == ("put y=2", 3)
+
+
+def test_the_menu_keeps_the_chosen_kind_of_read(cluster):
+    bridge = RunBridge(cluster._run)
+    picker = command(bridge, "choose", target="/", words="read own s3", index=0)["picker"]
+    command(bridge, "choose", target=picker["key"], words="", index=0)
+    assert cluster._run.moment.command.is_local
+
+
+def test_undo_restores_the_steps_that_an_action_has_replaced(cluster):
+    bridge = RunBridge(cluster._run)
+    before = command(bridge, "seek", step=3)
+    assert not before["can_undo"]
+    command(bridge, "key", words="K")
+    assert command(bridge, "next")["can_undo"]
+    assert command(bridge, "undo") == before
+    command(bridge, "seek", step=len(before["stops"]))
+    assert cluster.get("x") == "1"
+
+
+def test_redo_restores_what_a_cell_has_done(cluster):
+    bridge = RunBridge(cluster._run)
+    cluster.put("x", "2")
+    command(bridge, "key", words="z")
+    assert cluster.leader.store == {"x": "1"}
+    command(bridge, "key", words="y")
+    assert cluster.leader.store == {"x": "2"}
+
+
+@pytest.mark.parametrize("groups", ["1>3", "1|2", "1|24", "x"])
+def test_a_partition_needs_groups_of_all_members(cluster, groups):
+    with pytest.raises(UserError, match="such as 1"):
+        command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)

@@ -46,6 +46,5 @@ def command_name(event: Key) -> str:
         return event.key
     character = unicodedata.normalize("NFKC", event.character.translate(INPUT_METHOD_PUNCTUATION))
     if key := key_of_label(character):
-        name, *_ = key.keys.split(",")
-        return name
+        return key.name
     return event.key if event.character.isascii() else character

@@ -73,7 +73,7 @@ class LongWork:
         if can_cancel and self._should_cancel:
             self._should_cancel = False
             self.was_cancelled = True
-            raise UserError(CANCELLED)
+            raise progress.CancelledError(CANCELLED)
         if monotonic() - self._reported_at < INTERVAL_S:
             return
         self._reported_at = monotonic()

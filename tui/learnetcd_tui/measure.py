@@ -206,7 +206,7 @@ def key_event(label: str) -> events.Key:
     if len(label) > 1:
         return events.Key(label, None)
     key = key_of_label(label)
-    return events.Key(key.keys.split(",")[0] if key else label, label)
+    return events.Key(key.name if key else label, label)
 
 
 # --- the start ------------------------------------------------------------------------------------

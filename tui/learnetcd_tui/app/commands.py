@@ -19,9 +19,10 @@ from learnetcd.controller.menu import FILTERS
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage.frames import message_id
+from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import ANSWER, GUIDE_KEYS, NEXT_PAGE, CourseSearch, Lesson
-from learnetcd_tui.stage import hints, tour
+from learnetcd_tui.stage import hints, keys, tour
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.application import Application
@@ -30,24 +31,6 @@ if TYPE_CHECKING:
 TABS = {"k": "store", "d": "disk", "b": "messages", "h": "clients", "i": "tasks"}
 TABS |= {"exclamation_mark": "safety"}
 """The tab or section that each key opens."""
-
-COMMON_KEYS = (
-    "left",
-    "right",
-    "up",
-    "down",
-    "pageup",
-    "pagedown",
-    "home",
-    "space",
-    "plus",
-    "equals_sign",
-    "minus",
-    "I",
-    "j",
-    "t",
-)
-"""The keys that mean the same for every run."""
 
 
 class Commands:
@@ -74,12 +57,12 @@ class Commands:
     def normalize_case(self, name: str) -> str:
         """Capitalize a letter that the footer offers, except in lessons, which use both cases."""
         state = self.app.state
-        if state is None or self.app.is_guided or name in TABS:
+        if state is None or self.app.is_guided:
             return name
-        offered = {"C", *(key.name for key in state.keys)}
+        offered = {key.name for key in state.keys}
         if self.player.hints.is_touring:
             offered.update(tour.KEYS)
-        return name.upper() if name.upper() in offered else name
+        return keys.normalize_case(name, offered)
 
     def handle_key(self, name: str) -> bool:
         """Handle a key, and return False if it is not specific to a session."""

@@ -62,9 +62,8 @@ class FolderApplication(RunApplication):
             notice = watcher.poll()
         if not notice:
             return
-        if watcher.run is not self._run:
-            self._run = self.player.run = watcher.run
-            self.player.selected = None
+        if watcher.run is not self.player.run:
+            self.player.open(watcher.run)
         self.player.is_playing = False
         self.player.notice = notice
         self.redraw()

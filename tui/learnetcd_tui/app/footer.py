@@ -1,16 +1,18 @@
-"""Which keys the footer offers for a session."""
+"""Which keys the footer offers."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.acts import what_if
+from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd.session.session import Session
 from learnetcd_tui.stage import keys
 from learnetcd_tui.stage.state import KeyHint, StageState
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.application import Application
+    from learnetcd_tui.app.run_application import RunApplication
 
 CONSOLE_KEYS = (
     KeyHint("escape", "Esc", "close"),
@@ -21,6 +23,7 @@ CONSOLE_KEYS = (
 )
 PAST = KeyHint("v", "v", "past")
 PRESENT = KeyHint("v", "v", "present")
+END = KeyHint("end", "End", "the end")
 LOSS = KeyHint("Y", "Y", "show me a loss")
 
 
@@ -37,10 +40,7 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
     if state.is_playing:
         hints.append(keys.PAUSE)
     if state.selected:
-        pane = [key for key in pane if key != keys.CLOSE]
-        actions = keys.selection_keys(state)
-        hints = [*actions[:3], *pane[:1], keys.DESELECT, *hints, *actions[3:]]
-        return (*hints, keys.MENU)
+        return _selection_footer(state, hints, pane)
     hints = _lesson_keys(app) + hints
     if state.shows_why and what_if.offers_loss(app.controller):
         hints.append(LOSS)
@@ -58,6 +58,34 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         cluster.insert(3, keys.DESELECT)
     hints += pane + cluster if app.tab or has_pictures else cluster[:2] + pane + cluster[2:]
     return (*hints, keys.MENU, keys.QUIT)
+
+
+def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ...]:
+    """The same for a run without a session, whose pane is usually open."""
+    controller = app.controller
+    moves = [keys.NEXT, keys.BACK]
+    pane = keys.pane_keys(app.tab, has_focus=app.has_pane_focus)
+    if controller.is_film:
+        return *moves, *pane, END, keys.PAUSE if state.is_playing else keys.PLAY, keys.QUIT
+    if state.selected:
+        hints = _selection_footer(state, moves, pane)
+        return tuple(hint for hint in hints if controller.has_key(KEYS_BY_NAME[hint.name]))
+    cluster = keys.cluster_keys(state, controller.target_member, has_prompt=False)
+    cluster.remove(keys.ONE_MESSAGE)  # Next is almost as small here
+    if state.is_playing:
+        cluster.remove(keys.PLAY)
+        moves.append(keys.PAUSE)
+    if state.selected_member:
+        pane = [keys.DESELECT]
+    return *moves, *cluster[:2], *pane[:1], *cluster[2:], *pane[1:], keys.MENU, keys.QUIT
+
+
+def _selection_footer(
+    state: StageState, moves: list[KeyHint], pane: list[KeyHint]
+) -> tuple[KeyHint, ...]:
+    pane = [key for key in pane if key != keys.CLOSE]
+    actions = keys.selection_keys(state)
+    return *actions[:3], *pane[:1], keys.DESELECT, *moves, *actions[3:], keys.MENU
 
 
 def _lesson_keys(app: Application) -> list[KeyHint]:

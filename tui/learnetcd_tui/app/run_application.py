@@ -2,184 +2,127 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.key_defaults import find_action
-from learnetcd.controller.lists import Row
-from learnetcd.stage.run import Action, Run, Verb
-from learnetcd_tui.app.stage_app import StageApp
-from learnetcd_tui.canvas import Target
+from learnetcd.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.controller.menu.item import MenuItem
+from learnetcd.controller.run_controller import RunController
+from learnetcd.controller.run_menu import RunMenu
+from learnetcd.stage.run import Action, Run
+from learnetcd_tui.app.footer import run_footer_keys
+from learnetcd_tui.app.stage_app import COMMON_KEYS, StageApp
 from learnetcd_tui.stage import keys
-from learnetcd_tui.stage.player import Player
-from learnetcd_tui.stage.state import KeyHint, StageState
+from learnetcd_tui.stage.run_player import RunPlayer
+from learnetcd_tui.stage.state import StageState
 
 if TYPE_CHECKING:
     from learnetcd.pages import Subject
 
-VERB_KEYS: dict[Verb, KeyHint] = {
-    "deliver": keys.DELIVER,
-    "drop": keys.DROP,
-    "put": KeyHint("P", "P", "put"),
-    "restart": KeyHint("U", "U", "restart"),
-    "heal": keys.HEAL,
-    "crash": KeyHint("K", "K", "crash"),
-    "step": KeyHint("full_stop", ".", "one step"),
-    "get": KeyHint("G", "G", "get"),
-    "time_out": KeyHint("T", "T", "time out"),
-    "partition": keys.PARTITION,
-}
-"""The key of each kind of action, in the order of the footer."""
 
-TABS = {"k": "store", "d": "disk", "i": "tasks", "I": "tasks"}
-
-HELP = (
-    ("→ ←", "step forward or back"),
-    ("Home End", "go to the beginning or the end"),
-    ("space", "play or pause"),
-    ("?", "show the reason, then the code, then the whole picture"),
-    ("j", "move into the pane to scroll it, or out of it"),
-    ("q", "quit"),
-)
-ACTION_HELP = (
-    ("/", "list everything that you can do now"),
-    (".", "take the smallest step"),
-    ("↑ ↓ 1 2 3", "select a member or a message; Enter delivers it, X drops it"),
-    ("P G", "put or get a key, as a client"),
-    ("K U T", "crash a member, restart it, or let it time out"),
-    ("C H", "cut a member off, or heal the network"),
-    ("k d i", "show a member's store, disk or trio tasks"),
-)
-
-
-class RunApplication(StageApp[Player]):
-    """Shows a run, and offers its actions."""
+class RunApplication(StageApp[RunPlayer]):
+    """Shows a run, and passes the keys to its controller."""
 
     def __init__(
         self, run: Run, *, light: bool = False, ascii_only: bool = False, animates: bool = True
     ) -> None:
         """Open the Code tab if the run is about its code, and otherwise only the picture."""
-        super().__init__(Player(run, animates=animates), light=light, ascii_only=ascii_only)
-        self._run = run
-        self._is_film = not run.actions()
-        self._member = 0
-        """The member that the user has selected, until Esc."""
-        if not self._is_film or any(beat.code for beat in run.beats()):
+        super().__init__(RunPlayer(run, animates=animates), light=light, ascii_only=ascii_only)
+        if not self.controller.is_film or any(beat.code for beat in run.beats()):
             self.open_tab("code")
+
+    @property
+    def controller(self) -> RunController:
+        """The controller of the current run."""
+        return self.player.controller
 
     def screen_state(self) -> StageState:
         """The current beat. The first and the last one of a film always show their reason."""
         state = super().screen_state()
         view = state.view
-        state = replace(state, selected_member=self._member)
-        if self._is_film and (view.at_end or view.number == 0 or view.beat.code):
+        if self.controller.is_film and (view.at_end or view.number == 0 or view.beat.code):
             state = replace(state, aside="" if state.shows_why else view.beat.why)
         elif view.number == 0:
             state = replace(state, hint="Press → to start, or / for everything that you can do.")
-        return replace(state, keys=self._footer_keys(state))
-
-    def _footer_keys(self, state: StageState) -> tuple[KeyHint, ...]:
-        pane = keys.pane_keys(self.tab, has_focus=self.has_pane_focus)
-        play = keys.PAUSE if state.is_playing else keys.PLAY
-        if self._is_film:
-            return keys.NEXT, keys.BACK, *pane, KeyHint("end", "End", "the end"), play, keys.QUIT
-        hints = []
-        for verb, key in VERB_KEYS.items():
-            if action := self._find_action(verb):
-                name = state.frame.name(action.member) if verb in ("crash", "restart") else ""
-                hints.append(key._replace(text=f"{key.text} {name}".strip()))
-        if self.player.selected or self._member:
-            pane = [keys.DESELECT]
-        hints = [*hints[:2], *pane[:1], *hints[2:], *pane[1:], keys.SELECT, play]
-        return keys.NEXT, keys.BACK, *hints, keys.MENU, keys.QUIT
+        return replace(state, keys=run_footer_keys(self, state))
 
     def pane_subject(self, state: StageState) -> Subject:
         """The current beat, and the member that is selected or else the one that it is about."""
         from learnetcd.pages import Subject  # lazy: a film may never open the pane
 
-        member = Target("member", self._member) if self._member else None
-        selected = self.player.selected or member
-        return Subject(self._run, state.view, selected, details=self._run.details, has_keys=True)
+        run = self.controller.run
+        selected = self.controller.selected
+        return Subject(run, state.view, selected, details=run.details, has_keys=True)
 
     def press(self, name: str) -> None:
         """Handle a key."""
-        player = self.player
-        verbs = {key.name: verb for verb, key in VERB_KEYS.items()}
-        verb = None if self._is_film else verbs.get(name) or verbs.get(name.upper())
-        members = [str(member.id) for member in self._run.view().beat.after.members]
-        if name in TABS:
-            self.toggle_tab(TABS[name])
-        elif verb and (verb != "deliver" or player.has_selected_message):
-            self._perform_verb(verb)
-        elif name in members:
-            player.select(Target("member", member=int(name)))
-        elif name == "end":
-            player.seek(len(self._run.view().stops) - 1)
-        elif name == "escape":
-            self._close_one_thing()
-        elif name in ("slash", "ctrl+p") and not self._is_film:
-            self._show_menu()
-        elif name == "f1":
-            self._show_help()
-        elif name == "q":
-            self.exit(0)
+        if self.state and not self.controller.is_film:
+            name = keys.normalize_case(name, [key.name for key in self.state.keys])
+        self._press_exactly(name)
+
+    def _press_exactly(self, name: str) -> None:
+        if name in KEYS_BY_NAME and name not in COMMON_KEYS:
+            self.player.attempt(partial(self._press_key, KEYS_BY_NAME[name]))
         else:
             super().press(name)
-        self._remember_member()
 
-    def click(self, target: Target) -> None:
-        """Act on a click."""
-        super().click(target)
-        self._remember_member()
+    def _press_key(self, key: Key) -> None:
+        view_actions: dict[str, Callable[[], None]] = {
+            "why": self.cycle_explanation,
+            "space_time": self.close_pane,
+            "menu": self._show_menu,
+            "help": self._show_help,
+            "escape": self._close_one_thing,
+            "quit": self.action_interrupt,
+        }
+        if key.action in view_actions:
+            view_actions[key.action]()
+            return
+        match self.controller.press(key):
+            case Action() as action:
+                self._ask_for(action)
+            case str(tab):
+                self.toggle_tab(tab)
+            case None if key.action == "choose_member":
+                self.player.selected = self.controller.selected
 
-    def _remember_member(self) -> None:
-        if self.player.selected:
-            self._member = self.player.selected.member
+    def toggle_pane(self) -> None:
+        """The controller knows which tab takes the place of More."""
+        self.player.attempt(partial(self._press_key, KEYS_BY_NAME["I"]))
 
     def _close_one_thing(self) -> None:
-        self.player.notice = ""
-        if self.player.selected or self._member:
-            self.player.selected = None
-            self._member = 0
+        if self.controller.selected:
+            self.controller.selected = None
         else:
             self.close_pane()
 
-    def _find_action(self, verb: Verb) -> Action | None:
-        selected = self.player.selected
-        return find_action(self._run, verb, self._member, selected.name if selected else "")
+    def _ask_for(self, action: Action) -> None:
+        self.ask(action.prompt, partial(self._perform, action))
 
-    def _perform_verb(self, verb: Verb) -> None:
-        if action := self._find_action(verb):
-            self._perform(action)
-        elif verb == "drop":
-            self.player.notice = "Select a message with ↑ first."
-        else:
-            self.player.notice = "That is not possible now. Press / for what is."
-
-    def _perform(self, action: Action) -> None:
-        def perform(text: str) -> None:
-            self.player.move(lambda: action.perform(text or action.default))
-
-        if not action.question:
-            perform("")
-            return
-        default = f", or just Enter for {action.default}" if action.default else ""
-        self.ask(f"{action.text}: type {action.question}{default}", perform)
+    def _perform(self, action: Action, answer: str = "") -> None:
+        self.player.attempt(partial(self.controller.perform, action, answer))
 
     def _show_menu(self) -> None:
-        from learnetcd_tui.dialogs import ListDialog  # lazy: the first frame has no dialog
+        from learnetcd_tui.dialogs.menu import MenuDialog  # lazy: the first frame has no dialog
 
-        actions = {action.text: action for action in self._run.actions()}
+        menu = RunMenu(self.controller)
+        self.push_screen(MenuDialog("Actions", menu), partial(self._choose, menu))
 
-        def perform(text: str | None) -> None:
-            if text is not None:
-                self._perform(actions[text])
-                self.redraw()
-
-        rows = [Row(text, "", VERB_KEYS[action.verb].label) for text, action in actions.items()]
-        self.push_screen(ListDialog("Actions", rows), perform)
+    def _choose(self, menu: RunMenu, item: MenuItem | None) -> None:
+        if item is None:
+            return
+        with self.working():
+            if item.key:
+                self._press_exactly(item.key.name)
+            elif menu.actions[item].question:
+                self._ask_for(menu.actions[item])
+            else:
+                self._perform(menu.actions[item])
+        self.redraw()
 
     def _show_help(self) -> None:
-        from learnetcd_tui.dialogs import show_help  # lazy: the first frame has no dialog
+        from learnetcd_tui.dialogs.help import essential_keys, show_help  # lazy, like the menu
 
-        show_help(self, keys=HELP, extra=() if self._is_film else ACTION_HELP)
+        show_help(self, keys=essential_keys(self.controller.has_key))

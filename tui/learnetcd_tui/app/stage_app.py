@@ -45,6 +45,24 @@ SCROLL_ROWS = 4
 
 COPY_NOTICE = "Asked the terminal to copy. If it did not, select with Shift held, and copy there."
 
+COMMON_KEYS = (
+    "left",
+    "right",
+    "up",
+    "down",
+    "pageup",
+    "pagedown",
+    "home",
+    "space",
+    "plus",
+    "equals_sign",
+    "minus",
+    "I",
+    "j",
+    "t",
+)
+"""The keys that mean the same for every run."""
+
 PlayerType = TypeVar("PlayerType", bound=Player)
 
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from textual.app import App
 
+from learnetcd.controller.keys import Key, key_of_label
 from learnetcd_tui.canvas import Line, fit, item, width_of
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 
@@ -19,14 +20,14 @@ ESSENTIAL_KEYS = (
     ("?", "explain what just happened; again, show its code"),
     ("space", "play or pause"),
     (".", "deliver one message, or fire the next timer"),
-    ("↑ ↓", "select a member (also 1 to 7) or a message; Esc deselects"),
+    ("↑ ↓", "select a member (or its digit) or a message; Esc deselects"),
     ("Enter X", "deliver or drop the selected message"),
     ("P G", "put or get a key, as a client"),
     ("$", "type etcdctl commands"),
-    ("K U", "crash a member (Shift-K), or restart it"),
+    ("K U T", "crash a member (Shift-K), restart it, or time it out"),
     ("C H", "partition the network, or heal it"),
-    ("T Z M", "time out a member; list more faults; add or remove members"),
-    ("z", "undo"),
+    ("Z M", "list more faults; add or remove members"),
+    ("z y", "undo or redo"),
     ("Tab", "show another picture of the same step"),
     ("I", "open the pane of details; k shows the store, d the disk"),
     ("s", "open a scene or a lesson"),
@@ -51,6 +52,16 @@ def show_help(
         return [*lines, Line(), *map(_symbol_line, SYMBOLS)]
 
     app.push_screen(TextDialog("Keys", draw, max_width=HELP_WIDTH))
+
+
+def essential_keys(has_key: Callable[[Key], bool]) -> list[KeyHelp]:
+    """The essential keys of a run that lacks some."""
+    rows = []
+    for labels, description in ESSENTIAL_KEYS:
+        keys = filter(None, map(key_of_label, labels.split()))
+        if all(map(has_key, keys)):
+            rows.append((labels, description))
+    return rows
 
 
 def key_lines(keys: Sequence[KeyHelp], width: int) -> list[Line]:

@@ -17,6 +17,7 @@ from textual.content import Content
 from textual.widgets import OptionList, Static
 
 from learnetcd.controller.menu.item import MenuItem
+from learnetcd.controller.run_menu import RunMenu
 from learnetcd.pages.menu import Menu
 from learnetcd.pages.places import Place
 from learnetcd.text import printable
@@ -38,9 +39,15 @@ class MenuDialog(Picker[MenuItem]):
 
     empty_message = "None of these actions is possible now. Type to search all."
 
-    def __init__(self, title: str, menu: Menu) -> None:
+    def __init__(self, title: str, menu: Menu | RunMenu) -> None:
         placeholder = "type to search" if menu.filter_name else PLACEHOLDER
-        super().__init__(title, "↑↓ move   Enter do it   Tab edit", placeholder)
+        hints = "↑↓ move   Enter do it"
+        if isinstance(menu, RunMenu):  # it takes no commands
+            placeholder = "type to search"
+            self.empty_message = "Nothing that is possible now has all of these words."
+        else:
+            hints += "   Tab edit"
+        super().__init__(title, hints, placeholder)
         self.menu = menu
         self.detail = Static(id="detail")
         self.below = [self.detail]
@@ -73,6 +80,8 @@ class MenuDialog(Picker[MenuItem]):
 
     def action_edit(self) -> None:
         """Put the highlighted item's command in the field."""
+        if isinstance(self.menu, RunMenu):
+            return
         item = self.highlighted
         if item and item.command and item.key is None and not isinstance(item, Place):
             self.field.set_text(item.command)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from learnetcd.stage import Frame
 from learnetcd_tui.stage.grid import clip_text
 from learnetcd_tui.stage.state import KeyHint, StageState
@@ -34,6 +36,16 @@ TOUR_KEYS = ("right", "left", "question_mark", "escape", "slash", "q")
 """During the tour, its hint names the next key, so the footer has only these."""
 
 GAP = 2
+
+EXACT_KEYS = ("k", "d", "b", "h", "i", "t")
+"""These open a tab or change the colors, even if the footer offers their capitals."""
+
+
+def normalize_case(name: str, offered: Collection[str]) -> str:
+    """Capitalize a letter that the footer offers, because people overlook that it needs Shift."""
+    if name not in EXACT_KEYS and name.upper() in (PARTITION.name, *offered):
+        return name.upper()
+    return name
 
 
 def fit_keys(state: StageState, width: int) -> tuple[KeyHint, ...]:

@@ -1,0 +1,45 @@
+"""The player of a run without a session, whose controller records each move."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from learnetcd.controller.run_controller import RunController
+from learnetcd.stage.run import Run
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.state import StageState
+
+
+class RunPlayer(Player):
+    """The user's place in a film, or in a run of the tiny edition."""
+
+    def __init__(self, run: Run, *, animates: bool = True) -> None:
+        super().__init__(run, animates=animates)
+        self.open(run)
+
+    def open(self, run: Run) -> None:
+        """Show a run, with nothing selected and nothing to undo."""
+        self.run = run
+        self.controller = RunController(run)
+        self.selected = None
+
+    def state(self) -> StageState:
+        """Keys keep acting on the selected member after a move has ended its mark."""
+        if self.selected != self.controller.selected:
+            self.selected = None
+        return replace(super().state(), selected_member=self.controller.selected_member)
+
+    def move(self, action: Callable[[], object]) -> bool:
+        """Pause, and make a move that can be undone."""
+        return self.attempt(lambda: self.controller.move(action))
+
+    def attempt(self, action: Callable[[], object]) -> bool:
+        """Pause, and call the controller. If it objects, the notice says why."""
+        return super().move(action)
+
+    def select(self, target: Target) -> None:
+        """Select a member, a row or a message, here and in the controller."""
+        self.controller.selected = target
+        super().select(target)
