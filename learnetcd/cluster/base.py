@@ -433,7 +433,7 @@ class BaseCluster(ClientMethods):
         if isinstance(subject, Member | str):
             subject = self[subject]
         explanation = explanations.explain(self._runner, subject, index)
-        return WhyResult(explanation.title, explanation.lines)
+        return WhyResult(explanation.title, explanation.lines + explanation.causes)
 
     def show(self, picture: str | None = None) -> None:
         """Display the player in a notebook, with a picture such as `store`, `history` or `disk`.

@@ -161,10 +161,12 @@ def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[Cod
     indent = " " * (column + CLAUSE_INDENT)
     lines = []
     for verdict in call.verdicts[statement]:
-        for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True):
+        for clause, (holds, reason) in zip(verdict.evaluated, verdict.reasons(), strict=False):
             text, value = comparison(clause, verdict.facts)
             decides = is_decisive and holds == verdict.allowed
-            explanation = f"{clause.name}: {reason}" if holds else reason
+            explanation = reason
+            if holds and reason != clause.name:
+                explanation = f"{clause.name}: {reason}"
             line = CodeLine(
                 number=0,
                 text=indent + text,

@@ -17,7 +17,7 @@ from learnetcd.session.explain.subjects import Explanation, Line, Subject
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.table_runs import table_of
-from learnetcd.session.views import ClusterView, PacketView, ProxyView
+from learnetcd.session.views import ClusterView, ProxyView
 from learnetcd.simulator.log_tables import answers
 from learnetcd.simulator.log_tables.outlook import outlook_of
 from learnetcd.simulator.world import World
@@ -46,9 +46,6 @@ def _explain_target(session: ReadableSession, target: Target) -> Explanation:
         return explain_logs(world)
     explain = full_session.why_not if is_why_not_question(view, target) else full_session.why
     explanation = explain(subject)
-    if target.kind == "message" and (packet := find_selected_packet(view, target)):
-        fields = ", ".join(f"{name}: {value}" for name, value in packet.fields)
-        return replace(explanation, lines=(_remark(fields), *explanation.lines))
     return replace(explanation, lines=(*explanation.lines, *_outlook_lines(world, target)))
 
 
@@ -113,7 +110,7 @@ def target_to_subject(target: Target) -> Subject:
         case "term":
             return Subject.term(target.index)
         case "message":
-            return Subject.message(*target.link, target.index)
+            return Subject.message(*target.link, target.index, target.copy)
         case "client":
             return Subject.client(target.index)
         case "revision":
@@ -134,11 +131,3 @@ def is_why_not_question(view: ClusterView, target: Target) -> bool:
     if target.kind == "entry":
         return target.index > member.commit_index
     return target.kind == "member" and "candidate" in member.role
-
-
-def find_selected_packet(view: ClusterView, target: Target) -> PacketView | None:
-    """Return the selected message if it is still in flight."""
-    for packet in view.packets:
-        if packet.link == target.link and packet.number == target.index:
-            return packet
-    return None

@@ -11,6 +11,7 @@ from typing import Any
 
 from learnetcd.session.views import PacketView
 from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, Mark, Note
+from learnetcd.stage.frames import message_id
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +31,13 @@ class Target:
     """The `event_id` of a sentence in the narration."""
     copy: int = 0
     """Which duplicate of a message it is; 0 for the original."""
+
+    @property
+    def mark(self) -> str:
+        """Its ID in the sequence diagram; empty unless it is a row or a message."""
+        if self.kind == "message":
+            return message_id(*self.link, self.index, self.copy)
+        return self.name if self.kind in ("row", "flight") else ""
 
     @staticmethod
     def of_mark(mark: Mark) -> Target:

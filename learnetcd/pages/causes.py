@@ -1,4 +1,4 @@
-"""The causes of a selected row as a list, for a screen that has no room for the diagram."""
+"""The causes of a selected row or message, as a list."""
 
 from __future__ import annotations
 
@@ -17,10 +17,13 @@ def add_causes(subject: Subject, selected: Target, page: Page) -> None:
     def name(party: Party) -> str:
         return party if isinstance(party, str) else subject.name_of(party)
 
-    diagram = History(subject.run, subject.view).diagram(0, selected.index)
-    chain = diagram.chain(selected.name)
-    page.add(Heading("What led to it", is_aside=True))
-    for mark in (mark for row in diagram.rows for mark in row.marks if mark.id in chain):
+    step = subject.selected_index("row") or subject.view.beat.last
+    diagram = History(subject.run, subject.view).diagram(0, step)
+    chain = diagram.chain(selected.mark)
+    marks = [mark for row in diagram.rows for mark in row.marks if mark.id in chain]
+    if marks:
+        page.add(Heading("What led to it"))
+    for mark in marks:
         match mark:
             case Arrow() if mark.ending != "bends":
                 text = Label(mark.label, ", lost") if mark.ending == "lost" else mark.label

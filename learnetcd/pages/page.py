@@ -26,8 +26,6 @@ class Heading:
     """The start of a part. Without a text, it is only a gap."""
 
     text: str = ""
-    is_aside: bool = False
-    """Whether a wide view may put the rest of the page into a second column."""
     kind: Literal["heading"] = "heading"
 
 

@@ -1,26 +1,24 @@
-"""Why: the reason for the beat or the selection, and the five parts of a member.
+"""Why: a sentence, the conditions that were evaluated, one citation, and what led to it.
 
-An entry is committed once the leader knows that a majority has it on disk.
-✓ a quorum has stored it
-✓ entry is from the current term
+    An entry is committed once the leader knows that a majority has it on disk.
+    ✓ a quorum has stored it
+    ✓ entry is from the current term
+    Raft §5.3
 
-Inside S2
-HTTP      put x=1 is waiting
-Raft      leader, committed up to entry 2
-...
+Unless a row or a message is selected, the five parts of a member take the place of the causes.
 """
 
 from __future__ import annotations
 
-from itertools import zip_longest
-
 from learnetcd.controller.explanations import explain_target
+from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages import store
 from learnetcd.pages.causes import add_causes
 from learnetcd.pages.page import Clause, Heading, Page, Row
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
+from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.model import Member
 from learnetcd.text import count
 
@@ -32,15 +30,9 @@ UNEXPLAINED_KINDS = ("row", "record", "step")
 def build(subject: Subject, page: Page) -> None:
     """The reason, followed by a row's causes or the member's parts."""
     page.starts_over = True
-    if explanation := subject.answer or _explain_selection(subject):
-        _explanation(explanation, page)
-    else:
-        _reason(subject, page)
-    selected = subject.selected
-    if selected and selected.kind == "row":
-        add_causes(subject, selected, page)
-    elif selected and selected.kind == "message":
-        return  # it is between two members, and its story needs the room
+    _add_explanation(subject.answer or _explain_selection(subject) or _explain_beat(subject), page)
+    if subject.selected and subject.selected.mark:
+        add_causes(subject, subject.selected, page)
     elif subject.beat.verdicts is None:  # a table of logs does not say what its members know
         _parts(subject, page)
 
@@ -48,8 +40,10 @@ def build(subject: Subject, page: Page) -> None:
 def _explain_selection(subject: Subject) -> Explanation | None:
     controller = subject.controller
     selected = subject.selected
-    if controller is None or selected is None or selected.kind in UNEXPLAINED_KINDS:
+    if selected is None or selected.kind in UNEXPLAINED_KINDS:
         return None
+    if controller is None:
+        return _explain_flight(subject, selected) if selected.kind == "flight" else None
     if selected.kind not in LASTING_KINDS and controller.selected_at != subject.cluster.step:
         return None
     try:
@@ -58,30 +52,42 @@ def _explain_selection(subject: Subject) -> Explanation | None:
         return None
 
 
-def _reason(subject: Subject, page: Page) -> None:
+def _explain_flight(subject: Subject, selected: Target) -> Explanation | None:
+    """Describe a message in a run that cannot be forked to predict its effect."""
+    frame = subject.beat.after
+    message = next((one for one in frame.messages if one.id == selected.mark), None)
+    if message is None:
+        return None
+    sender = frame.name(message.sender)
+    receiver = frame.name(message.receiver)
+    outlook = (" ", f"Once it arrives, Code shows what {receiver} does with it.", "")
+    if not Backdrop.of(frame).can_deliver(message.sender, message.receiver):
+        outlook = ("-", f"it cannot reach {receiver} at present", "")
+    title = f"{sender} is sending this to {receiver}:"
+    return Explanation(title, ((" ", message.detail, ""), outlook))
+
+
+def _explain_beat(subject: Subject) -> Explanation:
     beat = subject.beat
-    for line in (beat.why or beat.caption).split("\n"):
-        page.say(line)
-    page.say(beat.citation, "comment")
-    if clauses := [found for line in subject.code.lines for found in line.clauses]:
-        page.add(Heading())
-    for holds, text in clauses:
-        page.add(Clause(holds, text))
+    title, *remarks = (beat.why or beat.caption).split("\n")
+    lines = [(" ", "", beat.citation)]
+    lines += [(" ", remark, "") for remark in remarks]
+    for line in subject.code.lines:
+        lines += [("+" if holds else "-", text, "") for holds, text in line.clauses]
+    return Explanation(title, tuple(lines))
 
 
-def _explanation(explanation: Explanation, page: Page) -> None:
-    """The answer and its reasons. The clauses of one rule share a citation, which follows them."""
-    page.say(explanation.title, "strong")
-    following = [citation for _, _, citation in explanation.lines[1:]]
-    for (sign, text, citation), next_citation in zip_longest(explanation.lines, following):
+def _add_explanation(explanation: Explanation, page: Page) -> None:
+    page.say(explanation.title)
+    for sign, text, _ in explanation.lines:
         if sign in ("+", "-"):
             page.add(Clause(sign == "+", text))
         elif sign == "~":  # a misconception
             page.add(Row(text, "down", label="~"))
         else:
-            page.add(Row(text, label=" "))
-        if citation and citation != next_citation:
-            page.add(Row(citation, "comment", label=" "))
+            page.say(text)
+    citations = (citation for _, _, citation in explanation.lines if citation)
+    page.say(next(citations, ""), "comment")
 
 
 def _parts(subject: Subject, page: Page) -> None:
@@ -97,7 +103,7 @@ def _parts(subject: Subject, page: Page) -> None:
         "Store": _store(subject, member) if member.up else "serves no reads",
         "Snapshot": f"up to entry {member.snapshot_index}" if member.snapshot_index else "none yet",
     }
-    page.add(Heading(f"Inside {member.name}", is_aside=True))
+    page.add(Heading(f"Inside {member.name}"))
     for name, text in parts.items():
         page.add(Row(text, label=name))
 

@@ -254,7 +254,7 @@ class ClusterMethods:
             self.show()
         if explanation is None or notice:
             raise UserError(notice)
-        return WhyResult(explanation.title, explanation.lines)
+        return WhyResult(explanation.title, explanation.lines + explanation.causes)
 
     def compare_reads(self, member: int | str, key: str) -> WhyResult:
         """Read a key from a member in each mode, and compare their costs."""

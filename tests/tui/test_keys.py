@@ -119,7 +119,7 @@ def test_a_selected_message_is_delivered_held_dropped_or_explained():
         await user.type("right", "up", "L")
         assert "‖" in user.screen
         await user.type("L", "?")
-        assert "sender: S2" in user.screen
+        assert "It says that S2's log is empty." in user.screen
         await user.type("enter")
         assert "S3 votes for S2" in user.screen
         await user.type("escape", "up", "up", "X")

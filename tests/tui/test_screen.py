@@ -13,6 +13,7 @@ from tests.tui.screen_helpers import (
     new_app,
     scene_app,
 )
+from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import screen_after, use
 from tests.waiting import eventually
 
@@ -72,11 +73,21 @@ def test_why_is_beside_the_picture_and_code_is_below_it():
     use(new_app(), scenario, LARGE)
 
 
-def test_on_a_short_screen_the_pane_leaves_the_cards_and_the_caption():
+def test_on_a_short_screen_why_leaves_the_newest_rows_and_the_caption():
     screen = screen_after(new_app(), *WRITE, "?", size=SMALL)
-    for text in ("★ leader", "Inside S2", "so S2 commits it"):
+    for text in ("★ leader", "✓ commits x=1", "✓ a quorum has stored it", "so S2 commits it"):
         assert text in screen
-    assert " log ─" not in screen
+
+
+def test_on_a_short_screen_why_leaves_each_selected_row_in_view():
+    async def scenario(user):
+        await user.type(*WRITE, "?")
+        for _ in range(12):
+            await user.type("up")
+            rows_below_the_cards = user.screen.partition("? Why")[0].splitlines()[5:]
+            assert "◂" in "".join(rows_below_the_cards), user.screen
+
+    use(new_app(), scenario, SMALL)
 
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
@@ -165,9 +176,11 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
             user.app.main_screen.picture.on_mouse_scroll_up()
         await eventually(lambda: "★ elected" in user.screen)
         await user.type(*["up"] * 5, "?")
-        assert "What led to it" in user.screen
-        assert "S1 → S2" in user.screen
-        assert "S3 → S2" not in user.screen
+        assert "j: scroll" in user.screen
+        why = page_text("why", subject_of(user.app.controller))
+        _, causes = why.split("What led to it")
+        assert "S1 → S2" in causes
+        assert "S3 → S2" not in causes
 
     use(new_app(), scenario, SMALL)
 

@@ -65,6 +65,16 @@ def test_why_shows_the_reason_the_clauses_and_the_five_parts():
     assert "Store x=1" in page_text("why", subject_of(controller), width=44)
 
 
+def test_a_waiting_read_has_only_the_verdict_that_made_it_wait():
+    controller = after_a_write()
+    controller.deselect()
+    controller.do("get", "x")
+    text = text_of("why", controller)
+    assert "✗ a quorum has not confirmed" in text
+    assert "✓ a quorum confirmed" not in text
+    assert sum(len(line.clauses) for line in subject_of(controller).code.lines) == 2
+
+
 def test_why_explains_the_selection_in_place_of_the_beat():
     controller = controller_after("elect S1", "settle", "cut 1|23", "put S1 x=1", "run 50 ms")
     controller.select(Target("entry", 1, 1))

@@ -63,9 +63,7 @@ def handle_read_request(raft: Raft, requester: int, context: int) -> None:
     verdict = rule.verdict(collect_read_facts(raft, (raft.id,), lease=by_lease))
     if verdict.allowed:
         send_read_index(raft, requester, context, raft.log.commit_index, verdict)
-    elif rule.allows(
-        collect_read_facts(raft, raft.configuration.members)
-    ):  # if all members confirm
+    elif needs_only_confirmation(raft):
         leader.read_round += 1
         commit_index = raft.log.commit_index
         leader.pending_reads.append(
@@ -77,6 +75,11 @@ def handle_read_request(raft: Raft, requester: int, context: int) -> None:
     else:
         leader.early_reads.append((requester, context))
         raft.trace(ReadWaits(verdict, 0))
+
+
+def needs_only_confirmation(raft: Raft) -> bool:
+    """Whether a read could be served if every member confirmed this leader."""
+    return select_read_rule(raft).allows(collect_read_facts(raft, raft.configuration.members))
 
 
 def select_read_rule(raft: Raft) -> Rule[ReadFacts]:

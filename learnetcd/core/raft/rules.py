@@ -143,6 +143,18 @@ class AppendFacts:
     """The follower's term at previous_index, or None if it has no entry there."""
 
 
+def _explain_previous_entry(facts: AppendFacts) -> str:
+    if not facts.previous_index:
+        return "the start of a log needs no previous entry"
+    return f"its log reaches index {facts.previous_index}"
+
+
+def _explain_previous_term(facts: AppendFacts) -> str:
+    if not facts.term_there:
+        return "there is no term to compare"
+    return f"entry {facts.previous_index} has term {facts.previous_term} in both logs"
+
+
 ACCEPT_APPEND: Rule[AppendFacts] = Rule(
     name="accept entries",
     source="learnetcd.core.raft.replication:append_entries",
@@ -151,15 +163,13 @@ ACCEPT_APPEND: Rule[AppendFacts] = Rule(
         Clause(
             "previous entry exists",
             lambda facts: facts.previous_index <= facts.last_index,
-            lambda facts: f"its log reaches index {facts.previous_index}",
+            _explain_previous_entry,
             lambda facts: f"it does not have entry {facts.previous_index}",
         ),
         Clause(
             "previous entry has the same term",
             lambda facts: facts.term_there is None or facts.term_there == facts.previous_term,
-            lambda facts: (
-                f"entry {facts.previous_index} has term {facts.previous_term} in both logs"
-            ),
+            _explain_previous_term,
             lambda facts: (
                 f"its entry {facts.previous_index} has term {facts.term_there}, "
                 f"not {facts.previous_term}"

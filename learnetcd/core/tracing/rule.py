@@ -56,6 +56,14 @@ class Verdict(Generic[Facts]):
         """The clauses that do not hold, in evaluation order."""
         return tuple(clause for clause in self.rule.clauses if not clause.holds(self.facts))
 
+    @property
+    def evaluated(self) -> tuple[Clause[Facts], ...]:
+        """The clauses up to the last that fails. Any after it had no part in the decision."""
+        clauses = self.rule.clauses
+        if unmet := self.unmet:
+            return clauses[: clauses.index(unmet[-1]) + 1]
+        return clauses
+
     def reasons(self) -> tuple[tuple[bool, str], ...]:
         """A (holds, explanation) pair for each clause."""
         reasons = []

@@ -18,18 +18,16 @@ from __future__ import annotations
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3MemberResponse
-from learnetcd.core.raft.messages import InstallSnapshot, Message
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.elections import ElectionTimerDrawn
 from learnetcd.core.tracing.replication import HeartbeatHeard
 from learnetcd.core.tracing.storage import LogWritten
 from learnetcd.errors import UserError
-from learnetcd.etcd.peer import messages
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder, result_text
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
-from learnetcd.session.build_views.step_narration import StepNarrator
+from learnetcd.session.explain.past import LOOKBACK_STEPS
 from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.session.explain.v3_causes import explain_v3_response, explain_watch_resumption
 from learnetcd.session.explain.waits import explain_silence, explain_wait
@@ -38,23 +36,12 @@ from learnetcd.session.stale_reads import missed_change
 from learnetcd.session.views import Narration
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Deliver
-from learnetcd.simulator.formatting import message_text, outcome_text, request_text
-from learnetcd.simulator.network import PacketKey
+from learnetcd.simulator.formatting import outcome_text, request_text
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
 MAX_SENTENCES = 16
 """The maximum number of sentences in an explanation; a run has thousands."""
-
-LOOKBACK_STEPS = 100
-"""Most causes lie within this many steps of their effect."""
-
-MAX_SEND_LINES = 3
-"""How many sentences are shown of the step that sent a message."""
-
-MAX_VISIBLE_BYTES = 32
-"""How many bytes of a message are shown."""
 
 # --- sentences ------------------------------------------------------------------------------------
 
@@ -118,58 +105,6 @@ def find_step(
     if step is None or not 1 <= step <= timeline.length:
         raise UserError("That did not happen on this branch.")
     return step
-
-
-# --- messages -------------------------------------------------------------------------------------
-
-
-def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) -> Explanation:
-    """Explain a message: why it was sent, where it is, and what it will do when it arrives."""
-    sender, receiver, number, copy = key
-    packet = world.network.packets.get(key)
-    if packet is None:
-        raise UserError(f"Message {number} from S{sender} to S{receiver} is not in flight.")
-    lines: list[Line] = []
-    if packet.sent_in:
-        narrated = narrator.narration(packet.sent_in, packet.sent_in)
-        lines += [_format_narration(item) for item in narrated if not item.aside][:MAX_SEND_LINES]
-    if copy:
-        lines.append((" ", f"it is copy {copy} of message {number}", ""))
-    if not isinstance(packet.message, InstallSnapshot):  # a snapshot is as large as the store
-        lines.append(_wire_bytes_line(packet.message))
-    lines += _predict_delivery(world, key)
-    link = f"{member_name(sender)}→{member_name(receiver)}"
-    title = f"{message_text(packet.message)}, {link}"
-    age_ms = world.now - packet.sent_at
-    return Explanation(f"{title}, sent {age_ms:,} ms ago.", tuple(lines))
-
-
-def _wire_bytes_line(message: Message) -> Line:
-    """Return a line showing the bytes that a real member would send."""
-    data = messages.encode(message)
-    more = " ..." if len(data) > MAX_VISIBLE_BYTES else ""
-    visible = data[:MAX_VISIBLE_BYTES].hex(" ")
-    return (" ", f"{len(data)} bytes: {visible}{more}", "etcd raft/raftpb")
-
-
-def _predict_delivery(world: World, key: PacketKey) -> list[Line]:
-    """Predict the effect of a message by delivering it in a fork of the world."""
-    packet = world.network.packets[key]
-    receiver = member_name(packet.receiver)
-    if packet.held:
-        return [("-", "it is held, and will not arrive until it is released", "")]
-    if world.network.blocked(packet):
-        return [("-", "it will be lost if its link is still cut when it arrives", "")]
-    if not world.alive(packet.receiver):
-        return [("-", f"it will be lost if {receiver} is still down when it arrives", "")]
-    if world.paused(packet.receiver):
-        return [("-", f"it is waiting, because {receiver} is paused", "")]
-    if world.is_delivery_suspended(packet.receiver):
-        return [("-", f"it is waiting, because {receiver} is being held up", "")]
-    narrated = StepNarrator(world).narrate(Deliver(*key))
-    # Minor sentences are left out unless there are no others.
-    major = [item for item in narrated.sentences if not item.aside] or narrated.sentences
-    return [("+", f"if it arrives now: {item.text}", item.citation) for item in major]
 
 
 # --- timers ---------------------------------------------------------------------------------------

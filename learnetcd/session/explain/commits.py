@@ -23,15 +23,20 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.replication import collect_commit_facts
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
+from learnetcd.core.tracing.replication import EntryCommitted
+from learnetcd.session.explain import past
 from learnetcd.session.explain.subjects import Explanation, Line, verdict_lines
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.formatting import entry_text, payload_text
+from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
 
-def explain_entry(world: World, member: int, index: int) -> Explanation:
-    """Explain why an entry is committed or applied."""
+def explain_entry(
+    world: World, member: int, index: int, timeline: Timeline | None = None
+) -> Explanation:
+    """Explain why an entry is committed or applied. The world's `timeline` adds its quorum."""
     if member not in world.member_ids:
         world_queries.raft_of(world, member)  # raises an error that lists the members
     truth = GroundTruth(world)
@@ -59,13 +64,15 @@ def explain_entry(world: World, member: int, index: int) -> Explanation:
         case _ if index > log.commit_index:
             explanation = _explain_unknown_commit(truth, member, entry)
         case _:
-            explanation = _explain_known_commit(truth, member, entry)
+            explanation = _explain_known_commit(truth, member, entry, timeline)
     return replace(explanation, finding=status)
 
 
-def explain_stalled_entry(world: World, member: int, index: int) -> Explanation:
+def explain_stalled_entry(
+    world: World, member: int, index: int, timeline: Timeline | None = None
+) -> Explanation:
     """Explain why an entry is missing, not committed or not applied."""
-    explanation = explain_entry(world, member, index)
+    explanation = explain_entry(world, member, index, timeline)
     if explanation.finding != EntryStatus.COMMITTED or not world.alive(member):
         return explanation
     log = world.member(member).raft.log
@@ -77,11 +84,13 @@ def explain_stalled_entry(world: World, member: int, index: int) -> Explanation:
     return replace(explanation, title=title, lines=(remark,))
 
 
-def _explain_known_commit(truth: GroundTruth, member: int, entry: Entry) -> Explanation:
+def _explain_known_commit(
+    truth: GroundTruth, member: int, entry: Entry, timeline: Timeline | None
+) -> Explanation:
     raft = truth.world.member(member).raft
     name = member_name(member)
-    if isinstance(raft.role, Leader):
-        lines = _explain_leader_commit(raft, entry.index)
+    if isinstance(raft.role, Leader) and timeline is not None:
+        lines = _explain_leader_commit(timeline, raft, entry.index)
     else:
         known = f"{name} has learned that the commit index is {raft.log.commit_index}"
         lines = [("+", known, "Raft §5.3; Figure 2, AppendEntries step 5")]
@@ -97,18 +106,20 @@ def _explain_known_commit(truth: GroundTruth, member: int, entry: Entry) -> Expl
     return Explanation(title, tuple(lines))
 
 
-def _explain_leader_commit(raft: Raft, index: int) -> list[Line]:
+def _explain_leader_commit(timeline: Timeline, raft: Raft, index: int) -> list[Line]:
     """Say what committed an entry: a quorum, a later entry (Raft §5.4.2) or an earlier leader."""
-    verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, index))
-    if verdict.allowed:
-        return list(verdict_lines(verdict))
-    log = raft.log
-    for later in range(index, log.commit_index + 1):
-        if log.term_at(later) == raft.term:
-            cause = f"committing entry {later}, from term {raft.term}"
-            return [("+", f"{cause}, also committed all earlier entries", verdict.rule.citation)]
-    text = f"it was committed before {member_name(raft.id)} became leader"
-    return [("+", text, verdict.rule.citation)]
+    citation = raft.config.rules.commit.citation
+    step = past.first_step_in_role(timeline, raft, lambda then: then.log.commit_index >= index)
+    events = timeline.events(step) if step else []
+    for _, event in events:
+        if not isinstance(event, EntryCommitted) or not event.first <= index <= event.last:
+            continue
+        if event.last == index:
+            when = (" ", f"when {member_name(raft.id)} committed it, it knew this:", "")
+            return [when, *verdict_lines(event.verdict)]
+        cause = f"committing entry {event.last}, from term {event.verdict.facts.entry_term}"
+        return [("+", f"{cause}, also committed all earlier entries", citation)]
+    return [("+", f"it was committed before {member_name(raft.id)} became leader", citation)]
 
 
 def _explain_unknown_commit(truth: GroundTruth, member: int, entry: Entry) -> Explanation:

@@ -20,7 +20,8 @@ from learnetcd.core.tracing.replication import (
     MatchAdvanced,
 )
 from learnetcd.session.build_views.narration import TimelineNarrator
-from learnetcd.session.explain.causes import LOOKBACK_STEPS, drop_routine_sentences, find_step
+from learnetcd.session.explain.causes import drop_routine_sentences, find_step
+from learnetcd.session.explain.past import LOOKBACK_STEPS
 from learnetcd.session.views import CauseView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import ApplyCommitted, Deliver, FireTimer, Sync

@@ -98,6 +98,14 @@ class Explanation:
     finding: str = ""
     """The answer as a value: an entry's `EntryStatus`, what a pending request has `Awaited`, or
     "stale" for a read or a leader. It is empty for anything else."""
+    causes: tuple[Line, ...] = ()
+    """What led to it, for a view that has no diagram to show that."""
+
+
+def evaluated_lines(verdict: Verdict[Any]) -> tuple[Line, ...]:
+    """The clauses that decided a verdict, in order."""
+    reasons = verdict.reasons()[: len(verdict.evaluated)]
+    return tuple(("+" if holds else "-", text, verdict.rule.citation) for holds, text in reasons)
 
 
 def verdict_lines(verdict: Verdict[Any]) -> tuple[Line, ...]:

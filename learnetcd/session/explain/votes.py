@@ -23,8 +23,10 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.raft.rules import VoteFacts
 from learnetcd.core.tracing import Verdict, join_member_names, member_name
+from learnetcd.core.tracing.elections import VoteRefused
 from learnetcd.errors import UserError
 from learnetcd.session.build_views.narration import TimelineNarrator
+from learnetcd.session.explain import past
 from learnetcd.session.explain.subjects import Explanation, Line, verdict_lines
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
@@ -37,16 +39,16 @@ ELECTION = "Raft §5.2"
 # --- roles --------------------------------------------------------------------------------------
 
 
-def explain_role(world: World, member: int) -> Explanation:
+def explain_role(world: World, narrator: TimelineNarrator, member: int) -> Explanation:
     """Explain the role of a member."""
-    explanation = _explain_role(world, member)
+    explanation = _explain_role(world, narrator, member)
     if world.paused(member):
         paused = ("-", "it is paused, so it sends and learns nothing until it resumes", "")
         return replace(explanation, lines=(paused, *explanation.lines))
     return explanation
 
 
-def _explain_role(world: World, member: int) -> Explanation:
+def _explain_role(world: World, narrator: TimelineNarrator, member: int) -> Explanation:
     name = member_name(member)
     if not world.alive(member):
         return Explanation(f"{name} is down: only the state on its disk remains.")
@@ -54,10 +56,14 @@ def _explain_role(world: World, member: int) -> Explanation:
     match raft.role:
         case Leader(elected_by=elected_by):
             names = join_member_names(elected_by)
-            won = f"{names} voted for it in term {raft.term} ({votes_needed(raft)} needed)"
+            timeline = narrator.timeline
+            elected = timeline.world_at(past.first_step_in_role(timeline, raft))
+            needed = votes_needed(elected.member(member).raft)
+            then = "" if needed == votes_needed(raft) else " at that time"
+            won = f"{names} voted for it in term {raft.term} ({needed} needed{then})"
             return _explain_leader(world, raft, ("+", won, ELECTION))
         case Candidate():
-            return explain_not_leader(world, member)
+            return explain_not_leader(world, narrator, member)
         case _:
             return _explain_follower(world, raft)
 
@@ -136,7 +142,7 @@ def _time_since_contact(raft: Raft) -> str:
     return f"{count(ticks, 'tick')} ago" if ticks else "less than a tick ago"
 
 
-def explain_not_leader(world: World, member: int) -> Explanation:
+def explain_not_leader(world: World, narrator: TimelineNarrator, member: int) -> Explanation:
     """Explain why a member is not the leader."""
     name = member_name(member)
     if not world.alive(member):
@@ -144,7 +150,7 @@ def explain_not_leader(world: World, member: int) -> Explanation:
     raft = world_queries.raft_of(world, member)
     role = raft.role
     if isinstance(role, Leader):
-        return explain_role(world, member)
+        return explain_role(world, narrator, member)
     if not isinstance(role, Candidate):
         follower = _explain_follower(world, raft)
         title = f"{name} is not the leader: it is not a candidate."
@@ -154,7 +160,7 @@ def explain_not_leader(world: World, member: int) -> Explanation:
     if role.pre_vote:
         votes = f"{count(granted, 'pre-vote')} for term {raft.term + 1}"
     needed = votes_needed(raft)
-    lines = [_describe_voter_response(world, raft, role, voter) for voter in _voters(raft)]
+    lines = [_describe_voter_response(narrator, raft, role, voter) for voter in _voters(raft)]
     return Explanation(
         f"{name} is not the leader yet: it has {votes}, and a majority is {needed}.",
         tuple(sorted(lines, key=_obstacles_first)),
@@ -167,7 +173,9 @@ def _obstacles_first(line: Line) -> int:
     return ["-", " ", "+"].index(symbol)
 
 
-def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: int) -> Line:
+def _describe_voter_response(
+    narrator: TimelineNarrator, raft: Raft, role: Candidate, voter: int
+) -> Line:
     """One voter's response to a candidate."""
     name = member_name(voter)
     if role.votes.get(voter) and role.pre_vote:
@@ -178,13 +186,12 @@ def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: i
         return ("+", text, ELECTION)
     if voter == raft.id:
         return ("-", "its own vote is not on disk yet", "Raft Figure 2")
-    if voter in role.votes and not world.alive(voter):
-        return ("-", f"{name} rejected the request", ELECTION)
-    if voter in role.votes:
-        verdict = _vote_verdict(world, voter, raft)
-        because = f": {verdict.because()}" if verdict and not verdict.allowed else ""
-        return ("-", f"{name} rejected the request{because}", ELECTION)
-    return _describe_silent_voter(world, raft, voter)
+    if voter not in role.votes:
+        return _describe_silent_voter(narrator.timeline.world, raft, voter)
+    for refusal in past.recent_events(narrator, voter, VoteRefused):
+        if refusal.candidate == raft.id and refusal.term == _requested_term(raft):
+            return ("-", f"{name} rejected the request: {refusal.verdict.because()}", ELECTION)
+    return ("-", f"{name} rejected the request", ELECTION)
 
 
 def _describe_silent_voter(world: World, raft: Raft, voter: int) -> Line:

@@ -14,7 +14,8 @@ This module only dispatches each question:
 
     commits      whether an entry is present, committed and applied, and what is missing
     votes        votes, roles and terms
-    causes       narration sentences, messages, timers and clients
+    causes       narration sentences, timers and clients
+    messages     messages in flight
     waits        what a pending request needs
     v3_causes    responses to v3 clients, revisions and leases
 """
@@ -23,7 +24,7 @@ from __future__ import annotations
 
 from learnetcd.errors import UserError
 from learnetcd.session.build_views.narration import TimelineNarrator
-from learnetcd.session.explain import causes, commits, v3_causes, votes
+from learnetcd.session.explain import causes, commits, messages, v3_causes, votes
 from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.simulator.timeline import Timeline
 
@@ -33,15 +34,15 @@ def why(timeline: Timeline, narrator: TimelineNarrator, subject: Subject) -> Exp
     world = timeline.world
     match subject.kind, subject.numbers:
         case "entry", (member, index):
-            return commits.explain_entry(world, member, index)
+            return commits.explain_entry(world, member, index, timeline)
         case "role", (member,):
-            return votes.explain_role(world, member)
+            return votes.explain_role(world, narrator, member)
         case "vote", (voter, candidate):
             return votes.explain_vote(world, voter, candidate)
         case "term", (term,):
             return votes.explain_term(world, narrator, term)
         case "message", (sender, receiver, number, copy):
-            return causes.explain_message(world, narrator, (sender, receiver, number, copy))
+            return messages.explain_message(world, narrator, (sender, receiver, number, copy))
         case "timer", (member,):
             return causes.explain_timer(world, narrator, member)
         case "event", (member, number, ordinal):
@@ -61,9 +62,9 @@ def why_not(timeline: Timeline, narrator: TimelineNarrator, subject: Subject) ->
     world = timeline.world
     match subject.kind, subject.numbers:
         case "entry", (member, index):
-            return commits.explain_stalled_entry(world, member, index)
+            return commits.explain_stalled_entry(world, member, index, timeline)
         case "role", (member,):
-            return votes.explain_not_leader(world, member)
+            return votes.explain_not_leader(world, narrator, member)
         case "vote", (voter, candidate):
             return votes.explain_withheld_vote(world, voter, candidate)
         case _:

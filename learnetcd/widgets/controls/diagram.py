@@ -11,7 +11,6 @@ from learnetcd.pages import Subject
 from learnetcd.stage import to_json
 from learnetcd.stage.diagram.history import History
 from learnetcd.stage.diagram.model import Arrow, Divider, Mark, Note, Row
-from learnetcd.stage.frames import message_id
 from learnetcd.stage.occurrences import Party
 
 MIN_ROWS = 24
@@ -53,13 +52,7 @@ def describe_selected_mark(subject: Subject) -> str:
 
 
 def _mark_id(selected: Target | None) -> str:
-    match selected:
-        case Target(kind="row" | "flight"):
-            return selected.name
-        case Target(kind="message"):
-            return message_id(*selected.link, selected.index, selected.copy)
-        case _:
-            return ""
+    return selected.mark if selected else ""
 
 
 def _row_to_json(row: Row) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from learnetcd.core.tracing.elections import VoteGranted, VoteRefused
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session, StepSize, Subject
 from learnetcd.simulator.world import World
+from learnetcd.stage import Stage
 
 STATES = 200
 
@@ -312,19 +313,47 @@ def test_why_gives_a_messages_sender_and_effect():
     session = Session.open("first-leader")
     session.forward()
     found = session.why(Subject.message(2, 1, 1))
-    assert found.title == "RequestVote t1 last entry 0@0, S2→S1, sent 2 ms ago."
-    lines = sentences(found)
-    assert any("if it arrives now: S1 votes for S2 in term 1" in line for line in lines)
+    assert found.title.endswith("of term 1 is on its way to S1.")
+    assert sentences(found) == [
+        "  It says that S2's log is empty.",
+        "  If it arrives now, S1 will grant it.",
+        "+ it has not voted in this term",
+        "+ both logs are empty",
+    ]
     session.cut("2>1")
     assert sentences(session.why(Subject.message(2, 1, 1)))[-1].startswith("- it will be lost")
 
 
-def test_why_shows_a_messages_wire_bytes():
-    session = Session.open("first-leader")
-    session.forward()
-    # raftpb.Message: type 5 (a vote request), to 1, from 2, term 1, then what its log ends with.
-    lines = sentences(session.why(Subject.message(2, 1, 1)))
-    assert any("bytes: 08 05 10 01 18 02 20 01 28 00 30 00" in line for line in lines), lines
+def test_a_message_is_not_explained_by_another_of_the_same_step(elected: Session):
+    elected.put(1, "z", "4")
+    (packet,) = [packet for packet in elected.view().packets if packet.link == (1, 3)]
+    found = elected.why(Subject.message(1, 3, packet.number))
+    assert "S1 appends entry 1" in str(found.causes)
+    assert "S2" not in str(found)
+
+
+@pytest.mark.parametrize("scene", ["fig8", "snapshot", "pre-vote-stale-term"])
+def test_a_message_is_rejected_exactly_if_its_last_condition_fails(scene):
+    session = Stage.open(scene).session
+    decisions = 0
+    for step in range(session.view().length):
+        session.seek(step)
+        for packet in session.view().packets:
+            lines = sentences(session.why(Subject.message(*packet.link, packet.number)))
+            if lines[1].endswith(("will accept it.", "will grant it.", "will reject it.")):
+                assert lines[-1].startswith("-") == lines[1].endswith("reject it."), lines
+                decisions += 1
+    assert decisions
+
+
+def test_an_election_and_a_commit_are_explained_with_the_members_of_their_time():
+    cluster = Cluster(3)
+    cluster.put("x", "1")
+    cluster.add_member()
+    cluster.put("x", "2")
+    assert "(2 needed at that time)" in str(cluster.why(cluster.leader))
+    assert "(2 needed)" in str(cluster.why(cluster.leader, 2))
+    assert "(3 needed)" in str(cluster.why(cluster.leader, 4))
 
 
 def test_why_explains_a_message_at_a_held_gate():

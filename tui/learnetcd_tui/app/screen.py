@@ -6,7 +6,8 @@
     timeline, or the prompt
     footer, or a question
 
-On a short screen, a text below the picture leaves it only its cards.
+On a short screen, a text below the picture leaves it only its cards. Why also leaves it the rows
+that it explains.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from learnetcd_tui.canvas import Line, prose, wrap
 from learnetcd_tui.drawing import Drawing, to_text
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.keys import fit_keys
-from learnetcd_tui.stage.picture import brief_height, draw_picture
+from learnetcd_tui.stage.picture import brief_height, draw_picture, shows_rows_above_why
 from learnetcd_tui.stage.state import KeyHint, StageState
 from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.title import draw_title
@@ -189,8 +190,9 @@ class MainScreen(Screen[None]):
         has_text_below = below is not None and below is not parts.console
         if below is not None and below.has_class("-brief"):  # it takes only the rows that it needs
             has_text_below = False
-        self.is_picture_covered = has_text_below and height < TALL_HEIGHT
-        self.picture.styles.height = brief_height(state) if self.is_picture_covered else "1fr"
+        is_crowded = has_text_below and height < TALL_HEIGHT
+        self.is_picture_covered = is_crowded and not shows_rows_above_why(state)
+        self.picture.styles.height = brief_height(state, height) if is_crowded else "1fr"
         self.middle.display = parts.cover is None
         self.caption.display = parts.cover is None or bool(state.notice or state.hint)
         self.caption.set_class(below is not None, "-brief")

@@ -59,9 +59,8 @@ def draw_sentence(caption: str, width: int) -> list[Line]:
 def _describe(selected: Target, frame: Frame) -> str:
     for message in frame.messages:
         if message.id == selected.name:
-            return (
-                f"{frame.name(message.sender)} → {frame.name(message.receiver)}: {message.detail}"
-            )
+            link = f"from {frame.name(message.sender)} to {frame.name(message.receiver)}"
+            return f"The message {link} is selected."
     for member in frame.members:
         if member.id == selected.member:
             timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""

@@ -18,6 +18,9 @@ from learnetcd_tui.stage.timing import duration_s
 MAX_BOARD_WIDTH = 130
 MIN_BOARD_ROWS = 10
 
+ROWS_AROUND_WHY = 13
+"""The rows of the title, the caption, the footer, and a pane with six lines of Why."""
+
 MIN_DIAGRAM_ROWS = 3
 """With less room than this, the diagram takes the rows of the logs."""
 
@@ -55,10 +58,18 @@ def scrolled_rows(state: StageState, height: int) -> int:
     return Viewport(state, _divide_height(state, height).diagram).scrolled
 
 
-def brief_height(state: StageState) -> int:
-    """The rows that the picture keeps if a text takes its place: for a cluster, the cards."""
+def brief_height(state: StageState, screen_height: int) -> int:
+    """The rows that the picture keeps if a text takes its place: at least the cards."""
+    if shows_rows_above_why(state):
+        return max(CARD_ROWS, screen_height - ROWS_AROUND_WHY)
     beat = state.view.beat
     return MIN_BOARD_ROWS if beat.board or beat.after.log_grid else CARD_ROWS
+
+
+def shows_rows_above_why(state: StageState) -> bool:
+    """Whether Why is open, and explains rows of the diagram."""
+    beat = state.view.beat
+    return state.shows_why and not (beat.board or beat.after.log_grid)
 
 
 def _draw_centered_board(state: StageState, width: int, height: int) -> list[Line]:
@@ -100,7 +111,7 @@ def _divide_height(state: StageState, height: int) -> _Heights:
         return _Heights(diagram=max(0, room))
     room -= max(1, len(meters_of(beat, beat.after)))
     logs = 1 + len(beat.after.members) if beat.after.last_index else 0
-    if room - logs < MIN_DIAGRAM_ROWS:
+    if room - logs < (ROOMY_DIAGRAM_ROWS if state.shows_why else MIN_DIAGRAM_ROWS):
         logs = 0
     room -= logs
     gap_above_logs = 1 if logs and room > ROOMY_DIAGRAM_ROWS else 0

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import assert_never
 
@@ -27,16 +26,11 @@ from learnetcd_tui.canvas import (
     fit,
     item,
     prose,
-    side_by_side,
     split_to_width,
     width_of,
 )
 from learnetcd_tui.tabs.code import draw_code
 from learnetcd_tui.tabs.dump import hex_dump
-
-ASIDE_WIDTH = 34
-MIN_MAIN_WIDTH = 36
-GAP = 3
 
 
 @dataclass(slots=True)
@@ -50,18 +44,11 @@ class Layout:
     is_anchor_at_top: bool = False
 
 
-def lay_out(page: Page, width: int, *, is_low: bool = False) -> Layout:
-    """Wrap a page. If the pane `is_low` and wide enough, an aside goes beside the rest."""
-    blocks = page.blocks
-    asides = [block for block in blocks if isinstance(block, Heading) and block.is_aside]
-    main_width = width - ASIDE_WIDTH - GAP
-    if asides and is_low and main_width >= MIN_MAIN_WIDTH:
-        start = blocks.index(asides[0])
-        main = _column(blocks[:start], main_width)
-        aside = _column(blocks[start:], ASIDE_WIDTH)
-        layout = Layout(width, side_by_side(main.lines, aside.lines, main_width + GAP))
-    else:
-        layout = _column(blocks, width)
+def lay_out(page: Page, width: int) -> Layout:
+    """Wrap a page."""
+    layout = Layout(width)
+    for block in page.blocks:
+        _add_block(block, layout)
     if page.starts_over and layout.anchor is None:
         layout.anchor = 0
     return layout
@@ -70,13 +57,6 @@ def lay_out(page: Page, width: int, *, is_low: bool = False) -> Layout:
 def target_of(line: Line) -> Target | None:
     """The target of the row that a line belongs to."""
     return line.spans[0].target if line.spans else None
-
-
-def _column(blocks: Sequence[Block], width: int) -> Layout:
-    layout = Layout(width)
-    for block in blocks:
-        _add_block(block, layout)
-    return layout
 
 
 def _add_block(block: Block, layout: Layout) -> None:

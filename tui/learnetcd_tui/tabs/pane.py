@@ -152,6 +152,14 @@ class DetailsPane(Widget):
     def _body(self) -> TextView | RowList:
         return self._list if self._list.display else self._text
 
+    @property
+    def _is_cut_off(self) -> bool:
+        """Whether the page has more lines than fit below the tabs."""
+        if self._shown is None:
+            return False
+        _, layout, _ = self._shown
+        return len(layout.lines) >= self.size.height
+
     def _redraw(self) -> None:
         subject = self._subject
         if subject is None or not self.is_mounted:
@@ -162,7 +170,7 @@ class DetailsPane(Widget):
             self._tabs.active = self.current
         width = (self.size.width or self.wanted_width) - MARGINS
         page = catalog.build(self.section, subject)
-        layout = lay_out(page, width, is_low=self.size.height < ROOMY_HEIGHT)
+        layout = lay_out(page, width)
         previous_row = self._list.highlighted
         with self._list.prevent(OptionList.OptionHighlighted):
             self._set_page(page.heading, layout)
@@ -231,6 +239,8 @@ class DetailsPane(Widget):
                 keys.append(f"1-{len(members)}: member")
             if self._list.display:
                 keys.append("j: select a row")
+            elif self._is_cut_off:
+                keys.append("j: scroll")
         if self.border_subtitle != (text := "  ".join(keys)):
             self.border_subtitle = Text(text)
 
