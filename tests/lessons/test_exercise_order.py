@@ -27,14 +27,28 @@ def test_every_chapter_shows_its_exercises_in_order():
 
 
 def test_the_lint_reports_numbers_that_are_out_of_order():
-    (problem,) = check_exercise_order(replace(FIRST, is_lettered=False))
-    assert "as 1.5, 1.6, " in problem
+    (problem,) = check_exercise_order(replace(chapter_by_number(10), is_lettered=False))
+    assert "as 10.5, 10.1, " in problem
 
 
 def test_the_overview_lists_labels_in_order():
     labels = re.findall(r"^    \. (\d+)\.(\w+) ", format_overview(None), re.M)
     assert labels[:2] == [("1", "a"), ("1", "b")]
+    labels.remove(("12", "f"))  # it has taken the place of 12.b
     assert labels == sorted(labels, key=lambda label: (int(label[0]), label[1]))
+
+
+def test_a_fixed_letter_leaves_the_released_labels_alone():
+    ids = [ids_by_label()[f"12.{letter}"] for letter in "abcdef"]
+    assert ids == ["12.1", "12.2", "12.4", "12.5", "12.3", "12.6"]
+
+
+def test_no_text_refers_to_an_exercise_by_its_label():
+    for chapter in chapters():
+        texts = [chapter.full_text()]
+        for exercise in chapter.exercises:
+            texts += [exercise.task, *exercise.hints.levels]
+        assert re.findall(r"exercises?\s+\d+\.\w", "\n".join(texts), re.I) == []
 
 
 def test_a_new_folder_lists_its_files_in_reading_order(tmp_path: Path):

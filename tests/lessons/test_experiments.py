@@ -16,6 +16,7 @@ from learnetcd import Cluster
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell, Suggestion
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.lessons.notebook_runs import NotebookRun, run_notebook
@@ -41,7 +42,7 @@ def notebook_run(lessons_dir):
 @cache
 def run_with_other_seeds(number, offset):
     """Run a chapter's cells with `offset` added to their seeds."""
-    run = NotebookRun()
+    run = NotebookRun(names={"lesson": Lesson(number, hooks=True)})
     for cell in code_cells(chapter_by_number(number)):
         code = re.sub(r"seed=1\b", f"seed={1 + offset}", cell.code)
         code = re.sub(r"seeds ?= ?range\((\d+)\)", rf"seeds=range({offset}, {offset} + \1)", code)
@@ -119,7 +120,7 @@ def test_a_key_can_be_read_after_one_crash_but_not_after_two(results):
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
     run = results(3)
     downtimes = run["downtimes"]
-    assert run.printed(4) == "inf"
+    assert run.printed(2) == "inf"
     assert max(downtimes[50]) < max(downtimes[5]) < inf
     assert median(downtimes[50]) < PAPER_MEDIAN_MS < median(downtimes[5])
 
@@ -215,6 +216,12 @@ def test_compare_and_swap_loses_nothing_but_its_retries_grow_quadratically(resul
     doubled = run.tried("more_clients").value
     assert doubled["lost"] == 0
     assert 3 < doubled["retries"] / mean(run["retries"][0]) < 5
+
+
+def test_an_isolated_store_reports_a_change_late_but_skips_none(results):
+    run = results(11)
+    assert run.printed(0).endswith("S2 reports blue\nS3 reports nothing")
+    assert run.tried("healed_watch").text.endswith("S3 reports blue")
 
 
 def test_snapshots_bound_the_replay_except_after_a_burst(results):

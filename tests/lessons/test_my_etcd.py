@@ -123,7 +123,9 @@ def test_an_answer_replaces_its_method_and_nothing_else(text):
 
 
 def test_the_finale_runs_the_students_five_methods_in_real_processes(lesson_folder):
-    for id_, exercise in my_etcd.methods().items():
+    methods = my_etcd.methods()
+    del methods["12.6"]  # it comes after this notebook
+    for id_, exercise in methods.items():
         trace = f"    open({str(lesson_folder / exercise.function)!r}, 'w').close()\n"
         text = re.sub(r'^    """.*\n', trace, answer(id_), flags=re.M)
         my_etcd.add(lesson_folder, id_, text)
@@ -132,7 +134,7 @@ def test_the_finale_runs_the_students_five_methods_in_real_processes(lesson_fold
         *_, finale = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
     assert finale.text.count("yours") == 5
     assert finale.text.endswith("m3 returns red")
-    assert all((lesson_folder / each.function).exists() for each in my_etcd.methods().values())
+    assert all((lesson_folder / each.function).exists() for each in methods.values())
 
 
 def test_only_a_passing_method_enters(lesson_folder, monkeypatch):
@@ -171,7 +173,7 @@ def test_an_update_brings_an_answer_into_the_program_and_its_notebook(lesson_fol
     assert answer("6.5").strip() in ["".join(cell["source"]) for cell in cells]
 
 
-@pytest.mark.parametrize(("number", "exercises"), [(3, 4), (5, 6), (6, 4), (7, 4), (8, 5)])
+@pytest.mark.parametrize(("number", "exercises"), [(3, 4), (5, 6), (6, 4), (7, 4), (8, 5), (12, 5)])
 def test_a_chapter_that_was_finished_without_methods_stays_finished(
     number, exercises, lesson_folder
 ):
@@ -190,11 +192,11 @@ def test_next_leads_through_the_three_notebooks(lesson_folder):
     assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7")]
 
 
-def test_the_section_on_the_code_includes_its_subsections(capsys):
-    assert main(["lesson", "3", "--section", "The code", "--text"]) == 0
+def test_a_section_includes_its_subsections(capsys):
+    assert main(["lesson", "12", "--section", "Truncating", "--text"]) == 0
     out = capsys.readouterr().out
-    assert "Exercise 3.6" in out
-    assert "What etcd adds" not in out
+    assert "what does a restart replay?" in out
+    assert "Catching up" not in out
 
 
 def test_a_missing_await_is_reported_at_its_line(lesson_folder):

@@ -12,6 +12,7 @@ from learnetcd_lessons.jupyter import contents, lab, progress_view
 from learnetcd_lessons.jupyter.cells import Lesson, show_contents
 from learnetcd_lessons.jupyter.notebook_file import write_contents
 from learnetcd_lessons.terminal.pages import correct_letter
+from tests.paths import ROOT
 
 PASSED = ExerciseResult(True, "")
 
@@ -68,7 +69,8 @@ def test_each_chapter_is_on_one_route():
 
 def test_the_main_route_takes_as_long_as_the_manual_says():
     hours = sum(map(course.estimate_minutes, course.MAIN_ROUTE.pages())) / 60
-    assert 19 <= hours <= 20
+    assert hours <= 20
+    assert f"about {round(hours)} hours" in (ROOT / "docs/lessons.md").read_text("utf-8")
 
 
 def test_the_contents_count_the_stages_of_the_lab(lesson_folder):

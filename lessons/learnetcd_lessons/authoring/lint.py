@@ -3,7 +3,7 @@
     chapter 3, grant_vote/wrong/longer_log_wins.py: expected "its own ends with 2@1"; got ...
 
 - **Text.** Every referenced symbol, scene, exercise, quiz, claim and term exists.
-- **Order.** The labels of the exercises ascend through the text.
+- **Order.** The numbers of the required exercises ascend through the text.
 - **Solutions.** The stub fails, every correct solution passes, and every incorrect one gets its
   expected feedback.
 - **Hints.** There are three, and the commands in the last one stop one command short of the goal.
@@ -132,9 +132,9 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
 
 
 def check_exercise_order(chapter: Chapter) -> Iterator[str]:
-    """Check that a reader meets the exercises in the order of their labels."""
+    """Check that a reader meets the required exercises in the order of their labels."""
     names = [name for name in exercise_names_in_text(chapter.package) if name in chapter.names()]
-    shown = [chapter.exercise(name) for name in names]
+    shown = [exercise for exercise in map(chapter.exercise, names) if not exercise.optional]
     if not chapter.is_lettered and shown != sorted(shown, key=chapter.exercises.index):
         labels = ", ".join(map(chapter.label_of, shown))
         yield f"lesson.md shows its exercises as {labels}; reorder them, or set `is_lettered=True`"

@@ -76,6 +76,8 @@ class Exercise:
     """Its number in the chapter: 2 for exercise 3.2. Without one, an exercise keeps its number from
     the first edition, or else is numbered by its position in the text.
     """
+    letter: str = field(default="", kw_only=True)
+    """In a lettered chapter: its letter, if that must not follow from its place in the text."""
     optional: bool = field(default=False, kw_only=True)
     """Whether the chapter is complete without it. To retire it, also remove it from the text."""
     shown_in: str = field(default="", kw_only=True)
@@ -118,7 +120,7 @@ class Method(Code):
     @property
     def module(self) -> str:
         """The module of the tiny edition that has the method."""
-        return self.class_name.lower()
+        return "raft" if self.class_name == "Log" else self.class_name.lower()
 
     @property
     def is_final(self) -> bool:

@@ -89,6 +89,41 @@ def check_append(module: ModuleType) -> str:
     return ""
 
 
+def check_compact(module: ModuleType) -> str:
+    """A log keeps the entries after a snapshot, unless it disagrees with that snapshot."""
+    own = [(2, 1), (3, 3), (4, 3)]
+    from_a_leader = [(6, 3), (3, 2), (3, 4), (4, 4)]
+    for start, (index, term) in product((0, 1), own + from_a_leader):
+        log = _new_raft(module).log
+        expected = log.entries[index:] if (index, term) in own else []
+        log.snapshot = module.Snapshot(start, log.term_at(start), "")
+        del log.entries[:start]
+        earlier = "an earlier snapshot and " if start else ""
+        situation = (
+            f"A log has {earlier}{_name_entries(log.entries)}, with the terms {LOG[start:]}. "
+            f"The new snapshot ends with entry {index} of term {term}."
+        )
+        snapshot = module.Snapshot(index, term, "the store")
+        log.compact(snapshot)
+        if log.snapshot != snapshot:
+            return f"{situation} Expected that in `self.snapshot`, but found {log.snapshot}."
+        if not isinstance(log.entries, list):
+            return f"{situation} Expected a list in `self.entries`, but found {log.entries!r}."
+        if log.entries != expected:
+            kept = _name_entries(log.entries)
+            return (
+                f"{situation} Expected it to keep {_name_entries(expected)}, but it keeps {kept}."
+            )
+    return ""
+
+
+def _name_entries(entries: list[Any]) -> str:
+    if not entries:
+        return "no entries"
+    noun = "entry" if len(entries) == 1 else "entries"
+    return f"{noun} {', '.join(str(entry.index) for entry in entries)}"
+
+
 def _new_raft(module: ModuleType, size: int = 3) -> Any:  # noqa: ANN401 (a student's class)
     peers = [f"S{number}" for number in range(2, size + 1)]
     entries = [module.Entry(index, term, f"x={index}") for index, term in enumerate(LOG, 1)]

@@ -5,7 +5,7 @@ it as a notebook. The following fences are recognized between paragraphs:
 
     ```{code-cell} python            a cell; it can include the tiny edition's code (`definitions`)
     ```{try} slow_leader             a suggestion: a question, a cell, and an answer to reveal
-    ```{fold} Answer                 paragraphs that stay folded until the reader opens them
+    ```{fold} Answer                 paragraphs, and lines `{tiny} ...`, that the reader can unfold
     ```{source} learnetcd.core.raft.rules:GRANT_VOTE
     ```{tiny} raft Raft.tick         the tiny edition's code; the body can select some of its lines
     ```{answer} raft Raft.follow     the same, folded with the paragraphs that explain it
@@ -117,10 +117,15 @@ class Cell:
         return self.needs_real_members or "(Wal(" in self.code or "# needs Unix" in self.code
 
     @property
+    def runs_my_etcd(self) -> bool:
+        """Whether it uses `lesson.my_cluster()`, which the chapters assign to `mine`."""
+        return re.search(r"\blesson\.my_cluster\(|^mine[.\[]", self.code, re.M) is not None
+
+    @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
         imports_trio = self.imports("trio") or self.imports("learnetcd.recipes")
-        return not (self.is_plot or self.needs_unix or imports_trio)
+        return not (self.is_plot or self.needs_unix or imports_trio or self.runs_my_etcd)
 
 
 @dataclass(frozen=True, slots=True)
@@ -301,7 +306,7 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
     if kind == "code-cell":
         return Cell(definitions.expand("\n".join(body)))
     if kind == "fold":
-        return Prose("\n".join(body), fold=name or "Answer")
+        return _parse_fold(name, body, number)
     if kind in ("tiny", "answer"):
         return _parse_listing(kind, name, body, number)
     if kind == "try":
@@ -314,6 +319,17 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
     if not name or any(body):
         raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
     return KINDS[kind](name)
+
+
+def _parse_fold(label: str, body: list[str], number: int) -> Prose:
+    lines = []
+    for line_number, line in enumerate(body, number + 1):
+        directive, _, arguments = line.partition(" ")
+        if directive == "{tiny}":
+            lines.append(_parse_listing("tiny", arguments, [], line_number).text)
+        else:
+            lines.append(line)
+    return Prose("\n".join(lines), fold=label or "Answer")
 
 
 def _parse_listing(kind: str, arguments: str, body: list[str], number: int) -> Prose:

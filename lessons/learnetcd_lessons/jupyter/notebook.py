@@ -78,10 +78,6 @@ from learnetcd_lessons.jupyter.cells import show_contents
 
 show_contents()
 """
-OWN_CLUSTER = """\
-# Three members of your etcd. Press Next, or click a member to write to it or to crash it.
-lesson.my_cluster()
-"""
 UPDATE_BUTTON = (
     "This was your progress when JupyterLab started. "
     '<button data-commandlinker-command="notebook:run-all-cells">Keep it up to date</button>'
@@ -352,8 +348,6 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
         case Method(function=function):
             yield code_cell(folder.code_stub(chapter, exercise))
             yield code_cell(f'lesson.check("{name}", {function})')
-            if exercise.is_final:
-                yield code_cell(OWN_CLUSTER)
         case Code():
             yield code_cell(folder.strip_task_comment(folder.stub(chapter, exercise)))
             function = PARTS[exercise.part].functions[0].name if exercise.part else name

@@ -44,9 +44,9 @@ class Output:
         return "\n".join(part for part in parts if part)
 
 
-def run_cells(cells: Iterable[Cell]) -> dict[Cell, Output]:
+def run_cells(cells: Iterable[Cell], **variables: object) -> dict[Cell, Output]:
     """The output of each cell that can run with the installed packages."""
-    namespace: dict[str, object] = {}
+    namespace = dict(variables)
     by_cell = {}
     for cell in cells:
         try:

@@ -31,7 +31,17 @@ INDEX = "cells.json"
 @cache
 def outputs(chapter: Chapter) -> dict[Cell, Output]:
     """The output of each cell, except those that would need a package that is not installed."""
-    return stored_outputs(chapter) or run_cells(code_cells(chapter))
+    return stored_outputs(chapter) or run_chapter(chapter)
+
+
+def run_chapter(chapter: Chapter) -> dict[Cell, Output]:
+    """Run a chapter's cells. As in its notebook, they can use `lesson`."""
+    cells = code_cells(chapter)
+    if not any(cell.runs_my_etcd for cell in cells):
+        return run_cells(cells)
+    from learnetcd_lessons.jupyter.cells import Lesson  # it imports this module
+
+    return run_cells(cells, lesson=Lesson(chapter.number, hooks=True))
 
 
 def code_cells(chapter: Chapter) -> list[Cell]:
@@ -75,7 +85,7 @@ def store_outputs(chapter: Chapter) -> None:
     cells = code_cells(chapter)
     if not cells:
         return
-    by_cell = run_cells(cells)
+    by_cell = run_chapter(chapter)
     assert by_cell.keys() == set(cells), "storing outputs needs the extra `lab`"
     folder = Path(str(chapter.directory), FOLDER)
     shutil.rmtree(folder, ignore_errors=True)

@@ -251,15 +251,12 @@ VOTE = Method(
     title="Write the voter",
     task="""
 This `handle_vote_request` says yes to anyone. Check it as it is, and watch it elect two leaders.
-Then fix one failure at a time, until it does all this:
+Then fix one failure at a time, until only one candidate can win a term, and only with an up-to-date
+log, even if voters restart. Always reply, and postpone your own election only for a candidate that
+you support. A request can arrive twice, and a repeat must not cost a candidate your vote.
 
-- It grants at most one vote per term. `self.voted_for` is `""` until then. A request can arrive
-  twice, so a candidate that already has the vote gets it again.
-- It denies a candidate whose log is less up to date than ours, which ends in `self.log.last`.
-- It records a granted vote with `self.save`, and only in that case resets the election timer.
-- It always replies.
-
-`step` has already dealt with the terms, so the request belongs to `self.term`.
+The request is always from `self.term`, and `self.voted_for` is `""` until you vote in that term.
+Your log ends in `self.log.last`.
 """,
     hints=Hints(
         question="What must a voter remember, and what must it know about the two logs?",
@@ -267,7 +264,8 @@ Then fix one failure at a time, until it does all this:
         "at least as up to date: its last term is later, or it is equal and the log is at least "
         "as long (Raft §5.2, §5.4.1).",
         near_solution="Python compares tuples from left to right, so build (term, index) for the "
-        "end of each log. Save a `HardState` as `start_election` does, but in the same term.",
+        "end of each log. Save a `HardState` as `start_election` does, but in the same term, "
+        "and reset the timer. Do both only if you grant the vote.",
     ),
     class_name="Raft",
     function="handle_vote_request",

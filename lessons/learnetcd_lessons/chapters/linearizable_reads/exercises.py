@@ -168,6 +168,7 @@ third client now reads x. What does it get?
 
 TOO_EARLY = BreakIt(
     name="too_early",
+    optional=True,
     title="A new leader that reads too early",
     task="""
 In this cluster, a new leader serves reads without first committing an entry from its own term. It
@@ -232,6 +233,7 @@ S2_LAGS = "elect S1; v3 put S1 primary=rome; settle; cut 13|2; v3 put S1 primary
 
 READ_OWN_WRITE = ClientProgram(
     name="read_own_write",
+    optional=True,
     number=6,
     title="Read your own writes",
     task=f"""

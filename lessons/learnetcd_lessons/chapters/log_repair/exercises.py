@@ -50,6 +50,7 @@ RESTART_AND_ELECT = "restart S3; time out S2; run until S3 committed 1"
 
 HOW_MANY_PROBES = Predict(
     name="how_many_probes",
+    optional=True,
     title="Count the rejections",
     task="""
 S2 is about to be elected, just as S3 restarts. S2's first AppendEntries names its own last entry as
@@ -118,7 +119,7 @@ REPAIR = Code(
     shown_in="17",
     title="Implement log repair",
     task="""
-Extend your `append_entries(follower, request)` from exercise 5.3 to handle logs that conflict.
+Extend your `append_entries(follower, request)` from "Implement AppendEntries" to handle conflicts.
 
 - Reject a request from an older term, or one that fails the consistency check. A `previous_index`
   of 0 always passes the check.
@@ -237,21 +238,21 @@ APPEND = Method(
     title="Write the follower",
     task="""
 This `handle_append` is our first attempt: it replaces the tail. Check it, and watch what goes
-wrong. Keep its first branch, and fix one failure at a time:
+wrong. Keep its first branch, and fix one failure at a time, until the log converges on the
+leader's, however late or often a request arrives. To reject one, reply `False`, with an earlier
+index for the leader to try.
 
-- If the log doesn't have `request.previous_term` at `request.previous_index`, only reply `False`,
-  with an earlier index for the leader to try. Index 0 always matches.
-- Save an entry only if the log lacks it, or has a conflicting one.
-- Follow the leader's commit index, but never backward, and not beyond the last index that this
-  request covers. Your entries after that may be the wrong ones.
+The two rules will get you most of the way. The rest is about the commit index: never take back a
+commit, and never commit an entry that might not be the leader's.
 """,
     hints=Hints(
-        question="How can `term_at` tell you whether your log has a particular entry?",
+        question="Which of your entries does this request prove to be the same as the leader's?",
         rule="Reject the request unless the log has `previous_term` at `previous_index`. Replace "
         "only entries that conflict. Commit up to the leader's commit index or the request's last "
         "entry, whichever is lower (Raft Figure 2).",
         near_solution="You need two comparisons of terms: one before the loop, and one around "
-        "`save`. The new commit index takes a `min` inside a `max`.",
+        "`save`. A rejection can suggest the index before the one that failed. The new commit "
+        "index takes a `min` inside a `max`.",
     ),
     class_name="Raft",
     function="handle_append",

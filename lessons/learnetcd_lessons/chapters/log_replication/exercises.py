@@ -285,6 +285,7 @@ V3 = "api v3"
 
 CLAIM = ClientProgram(
     name="claim",
+    optional=True,
     title="Claim a key despite timeouts",
     task=f"""
 Several clients compete for a resource, and the first to write its name to the key `owner` gets it.
@@ -357,9 +358,9 @@ COMMIT = Method(
     task="""
 This `advance_commit` commits every entry at once. Check it, and watch it lose a write.
 
-Then commit only up to the highest index that `self.quorum` members have, in a cluster of any size.
-`self.match_index` has only the peers, so count the leader's own log too. The commit index must
-never decrease. When it advances, and only then, tell the followers.
+Then commit as much as a majority has, and no more, in a cluster of any size. `self.match_index`
+maps each peer's name to an index, and a majority is `self.quorum` members. Never take back a
+commit, and keep announcing each new one at once.
 """,
     hints=Hints(
         question="Five logs reach the indexes 9, 7, 7, 4 and 2. What do three of them have?",

@@ -251,14 +251,14 @@ In this cluster, the rule `own-term` is disabled: a leader commits any entry tha
 Violate State Machine Safety, so that two members apply different entries at the same index, with at
 most 12 commands, not counting waits.
 
-You need the same commands as in exercise 8.2.
+You need the same commands as in "Overwrite an entry that a majority has".
 """,
     hints=Hints(
-        question="In exercise 8.2, you overwrote an entry that a majority had. What would S1 have "
+        question="Earlier, you overwrote an entry that a majority had. What would S1 have "
         "done with that entry without the rule?",
         rule="Without the restriction of Raft §5.4.2, S1 commits and applies its old entry in "
         "term 3, as soon as S2 acknowledges it.",
-        near_solution="Repeat your solution to exercise 8.2, and make sure that S3 commits its own "
+        near_solution="Overwrite the entry as before, and make sure that S3 commits its own "
         "entry after it wins.",
     ),
     disabled_rule="own-term",
@@ -274,7 +274,7 @@ SAFE_COMMIT = Method(
     title="Complete the commit rule",
     task="""
 Here is chapter 5's `advance_commit`; paste in your own if you like. This time, the check runs all
-of its tests. Watch it find Figure 8, and then count replicas only for the leader's own term.
+of its tests. Watch it find Figure 8, and then commit only what no later leader can overwrite.
 """,
     hints=Hints(
         question="In the failing run, which term is the leader in, and which is its entry from?",

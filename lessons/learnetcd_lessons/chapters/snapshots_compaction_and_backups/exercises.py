@@ -10,6 +10,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Hints,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -18,6 +19,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.raft_calls import check_compact
 from learnetcd_lessons.checks.server_state import explain_outage, find_wrong_restored_url
 from learnetcd_lessons.checks.servers import Servers, read_data_dir
 from learnetcd_lessons.content.chapter import read_chapter
@@ -172,6 +174,9 @@ Each run ends with a serializable read at that member, which shows what the file
 
 COMPACT = Code(
     name="compact",
+    letter="b",
+    optional=True,
+    shown_in="17",
     title="Compact the log",
     task="""
 Write `compact(log, index)`, which returns the log without the entries up to and including `index`.
@@ -193,6 +198,33 @@ entry's index. If that entry has already been discarded, return the log unchange
     ),
     part="compact",
     reference_symbols=("learnetcd.core.raft.log:RaftLog.compact",),
+)
+
+# --- your etcd ------------------------------------------------------------------------------------
+
+LOG_COMPACT = Method(
+    name="log_compact",
+    number=6,
+    letter="f",
+    title="Write the log compaction",
+    task="""
+This `compact` assumes that a snapshot replaces the whole log. Check it, and watch what it loses.
+Then discard what the snapshot covers or proves wrong, and nothing else.
+
+The snapshot is always newer than `self.snapshot`. It may be the member's own, or come from a leader
+whose log is longer than this one, or conflicts with it.
+""",
+    hints=Hints(
+        question="Which entries does a snapshot not cover, and when can you still trust them?",
+        rule="If the log has an entry with the snapshot's index and term, keep the entries that "
+        "follow it. Otherwise, discard the entire log (Raft §7, Figure 13).",
+        near_solution="Ask `term_at` whether the log agrees with the snapshot, and `after` for the "
+        "entries to keep. Both count from the old snapshot, so replace that last.",
+    ),
+    class_name="Log",
+    function="compact",
+    succeeds="compact",
+    check=check_compact,
 )
 
 # --- real servers ---------------------------------------------------------------------------------
@@ -412,7 +444,7 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Explain what etcd may discard, and restore a lost cluster from a backup.",
-    exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, RESTORE, IN_THE_FILE, RESTORE_CLUSTER),
+    exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, RESTORE, IN_THE_FILE, RESTORE_CLUSTER, LOG_COMPACT),
     quizzes=(MAY_IT_FORGET, DELETED_BY_MISTAKE, UNDER_THE_OLD_ID),
     statements=(
         Statement("A member may discard the entries that its snapshot covers.", "shrinking-log"),

@@ -241,20 +241,21 @@ RECOVER = Method(
     shown_in="wal",
     title="Write the recovery",
     task="""
-This `recover` skips every line that fails its checksum. Check it, and then fix it:
+This `recover` skips every line that fails its checksum. Check it, and fix one failure at a time.
+A member must start after any torn write, but never without a record that it has acknowledged. If
+such a record is damaged, raise `WalError`, and leave the file alone.
 
-- Drop a torn write, which is whatever follows the last newline.
-- If a complete line is corrupt, raise `WalError`, and leave the file alone. Beware of an intact
-  last line whose *newline* has become another byte: it only looks torn.
-- Before returning, always call `self.replace` with the file's bytes, up to and including the last
-  newline. That removes a torn write, and syncs whatever a killed process left in the page cache.
+Otherwise, leave a file that is synced, and safe to append to. `self.replace(data)` rewrites and
+syncs it. Even an intact file needs that, because a killed process may have left it in the page
+cache.
 """,
     hints=Hints(
         question="After splitting at the newlines, what is the last piece of an undamaged file?",
         rule="A record whose fsync never returned was never acknowledged, so it may be dropped. "
         "Any other record may be a promise.",
         near_solution="Split the data into lines and a tail. Refuse if a line is not intact, or if "
-        "the tail is intact without its last byte. Write back the data without the tail.",
+        "the tail is intact without its last byte. The latter only looks torn: its newline is "
+        "damaged. Pass the data without the tail to `replace`.",
     ),
     class_name="Wal",
     function="recover",

@@ -242,8 +242,12 @@ class Chapter:
         """Return the label that readers see: `3.2`, or `1.a` in a lettered chapter."""
         if not self.is_lettered:
             return self.id_of(exercise)
-        index = self.exercises_in_reading_order().index(exercise)
-        return f"{self.number}.{ascii_lowercase[index]}"
+        if exercise.letter:
+            return f"{self.number}.{exercise.letter}"
+        taken = {each.letter for each in self.exercises}
+        free = [letter for letter in ascii_lowercase if letter not in taken]
+        others = [each for each in self.exercises_in_reading_order() if not each.letter]
+        return f"{self.number}.{free[others.index(exercise)]}"
 
     def exercises_in_reading_order(self) -> list[Exercise]:
         """Return the exercises as the text presents them, followed by the retired ones."""

@@ -36,13 +36,14 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         if failure is None:
             return _check_single_calls(exercise, program)
         # The student may not know snapshots yet, so prefer a simpler way to show the mistake.
-        has_snapshots = failure.test in STAGES["snapshots"]
+        is_compaction = exercise.class_name == "Log"
+        has_snapshots = failure.test in STAGES["snapshots"] and not is_compaction
         if has_snapshots and (mistake := _check_single_calls(exercise, program)):
             return mistake
         program, failure = _without_no_op(program, tests) or (program, failure)
         # A stall shows up far from its cause, often in one of our methods.
         is_stall = failure.error.headline.startswith("Progress")
-        wrong_call = _check_single_calls(exercise, program) if is_stall else None
+        wrong_call = _check_single_calls(exercise, program) if is_stall or is_compaction else None
         failure = with_walk_names(program, _with_writes_in_order(failure))
     film = record(program, failure, method=exercise.function)
     beats = [beat if beat.label == MISTAKE else replace(beat, why="") for beat in film.beats[1:]]

@@ -1,0 +1,91 @@
+"""The cells that run the student's etcd show what the text says, and their goals are reachable."""
+
+import pytest
+
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.unnumbered import PAGES, folders_with_cells
+from learnetcd_lessons.grading import folder, my_etcd
+from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.terminal.cell_runner import run
+from learnetcd_lessons.terminal.output import code_cells
+
+
+@pytest.fixture
+def run_cells(lesson_folder):
+    """Return a function that runs a chapter's or a tutorial's cells, and returns their cluster."""
+
+    def run_cells_of(place):
+        chapter = PAGES[place].subfolder() if place in PAGES else chapter_by_number(place)
+        names = {"lesson": Lesson(chapter.number, lesson_folder, hooks=True)}
+        for cell in code_cells(chapter):
+            if cell.runs_my_etcd:
+                run(cell.code, names)
+        return names["mine"]
+
+    return run_cells_of
+
+
+def leaders(cluster):
+    return [member.name for member in cluster if member.role == "leader"]
+
+
+def commands(member):
+    return [entry.command for entry in member.log]
+
+
+def test_a_browser_runs_none_of_them():
+    cells = [cell for chapter in folders_with_cells() for cell in code_cells(chapter)]
+    assert {cell.runs_in_browser for cell in cells if "mine." in cell.code} == {False}
+
+
+def test_the_collision_has_one_winner_and_the_loser_can_win_later(run_cells):
+    mine = run_cells(3)
+    assert leaders(mine) == ["S1"]
+    mine["S3"].campaign()
+    mine.run(ms=50)
+    assert leaders(mine) == ["S3"]
+
+
+def test_the_collision_breaks_the_naive_voter(run_cells, lesson_folder):
+    my_etcd.add(lesson_folder, "3.6", folder.code_stub(*exercise_by_id("3.6")))
+    assert run_cells(3).violations
+
+
+@pytest.mark.parametrize("names", [("S1", "S2"), ("S1", "S3"), ("S2", "S3")])
+def test_any_two_members_bring_a_write_back(run_cells, names):
+    mine = run_cells("wal")
+    for name in names:
+        mine[name].restart()
+    assert mine.get("color") == "red"
+
+
+def test_a_healed_leader_drops_its_uncommitted_entry(run_cells):
+    mine = run_cells(7)
+    assert commands(mine["S1"]) == commands(mine.leader)
+    assert mine["S1"].store == {"x": "3"}
+
+
+def test_a_new_leader_commits_an_inherited_write(run_cells):
+    mine = run_cells(8)
+    assert mine["S2"].store == {"x": "1"}
+    mine.run(seconds=5)
+    assert mine["S2"].store == {"x": "2"}
+
+
+def test_a_deposed_leader_is_stale_and_a_quorum_read_is_logged(run_cells):
+    mine = run_cells(9)
+    assert (mine["S1"].role, mine["S1"].store) == ("leader", {"db": "rome"})
+    assert commands(mine.leader)[-1] == "get db"
+
+
+def test_an_update_is_lost(run_cells):
+    assert run_cells(10).get("web") == "oak+ash"
+
+
+def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson_folder):
+    chapter, exercise = exercise_by_id("12.6")
+    my_etcd.add(lesson_folder, "12.6", chapter.attempt(exercise, "second.py"))
+    assert "discarded.index" in (lesson_folder / "my_etcd/raft.py").read_text()
+    follower = run_cells(12)["S3"]
+    assert sorted(follower.store) == ["a", "b", "c", "d"]
+    assert len(follower.log) == 1
