@@ -24,6 +24,10 @@ class Follower:
         """What a job does at the current step, such as renewing its lease."""
         return shell_at(history, history.timeline.step).scheduler.wanted_decision()
 
+    def rewind(self, history: History) -> None:
+        """Replace a shell that has observed later steps."""
+        shell_at(history, history.timeline.step)
+
 
 def shell_at(history: History, step: int) -> Shell:
     """Return the shell in its state at a step of the current branch."""

@@ -6,9 +6,9 @@
     undo(), undo()      reverts the crash, then the step back: at 5 again
 
 *Back* moves along the history to the previous stop. *Undo* moves along the user's own *moves*:
-actions, steps, jumps, and changes of profile or scene. Both only change the position; no history is
-ever modified or discarded. After an undo, *forward* does not repeat the undone move, but *redo*
-does.
+actions, steps, jumps, and changes of profile or scene. Both only change the position; only a
+cancelled move's steps are discarded. After an undo, *forward* does not repeat the undone move, but
+*redo* does.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from contextlib import contextmanager
 from typing import Protocol
 
 from learnetcd.errors import UserError
+from learnetcd.progress import CancelledError
 from learnetcd.session.run_tree import History, Position
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.step_sizes import StepSize
@@ -152,10 +153,16 @@ class Cursor:
         """
         start = self.position
         before = self.world.fork()
+        length = self.timeline.length
+        branch_count = self.timeline.branch_count
         try:
             yield
         except ListenerError:
             self.push_undo(start)
+            raise
+        except CancelledError:
+            self.go_to(start)
+            self.history.discard(length, branch_count)  # or going forward would take those steps
             raise
         except BaseException:
             if self.position != start:

@@ -130,6 +130,9 @@ class Jobs(Protocol):
     def wanted_decision(self, history: History) -> Decision | None:
         """What one of them does at the history's current step, if anything."""
 
+    def rewind(self, history: History) -> None:
+        """Forget what they have seen beyond the history's current step."""
+
 
 def start_history(setup: Setup, origin: Origin) -> History:
     """Start a history from a setup, and run its origin's commands."""
@@ -305,6 +308,17 @@ class History:
             setup = self.timeline.setup.with_profile(profile)
             return History(table_runs.start_timeline(table, setup), self.origin)
         return start_history(self.timeline.setup.with_profile(profile), self.origin)
+
+    def discard(self, length: int, branch_count: int) -> None:
+        """Forget steps and branches, as `Timeline.discard` does, and all that refers to them."""
+        timeline = self.timeline
+        for branch in timeline.branches()[branch_count:]:
+            self._stops.pop(branch.name, None)
+        timeline.discard(length, branch_count)
+        self._stops[timeline.branch] = self.stops(timeline.branch).up_to(length)
+        self.narrator.forget_discarded_steps()
+        if self.jobs is not None:
+            self.jobs.rewind(self)
 
     def rename(self, old: str, new: str) -> None:
         """Rename a branch."""

@@ -408,6 +408,21 @@ class Timeline:
             copy._segment.frames[step] = self._keyframe_at(step)
         return copy
 
+    @property
+    def branch_count(self) -> int:
+        """The number of branches."""
+        return len(self._segments)
+
+    def discard(self, length: int, branch_count: int) -> None:
+        """Forget the current branch's steps after `length`, and all but the oldest branches."""
+        assert self.step <= length, "the current step must remain"
+        del self._segments[branch_count:]
+        segment = self._segment
+        del segment.decisions[length - segment.fork_step :]
+        segment.frames = {step: frame for step, frame in segment.frames.items() if step <= length}
+        self._back_cache = {}
+        self._recent_frames = {}
+
     def last_shared_step(self, branch: str) -> int:
         """The last step that the current branch shares with `branch` before they diverge."""
         return _count_shared_steps(self._segment, self._find_segment(branch))

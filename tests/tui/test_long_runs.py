@@ -45,6 +45,22 @@ def test_a_cancelled_command_leaves_the_run_where_it_was(keys, label, monkeypatc
     use(app, scenario, SMALL)
 
 
+@pytest.mark.parametrize("rewind", [(), ("left", "left")])
+def test_a_cancelled_line_never_runs_later(rewind, monkeypatch):
+    def run_after(app, line):
+        screen_after(app, *ELECTION, "$put x 1\r", "escape", *["right"] * 3, *rewind, *line)
+        controller = app.controller
+        for action in ("next_beat", "last", "next_beat"):
+            controller.do(action)
+        controller.prompt.run("sleep 9; get x")
+        controller.do("back")
+        session = controller.session
+        return session.share_code(), session.branches(), controller.prompt.lines()
+
+    app = app_that_cancels(monkeypatch, "Running", after=400)
+    assert run_after(app, ["$del x; sleep 60\r", "escape"]) == run_after(new_app(), [])
+
+
 def test_a_cancelled_paste_keeps_the_lines_that_have_run(monkeypatch):
     app = app_that_cancels(monkeypatch, "Running the pasted", after=4)
 

@@ -90,6 +90,16 @@ class TimelineNarrator:
             self._branches[new] = self._branches.pop(old)
         self._step_cache.clear()
 
+    def forget_discarded_steps(self) -> None:
+        """Update the cache after the timeline has discarded steps or branches."""
+        lengths = {branch.name: branch.length for branch in self.timeline.branches()}
+        self._branches = {
+            name: marks
+            for name, marks in self._branches.items()
+            if name in lengths and marks.replayed_to <= lengths[name]
+        }
+        self._step_cache.clear()
+
     def _landmarks_of(self, branch: str) -> BranchLandmarks:
         """The marks of a branch; a new branch starts with what it shares with its parent."""
         if branch not in self._branches:
