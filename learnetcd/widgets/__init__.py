@@ -10,7 +10,8 @@ Without a kernel, for example in a reopened notebook, a static picture is shown 
 Modules, in reading order: `scripts`, `styles`, `stage_script`, `stage_page`, `controls`,
 `transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
 `playground_bridge`, `results`, `tables`, `cluster_methods`, `base`, `still`, `cluster`, `live`,
-`display`, `cell_errors`, `linked_stage`, `run_bridge`, `run_stage`, `prediction`, `raft_editor`.
+`display`, `cell_errors`, `linked_stage`, `run_bridge`, `run_stage`, `prediction`, `raft_editor`,
+`summary`.
 """
 
 from typing import TYPE_CHECKING

@@ -14,6 +14,7 @@ from typing import Any
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets.stage_bridge import StageBridge
+from learnetcd.widgets.summary import session_summary
 from learnetcd.widgets.transcript import Transcript
 
 MAX_LOADING_S = 0.2
@@ -57,8 +58,9 @@ class BrowserBridge:
 
     def display_state(self) -> dict[str, object]:
         """Return everything that the browser needs to display this step."""
-        return {
-            "stage": self.stage.script(),
+        script = self.stage.script()
+        return session_summary(self.controller, script) | {
+            "stage": script,
             "responds_to": self.responds_to,
             "step": self.controller.session.view().step,
             "is_loading": self.controller.is_loading,

@@ -22,6 +22,7 @@ from learnetcd.widgets.run_bridge import RunBridge
 from learnetcd.widgets.scripts import module
 from learnetcd.widgets.still import HasStill, picture, sentence
 from learnetcd.widgets.styles import style_sheet
+from learnetcd.widgets.summary import run_summary
 
 MAX_PRINTED_LINES = 8
 
@@ -92,7 +93,7 @@ class RunStage(HasStill, Widget):
 
     def _state(self, notice: str = "") -> dict[str, Any]:
         self._beat = self._run.view().beat
-        return {
+        return run_summary(self._run) | {
             "stage": self._bridge.script() | {"notice": notice},
             "actions": self._bridge.offers(),
             "responds_to": self._responds_to,

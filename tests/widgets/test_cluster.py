@@ -212,6 +212,15 @@ def test_a_recording_opens_with_its_past(c: Cluster, tmp_path):
 # --- what the browser tells ---------------------------------------------------------------------
 
 
+def test_programs_can_read_the_title_and_whether_the_cluster_runs():
+    cluster = Cluster(scene="one-write")
+    assert cluster.shown["title"].startswith("Cluster: one-write, profile paper")
+    assert cluster.shown["running"] is False
+    cluster.crash(2)
+    assert "S2 crashes" in cluster.shown["said"]
+    cluster.close()
+
+
 def test_the_manual_lists_the_keys_that_are_left_to_the_browser():
     manual = (ROOT / "docs/notebooks.md").read_text("utf-8")
     (line,) = re.findall("The player lacks these keys.*", manual)

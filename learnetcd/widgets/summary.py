@@ -1,0 +1,35 @@
+"""The keys of a widget's `shown` that only programs read. The browser draws from `stage`."""
+
+from __future__ import annotations
+
+from typing import Any, get_args
+
+from learnetcd.controller.controller import Controller
+from learnetcd.figures.cluster_map import title_of
+from learnetcd.stage.run import Run, Topic
+
+
+def session_summary(controller: Controller, script: dict[str, Any]) -> dict[str, object]:
+    """What a session's player shows. An incident reveals none of this."""
+    if controller.on_call:
+        return {}
+    tab = script["pane"]["name"] if script["pane"] else ""
+    caption = controller.stage.view().beat.caption
+    return {
+        "title": f"Cluster: {title_of(controller.session.view())}",
+        "said": f"{caption} {controller.notice}".strip(),
+        "running": controller.running or controller.is_loading,
+        "prompts": bool(script["picker"] or tab),
+        "opened": tab,
+        "keys": script["keys"],
+    }
+
+
+def run_summary(run: Run) -> dict[str, object]:
+    """The lines about each member's store, disk and tasks."""
+    members = run.view().beat.after.members
+    details = {
+        topic: [list(run.details(topic, member.id)) for member in members]
+        for topic in get_args(Topic)
+    }
+    return {"details": details}
