@@ -24,6 +24,7 @@ from learnetcd.stage.captions.endings import ending_caption, is_uneventful
 from learnetcd.stage.captions.single_step import step_text, with_arrival
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.captions.written import named_event
+from learnetcd.stage.deferred_endings import are_endings_deferred
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Client, Frame, map_frames
@@ -99,6 +100,7 @@ class Passage:
         self._gives_advice = gives_advice
         self._previous = previous if picture else None
         self._shows_terms = shows_terms
+        self._beat: Beat | None = None
         self._labels: Labels = ()
         self._written_subjects: Sequence[str] = ()
         if caption and caption.last == self.last:
@@ -133,10 +135,22 @@ class Passage:
             return label_rows(board, self._labels)
         return board
 
-    @cached_property
+    @property
     def beat(self) -> Beat:
         """The frames, the flights and the text."""
-        beat = name_clients(self._build_beat(), self.situation.client_names)
+        if self._beat is None:
+            if are_endings_deferred.get():
+                return self._ordinary_beat
+            ending = self._ending() if self.parts else None
+            self._beat = self._beat_with(ending) if ending else self._ordinary_beat
+        return self._beat
+
+    @cached_property
+    def _ordinary_beat(self) -> Beat:
+        return self._beat_with(self.text)
+
+    def _beat_with(self, text: BeatText) -> Beat:
+        beat = name_clients(self._build_beat(text), self.situation.client_names)
         if self.board is None:
             beat = replace(beat, after=label_members(beat.after, self._labels))
             beat = focus_beat(beat, self._written_subjects, shows_terms=self._shows_terms)
@@ -196,11 +210,10 @@ class Passage:
             subjects=(*named.subjects, *faults),
         )
 
-    def _build_beat(self) -> Beat:
+    def _build_beat(self, text: BeatText) -> Beat:
         situation = self.situation
         if not self.parts:
             return build_still_beat(frame_from_world(situation.world), self.text)
-        text = self._ending() or self.text
         beat = build_beat(self.parts, text, has_board=self.board is not None)
         reports = (occurrences_in(part.span, situation.client_names) for part in self.parts)
         beat = replace(beat, occurrences=tuple(chain.from_iterable(reports)))

@@ -1,9 +1,13 @@
 """The work that the screen does, counted. `learnetcd bench` says how long it takes."""
 
 import gc
+import math
+from unittest.mock import Mock
 
 from learnetcd.controller.keys import KEYS
 from learnetcd.garbage_collection import TUI_THRESHOLD
+from learnetcd.stage.captions import endings
+from learnetcd_tui.app import stage_app
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
 from learnetcd_tui.stage.diagram.row import draw_row
 from tests.tui.screen_helpers import ELECTION, new_app
@@ -22,6 +26,29 @@ def test_finished_rows_are_not_drawn_again():
         assert draw_row.cache_info().misses <= misses + 1
 
     use(new_app(), scenario)
+
+
+def test_a_held_key_draws_only_its_last_step_and_gives_the_same_run(monkeypatch):
+    presses = ["right"] * 16
+
+    async def press_slowly(user):
+        for key in presses:
+            await user.type(key)
+        return user.screen, user.app.controller.session.share_code()
+
+    async def hold(user):
+        show = Mock(wraps=user.app.main_screen.show)
+        look_ahead = Mock(wraps=endings._is_at_rest)
+        monkeypatch.setattr(user.app.main_screen, "show", show)
+        monkeypatch.setattr(endings, "_is_at_rest", look_ahead)
+        monkeypatch.setattr(stage_app, "MAX_FRAME_S", math.inf)
+        await user.type(*presses)
+        drawn = {call.args[0].view.number for call in show.call_args_list}
+        assert drawn <= {0, len(presses) - 1, len(presses)}
+        assert look_ahead.call_count <= 2
+        return user.screen, user.app.controller.session.share_code()
+
+    assert use(new_app(), press_slowly) == use(new_app(), hold)
 
 
 def test_no_timer_runs_on_an_idle_screen():

@@ -33,6 +33,7 @@ from textual.pilot import Pilot
 from learnetcd.bench.figure import Figure, at_most
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import key_of_label
+from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.timeline import FRAME_INTERVAL
 from learnetcd_tui.app import Application
@@ -45,6 +46,9 @@ ENTRIES = 1_000
 """The number of entries in each of the five members' logs."""
 
 PASTED_LINES = (30, 300)
+
+HELD_KEYS = 60
+"""A key that is held for two seconds repeats this often."""
 
 SCRIPT = """
 right left right n N , . . , , e m z y z down up escape 2 K . U z z tab shift+tab tab p
@@ -73,7 +77,7 @@ class KeyLatency(NamedTuple):
 
 
 def figures() -> Sequence[Figure]:
-    """Measure the start, every key, and two pastes."""
+    """Measure the start, every key, a held key, and two pastes."""
     measured = json.loads(output_of([sys.executable, "-m", __name__]))
     *latencies, whole_scene = [KeyLatency(*latency) for latency in measured]
     slowest = max(latencies, key=lambda latency: latency.cpu_milliseconds)
@@ -83,6 +87,7 @@ def figures() -> Sequence[Figure]:
     stall_ratio = worst.stall_milliseconds / median_cpu
     asyncio.run(time_paste(1))  # it imports the commands
     short, long = (asyncio.run(time_paste(lines)) for lines in PASTED_LINES)
+    held_ms = 1000 * asyncio.run(time_held_key())
     setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
         _time("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
@@ -92,6 +97,7 @@ def figures() -> Sequence[Figure]:
         Figure(
             "... the slowest key", f"{slowest.cpu_milliseconds:.0f} ms", f"the key {slowest.key}"
         ),
+        _time("A held key", held_ms, f"CPU time of {HELD_KEYS} queued steps", 2_000),
         _time("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
         _ratio("Pasting ten times as many puts", long / short, f"CPU time: {long:.1f} s", 12),
     )
@@ -198,6 +204,18 @@ async def time_paste(lines: int) -> float:
         began = process_time()
         application.post_message(events.Paste("".join(f"put k{n} v\n" for n in range(lines))))
         await press(application, pilot, "escape")
+        return process_time() - began
+
+
+async def time_held_key() -> float:
+    """Return the CPU time of `HELD_KEYS` presses of → that arrive at once, on a new cluster."""
+    application = new_application(Session(new_cluster()))
+    async with application.run_test(size=SIZE, headless=False) as pilot:
+        await pilot.pause()
+        began = process_time()
+        for _ in range(HELD_KEYS - 1):
+            application.post_message(key_event("right"))
+        await press(application, pilot, "right")
         return process_time() - began
 
 

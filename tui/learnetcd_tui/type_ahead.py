@@ -8,6 +8,7 @@ the `K` would be typed into that field before Enter has closed it.
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from collections.abc import Awaitable, Callable
 from typing import Any, NoReturn
 
@@ -27,10 +28,19 @@ class TypeAhead:
         self._app = app
         self._deliver = deliver
         self._events: asyncio.Queue[events.Event] = asyncio.Queue()
+        self._names: deque[str] = deque()
+        """The key that is being handled, and those that wait. A paste has an empty name."""
 
     def add(self, event: events.Event) -> None:
         """Queue a key or a paste."""
         self._events.put_nowait(event)
+        self._names.append(event.key if isinstance(event, events.Key) else "")
+
+    @property
+    def held_key(self) -> str:
+        """The key that is being handled, if the same key already waits behind it."""
+        names = self._names
+        return names[0] if len(names) > 1 and names[0] == names[1] else ""
 
     async def wait_until_handled(self) -> None:
         """Wait until all queued input has had its effect."""
@@ -43,6 +53,7 @@ class TypeAhead:
             event = await self._events.get()
             self._app.call_later(self._deliver, event)
             await self._settle()
+            self._names.popleft()
             self._events.task_done()
 
     async def _settle(self) -> None:
@@ -64,9 +75,14 @@ class TypeAhead:
 async def _drain(node: DOMNode) -> None:
     """Wait until a node has handled the messages in its queue, or has been removed."""
     handled: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-    if not node.call_later(handled.set_result, None):
+    if not node.call_later(_resolve, handled):
         return
     if isinstance(node, App):  # it has a task only under the pilot, and outlives its workers
         await handled
     else:
         await asyncio.wait([handled, node.task], return_when=asyncio.FIRST_COMPLETED)
+
+
+def _resolve(future: asyncio.Future[None]) -> None:
+    """Textual inspects each callback's signature, which is slow for a built-in method."""
+    future.set_result(None)

@@ -6,6 +6,7 @@ from bisect import bisect_left
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 
+from learnetcd.stage.deferred_endings import defer_endings
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.causes import condense
 from learnetcd.stage.diagram.rows import Diagram, Section, build_diagram
@@ -92,7 +93,8 @@ class History:
     def _fetch(self, oldest: int) -> None:
         oldest = max(0, oldest)
         if oldest < self._oldest:
-            beats = self._run.beats(oldest, self._oldest - 1)
+            with defer_endings():  # rows have no captions
+                beats = self._run.beats(oldest, self._oldest - 1)
             earlier = (beat for beat in beats if beat.first < self._view.beat.first)
             self._earlier = (*earlier, *self._earlier)
             self._oldest = oldest

@@ -21,7 +21,8 @@ from textual.widget import Widget
 
 from learnetcd import garbage_collection
 from learnetcd.controller.keys import KEYS_BY_NAME
-from learnetcd_tui.app.screen import WIDE_WIDTH, MainScreen, Parts
+from learnetcd.stage.deferred_endings import defer_endings
+from learnetcd_tui.app.screen import STEP_KEYS, WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
 from learnetcd_tui.key_events import command_name
@@ -40,6 +41,14 @@ FRAMES_PER_SECOND = 20
 
 MAX_FRAME_S = 0.25
 """The most time that one frame covers, so that the run does not jump ahead after a stall."""
+
+HELD_ACTIONS = ("step", "back", "effect", "turn", "next_change", "next_event", "undo", "redo")
+HELD_KEYS = {
+    *STEP_KEYS,
+    *(name for name, key in KEYS_BY_NAME.items() if key.action in HELD_ACTIONS),
+}
+"""While repetitions of these keys wait, the screen is drawn only every `MAX_FRAME_S`. Other keys
+may act on what has been drawn."""
 
 SCROLL_ROWS = 4
 
@@ -92,8 +101,9 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         self._pane: DetailsPane | None = None
         self._clock: Timer | None = None
         self._last_frame = monotonic()
+        self._drawn_at = monotonic()
         self._is_outdated = False
-        """Whether a redraw is overdue, because the terminal was not accepting output."""
+        """Whether a redraw is overdue, because of a held key or a terminal that took no output."""
         self._next_theme = self.theme
         """A new theme repaints everything, so it too waits until the terminal accepts output."""
         self._collection: Timer | None = None
@@ -142,23 +152,29 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """Show the current state, and start the clock if anything is going to move."""
         if self._clock is None or not self.is_running:  # the screen is not there, or is closing
             return
-        with self.long_work.watch(can_cancel=False):
+        is_skipped = self._is_behind and monotonic() - self._drawn_at < MAX_FRAME_S
+        with self.long_work.watch(can_cancel=False), defer_endings(is_skipped):
             state = self.screen_state()
         if self.question:
             state = replace(state, notice="", card=None, hint=self.question.question)
         self.state = state
         parts = self.screen_parts()
-        self._is_outdated = is_output_blocked(is_web=self.is_web)
+        self._is_outdated = is_skipped or is_output_blocked(is_web=self.is_web)
         if not self._is_outdated or parts != self.main_screen.parts:
             self.theme = self._next_theme
             if parts.pane:
                 with self.long_work.watch(can_cancel=False):
                     parts.pane.show(self.pane_subject(state))
             self.main_screen.show(state, parts)
+            self._drawn_at = monotonic()
         self._last_frame = monotonic()
         self._set_clock()
         if self._collection is None:
             self._collection = self.set_timer(garbage_collection.TUI_INTERVAL_S, self._collect)
+
+    @property
+    def _is_behind(self) -> bool:
+        return self.type_ahead.held_key in HELD_KEYS
 
     def _set_clock(self) -> None:
         assert self._clock is not None
@@ -243,7 +259,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def action_press(self, name: str) -> None:
         """Handle a key, and show the result."""
-        with self.working():
+        with self.working(), defer_endings(self._is_behind):
             self.press(name)
         self.redraw()
 
