@@ -15,6 +15,7 @@ from learnetcd.text import join_with_and
 from learnetcd.tiny_cluster.moment import Moment
 from learnetcd.tiny_cluster.replay import Replay, first_difference
 from learnetcd.tiny_cluster.run import open_run
+from learnetcd.verification.tiny.editions import FOLDER
 
 
 class Watcher:
@@ -110,11 +111,21 @@ class Watcher:
         why = f"Before your edit: {caption}\n{moment.beat.why}"
         self.run.moments[self.difference] = replace(moment, beat=replace(moment.beat, why=why))
 
+    def _describe_edits(self, edited: list[str]) -> str:
+        saved = [name for name in edited if name in self._tried]
+        phrases = [f"with the new {join_with_and(saved)}"] if saved else []
+        for name in sorted(self._running.keys() - self._tried.keys()):
+            if (FOLDER / name).exists():
+                phrases.append(f"with our {name} in place of the deleted one")
+            else:
+                phrases.append(f"without {name}")
+        return ", and ".join(phrases)
+
     def _summary(self, old_end: Moment, skipped: list[str]) -> str:
         edited = sorted({name for name, _ in self._running.items() ^ self._tried.items()})
         if edited == ["__main__.py"]:
             return "The simulator does not run __main__.py, so the run is the same."
-        start = f"Replayed with the new {join_with_and(edited)}" if edited else "Replayed"
+        start = f"Replayed {self._describe_edits(edited)}".rstrip()
         if self.difference is None:
             return " ".join([f"{start}: the run is the same.", *skipped[:1]])
         end = self.run.moments[-1]

@@ -148,19 +148,6 @@ def test_only_a_passing_method_enters(lesson_folder, monkeypatch):
     assert "the line at byte" in (lesson_folder / "my_etcd/wal.py").read_text()
 
 
-def test_an_edited_file_is_kept_and_a_removed_one_is_built_again(lesson_folder):
-    my_etcd.add(lesson_folder, "3.6", answer("3.6"))
-    path = lesson_folder / "my_etcd/raft.py"
-    edited = path.read_text() + "# a note\n"
-    path.write_text(edited)
-    assert "You have edited" in my_etcd.add(lesson_folder, "7.5", answer("7.5"))
-    assert path.read_text() == edited
-    assert re.search(r"handle_append +ours", my_etcd.describe(lesson_folder))
-    path.unlink()
-    my_etcd.update(lesson_folder)
-    assert path.read_text().count("# Yours") == 2
-
-
 def test_an_update_brings_an_answer_into_the_program_and_its_notebook(lesson_folder):
     folder.path_of(lesson_folder, "6.5").write_text(answer("6.5"))
     Progress.read(lesson_folder).record("6.5", PASSED)

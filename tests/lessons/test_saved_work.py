@@ -23,7 +23,7 @@ from learnetcd_book import exercises_in_page, in_page
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
-from learnetcd_lessons.grading import answer_sheet, folder, grader, sheet_grader
+from learnetcd_lessons.grading import answer_sheet, folder, grader, my_etcd, sheet_grader
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cell_source, checker, lab, notebook
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -346,3 +346,13 @@ def test_marimo_gets_a_quiz_as_text(current_folder: Path, monkeypatch: pytest.Mo
     text = Lesson(3).quiz("split").text
     assert CHAPTER.quiz("split").question in text
     assert 'lesson.quiz("split", "A")' in text
+
+
+def test_a_method_may_be_written_as_the_tutorials_do(run_cell, current_folder):
+    chapter, exercise = exercise_by_id("6.5")
+    method = chapter.attempt(exercise, "solution.py").replace("self.replace(", "self.rewrite(")
+    run_cell("class Wal: pass\ndef method_of(cls): return lambda f: setattr(cls, f.__name__, f)")
+    run_cell("Record = object\n@method_of(Wal)\ndef rewrite(self, data): self.replace(data)")
+    run_cell(f"# one\fline of\u2028my text\n@method_of(Wal)\n{method}")
+    assert run_cell('result = type(lesson)(6).check("recover", recover)').text.startswith("Done")
+    assert my_etcd.statuses(current_folder / "my_etcd")["6.5"] == "answered"

@@ -13,7 +13,7 @@ from learnetcd.verification.tiny.editions import FOLDER
 from learnetcd_book.chapter_page import part_text
 from learnetcd_book.printed.chapter import chapter_files
 from learnetcd_lessons.assignments.originality import review_program
-from learnetcd_lessons.content import lesson, splice, worked
+from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -52,7 +52,7 @@ def test_the_shown_listings_add_up_to_the_printed_file_and_end_as_the_tiny_editi
     program = STUB
     for stage, letter in zip(STAGES, "abcd", strict=True):
         for listing in listings(stage):
-            program = splice.apply_listing(program, listing)
+            program = worked.apply_listing(program, listing)
         assert main(["lesson", "solution", f"18.{letter}", "--worked-file"]) == 0
         assert capsys.readouterr().out == program
     assert methods(program) == methods(REFERENCE)

@@ -72,6 +72,13 @@ def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
     assert (captions(watcher), watcher.run.number) == (old, 7)
 
 
+def test_a_deleted_module_is_not_called_new(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {})
+    watcher = Watcher(folder)
+    (folder / "wal.py").unlink()
+    assert "our wal.py in place of the deleted one" in replay(watcher)
+
+
 def test_broken_edits_lose_no_action(tmp_path):
     folder = copy_with(tmp_path, "wal.py", {})
     watcher = Watcher(folder)

@@ -1,26 +1,33 @@
-"""Put a student's function into the text of one of the tiny edition's modules, as a method.
+"""Put a student's answer into the text of a module, in place of our method or an earlier answer.
 
     def newer(a, b): ...                        def newer(a, b): ...
     def advance_commit(self): ...        →      class Raft:
     print("trying it")                              def advance_commit(self): ...
 
-The imports, constants and helpers that the function uses go with it, and nothing else does. A
-subclass would be simpler, but it could call `super()`, and a film would not show its lines.
+A subclass would be simpler, but it could call `super()`, and a film would not show its lines.
+
+The student may have edited the module. Only code that we put there is replaced, and any comments
+that they have added to it move above it.
 """
 
 from __future__ import annotations
 
 import ast
-import re
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from textwrap import indent
 
 from learnetcd.errors import UserError
-from learnetcd.source_lookup import defined_names
-from learnetcd_lessons.content.merge_sources import statement_line_numbers
-
-Function = ast.FunctionDef | ast.AsyncFunctionDef
-MARGIN = "    "
+from learnetcd_lessons.content.answer import Answer, Definition, read_answer
+from learnetcd_lessons.content.source_file import BLANK, Line, SourceFile, shares_a_line, span_of
+from learnetcd_lessons.content.syntax import (
+    Function,
+    Import,
+    attribute_names,
+    bound_names,
+    import_of,
+    notes_in,
+    used_names,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,117 +40,199 @@ class Spliced:
 
 
 def splice(module: str, class_name: str, function: str, answer: str) -> Spliced:
-    """Replace a method with the answer's function. Raise `UserError` or `SyntaxError` if unfit."""
-    compile(answer, "answer", "exec", dont_inherit=True)  # parsing alone misses some errors
-    # The class does not exist yet where the code goes, so an annotation has to quote it.
-    answer = re.sub(rf": ?{class_name}(?=\s*[,)])", f': "{class_name}"', answer)
-    methods, helpers = _used_statements(answer, function)
-    text = module
-    blocks: dict[ast.stmt, str] = {}
-    for method in methods:
-        if method.name != function and method.name in method_spans(module)[class_name]:
-            raise _name_is_taken(method, method.name)
-        blocks[method] = indent(_text_of(method, answer), MARGIN)
-        text = apply_listing(text, f"class {class_name}:\n{blocks[method]}")
-    for helper in helpers:
-        if _is_new(helper, module):
-            blocks[helper] = _text_of(helper, answer)
-            heading = f"\nclass {class_name}:"
-            text = text.replace(heading, f"\n{blocks[helper]}\n{heading}", 1)
-
-    answer_lines: dict[int, int] = {}
-    for statement, block in blocks.items():
-        before, _, _ = text.partition(f"\n{block}")
-        first = len(before.split("\n")) + 1
-        answer_lines.update(enumerate(statement_line_numbers(statement), first))
-    return Spliced(text, answer_lines)
+    """Put an answer into one of our modules. Raise `UserError` or `SyntaxError` if it is unfit."""
+    new = read_answer(module, class_name, function, answer)
+    file = SourceFile(module, class_name)
+    ours = file.members[function]
+    file.replace(span_of(ours), new.method.indented(file.margin_of(ours)))
+    _add_missing(file, new)
+    origins = {number: line.origin for number, line in enumerate(file.lines, 1) if line.origin}
+    return Spliced(file.text, origins)
 
 
-def global_definitions(source: str) -> dict[str, ast.stmt]:
-    """Map each global name to the last statement that defines or imports it."""
-    return {name: statement for statement in ast.parse(source).body for name in _names(statement)}
+def replace_answer(
+    file: SourceFile, new: Answer, known: Sequence[Answer], exported: Collection[str] = ()
+) -> None:
+    """Replace whichever `known` version a student's file has, or raise `UserError`.
+
+    Its helpers go too, unless the file still uses them, or they are `exported` to other files.
+    """
+    versions = [*known, new]
+    old = _version_in(file, versions)
+    definitions = [each for version in versions for each in version.definitions]
+    notes = " ".join(note for each in definitions for note in notes_in(each.text, each.node))
+    for previous in old.definitions:
+        found = previous.find(file)
+        successor = _successor(previous, new)
+        if found is None or successor is None:
+            continue
+        if successor.text == previous.text and ast.dump(found) == ast.dump(successor.node):
+            continue  # it keeps the layout that the student has given it
+        has_import = isinstance(found, Import) or isinstance(successor.node, Import)
+        if not has_import and bound_names(found) == bound_names(successor.node):
+            _rewrite(file, found, successor, notes)
+        elif not successor.matches(found):
+            _remove(file, previous, notes)
+    _add_missing(file, new)
+    obsolete = [each for each in old.helpers if _successor(each, new) is None]
+    for helper in _unused(file, [each for each in obsolete if each.name not in exported]):
+        _remove(file, helper, notes)
 
 
-def _names(statement: ast.stmt) -> list[str]:
-    if isinstance(statement, ast.Import | ast.ImportFrom):
-        return [alias.asname or alias.name.partition(".")[0] for alias in statement.names]
-    return defined_names(statement)
+def _successor(previous: Definition, new: Answer) -> Definition | None:
+    names = set(bound_names(previous.node))
+    candidates = (each for each in new.definitions if each.is_method == previous.is_method)
+    return next((each for each in candidates if names & set(bound_names(each.node))), None)
 
 
-def _used_statements(answer: str, function: str) -> tuple[list[Function], list[ast.stmt]]:
-    """Return the function with those that it calls on `self`, and the globals that they use."""
-    definitions = global_definitions(answer)
-    main = definitions.get(function)
-    if not isinstance(main, Function):
-        raise UserError(f"Expected a function `{function}`, outside any class, as in the stub.")
-    methods = [main]
-    helpers: list[ast.stmt] = []
-    unread: list[ast.stmt] = [main]
-    while unread:
-        for node in ast.walk(unread.pop()):
-            match node:
-                case ast.Attribute(ast.Name("self"), name):
-                    method = definitions.get(name)
-                    if isinstance(method, Function) and method not in methods:
-                        methods.append(method)
-                        unread.append(method)
-                case ast.Name(name) if name in definitions and definitions[name] not in helpers:
-                    helpers.append(definitions[name])
-                    unread.append(definitions[name])
-    return methods, sorted(helpers, key=lambda helper: helper.lineno)
+def _changed_definitions(file: SourceFile, answer: Answer) -> list[Definition]:
+    """Return the definitions of an answer for which a file has other code."""
+    found = {each: each.find(file) for each in answer.definitions}
+    return [each for each, statement in found.items() if statement and not each.matches(statement)]
 
 
-def _is_new(helper: ast.stmt, module: str) -> bool:
-    """Whether the module lacks a definition. Raise `UserError` if it would change the module's."""
-    existing = global_definitions(module)
-    taken = [name for name in _names(helper) if name in existing]
-    if not isinstance(helper, ast.Import | ast.ImportFrom):
-        if taken and ast.dump(existing[taken[0]]) != ast.dump(helper):
-            raise _name_is_taken(helper, taken[0])
-        return not taken
-    missing = [name for name in _names(helper) if name not in existing]
-    if missing and "learnetcd" in ast.unparse(helper):  # the copy has classes of its own
+def _version_in(file: SourceFile, versions: Sequence[Answer]) -> Answer:
+    """Return the version that a file has. The student may have deleted parts of it."""
+    complete = [each for each in versions if all(helper.find(file) for helper in each.helpers)]
+    changed = versions[0].method
+    for version in (*complete, *versions):
+        changes = _changed_definitions(file, version)
+        if not changes:
+            return version
+        if version.method not in changes:
+            changed = changes[0]
+    name = changed.name
+    raise UserError(f"You have edited `{name}` there. Undo that, or delete `{name}`.")
+
+
+# --- adding ---------------------------------------------------------------------------------------
+
+
+def _add_missing(file: SourceFile, answer: Answer) -> None:
+    for needed in answer.provided:
+        if needed.find(file):
+            continue
+        if not isinstance(needed.node, Import):
+            raise UserError(f"Your answer uses `{needed.name}`, which is missing. Put it back.")
+        _add(file, needed)  # a linter has removed it while it was unused
+    for definition in answer.definitions:
+        found = definition.find(file)
+        if found is None:
+            _add(file, definition)
+        elif not definition.matches(found):
+            raise name_clash(definition)
+    for helper in answer.helpers:
+        if not helper.is_method:
+            _move_below_dependencies(file, file.globals[helper.name])
+    for definition in answer.definitions:
+        _check_order(file, definition)
+
+
+def name_clash(definition: Definition) -> UserError:
+    """Return the error for a helper whose name means something else in the file."""
+    return UserError(f"The file needs a different `{definition.name}`. Rename it in your answer.")
+
+
+def _add(file: SourceFile, definition: Definition) -> None:
+    body = file.tree.body
+    above = body[: body.index(file.class_)]
+    if definition.is_method:
+        lines = definition.indented(file.margin_of(file.class_.body[0]))
+        file.insert(span_of(file.class_).stop, [BLANK, *lines])
+    elif isinstance(definition.node, Import):
+        ends = [span_of(each).stop for each in above if isinstance(each, Import)]
+        file.insert(min(ends, default=0), definition.indented(""))
+    else:
+        ends = [span_of(each).stop for each in above]
+        file.insert(max(ends, default=0), [BLANK, BLANK, *definition.indented("")])
+
+
+def _move_below_dependencies(file: SourceFile, helper: ast.stmt) -> None:
+    span = span_of(helper)
+    ends = [span_of(file.globals[name]).stop for name in _needed_on_import(file, helper)]
+    if ends and max(ends) > span.stop:
+        lines = [Line(line.text.rstrip("\r\n"), line.origin) for line in file.lines[span]]
+        file.insert(max(ends), [BLANK, BLANK, *lines])
+        file.replace(_with_blank_lines(file, span), [])
+
+
+def _needed_on_import(file: SourceFile, statement: ast.stmt) -> set[str]:
+    """Return the globals that must be defined above a statement."""
+    defined = file.globals
+    if isinstance(statement, Function | ast.ClassDef):
+        heading = [each for each in ast.iter_child_nodes(statement) if each not in statement.body]
+        nodes = [node for each in heading for node in ast.walk(each)]
+        return {node.id for node in nodes if isinstance(node, ast.Name)} & defined.keys()
+    names = list(used_names(statement) & defined.keys())
+    for name in names:  # the list grows, because the statement may call what it uses
+        names += (used_names(defined[name]) & defined.keys()) - set(names)
+    return set(names)
+
+
+def _check_order(file: SourceFile, definition: Definition) -> None:
+    """A decorator or a default value cannot use what the file defines further down."""
+    if definition.is_method and (
+        late := _needed_on_import(file, definition.node) & file.late_names
+    ):
         raise UserError(
-            f"Line {helper.lineno}: your etcd cannot import `{missing[0]}` from learnetcd. "
-            "Use the names that the stub imports, and Python's standard library."
+            f"`{min(late)}` is defined after `{definition.name}`, so use it only in the body."
         )
-    return bool(missing)
 
 
-def _name_is_taken(statement: ast.stmt, name: str) -> UserError:
-    return UserError(f"Line {statement.lineno}: the program already has `{name}`. Rename yours.")
+# --- replacing and removing -----------------------------------------------------------------------
 
 
-def _text_of(statement: ast.stmt, source: str) -> str:
-    lines = source.split("\n")
-    return "".join(f"{lines[number - 1]}\n" for number in statement_line_numbers(statement))
+def _rewrite(file: SourceFile, found: ast.stmt, definition: Definition, known_notes: str) -> None:
+    if not shares_a_line(found, file.tree.body):
+        lines = definition.indented(file.margin_of(found))
+        file.replace(span_of(found), [*_own_notes(file, found, known_notes), *lines])
 
 
-def apply_listing(program: str, listing: str) -> str:
-    """Put the methods of a listing into the program's classes of the same names."""
-    lines = program.splitlines(keepends=True)
-    for class_name, methods in method_spans(listing).items():
-        for name, span in methods.items():
-            method = listing.splitlines(keepends=True)[span]
-            existing = method_spans("".join(lines))[class_name]
-            if name in existing:
-                lines[existing[name]] = method
-            else:
-                end = [*existing.values()][-1].stop
-                lines[end:end] = ["\n", *method]
-    return "".join(lines)
+def _remove(file: SourceFile, definition: Definition, known_notes: str) -> None:
+    found = definition.find(file)
+    if found is None or shares_a_line(found, file.tree.body):
+        return
+    kept = _own_notes(file, found, known_notes)
+    span = span_of(found)
+    if isinstance(found, Import):
+        if others := [name for name in bound_names(found) if name != definition.name]:
+            kept.append(Line(ast.unparse(import_of(found, others))))
+    elif not kept:
+        span = _with_blank_lines(file, span)
+    file.replace(span, kept)
 
 
-def method_spans(source: str) -> dict[str, dict[str, slice]]:
-    """Return the lines of each method, with its decorators, by class and name."""
-    classes = [node for node in ast.parse(source).body if isinstance(node, ast.ClassDef)]
-    return {class_.name: spans_in_class(class_) for class_ in classes}
+def _with_blank_lines(file: SourceFile, span: slice) -> slice:
+    """Extend a definition's lines by the one or two blank ones that were added above it."""
+    start = span.start
+    while start > max(0, span.start - 2) and file.lines[start - 1].text.isspace():
+        start -= 1
+    return slice(start, span.stop)
 
 
-def spans_in_class(class_: ast.ClassDef) -> dict[str, slice]:
-    """Return the lines of each method of one class, by name."""
-    return {
-        method.name: slice(statement_line_numbers(method).start - 1, method.end_lineno)
-        for method in class_.body
-        if isinstance(method, Function)
-    }
+def _own_notes(file: SourceFile, statement: ast.stmt, known_notes: str) -> list[Line]:
+    """Return, as comments, what the student has added to a statement's comments and docstrings."""
+    notes = notes_in(file.text_at(span_of(statement)), statement)
+    margin = file.margin_of(statement)
+    return [Line(f"{margin}# {note}") for note in notes if f" {note} " not in f" {known_notes} "]
+
+
+def _unused(file: SourceFile, helpers: list[Definition]) -> list[Definition]:
+    """Return the helpers that the rest of the file does not use, even through one another."""
+    if not helpers:
+        return []
+    found = [helper.find(file) for helper in helpers]
+    statements = [*file.tree.body, *file.class_.body, *file.class_.decorator_list]
+    rest = [each for each in statements if each not in (file.class_, *found)]
+    names = {name for each in rest for name in used_names(each)}
+    attributes = {name for each in rest for name in attribute_names(each)}
+
+    def is_used(helper: Definition) -> bool:
+        if helper.is_method:
+            return helper.name in attributes
+        if isinstance(helper.node, Import):
+            return helper.name.partition(".")[0] in names
+        return not names.isdisjoint(bound_names(helper.node))
+
+    unused = [helper for helper in helpers if not is_used(helper)]
+    return unused if unused == helpers else _unused(file, unused)

@@ -10,6 +10,7 @@ Each stage has a text, `lab/STAGE.md`, whose code grows the lab's stub into the 
 
 from __future__ import annotations
 
+import ast
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -21,7 +22,8 @@ from textwrap import fill
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.chapter.programs import LAB_FILE, tiny_edition_files
 from learnetcd_lessons.content.lesson import WorkedPart
-from learnetcd_lessons.content.splice import apply_listing, method_spans
+from learnetcd_lessons.content.source_file import BLANK, Line, SourceFile, span_of
+from learnetcd_lessons.content.syntax import Function
 
 BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
 """One of these fenced blocks. The groups are its kind, its arguments and its body."""
@@ -92,12 +94,24 @@ def steps(chapter: Chapter, stage: str) -> Iterator[Step]:
     yield Step(text[position:].strip(), program)
 
 
+def apply_listing(program: str, listing: str) -> str:
+    """Put the methods of a listing into the program's classes of the same names."""
+    lines = [Line(text) for text in listing.split("\n")]
+    for class_ in (each for each in ast.parse(listing).body if isinstance(each, ast.ClassDef)):
+        file = SourceFile(program, class_.name)
+        for method in (each for each in class_.body if isinstance(each, Function)):
+            if existing := file.members.get(method.name):
+                file.replace(span_of(existing), lines[span_of(method)])
+            else:
+                file.insert(span_of(file.class_).stop, [BLANK, *lines[span_of(method)]])
+        program = file.text
+    return program
+
+
 def final_methods(class_name: str, *names: str) -> str:
     """Return a listing of some methods of the tiny edition's `raft.py`."""
-    source = tiny_edition_files()[LAB_FILE]
-    lines = source.splitlines(keepends=True)
-    spans = method_spans(source)[class_name]
-    methods = ["".join(lines[spans[name]]) for name in names]
+    file = SourceFile(tiny_edition_files()[LAB_FILE], class_name)
+    methods = [file.text_at(span_of(file.members[name])) for name in names]
     return f"class {class_name}:\n" + "\n".join(methods)
 
 

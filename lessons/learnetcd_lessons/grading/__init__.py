@@ -2,5 +2,6 @@
 
 Modules, in reading order: `state_table`, `command_summary`, `answer_sheet`, `explanations`,
 `grader`, `sheet_grader`, `run_grader`, `exercise_goal`, `grader_process`, `folder`, `progress`,
-`folder_merge`, `member_file`, `edited_raft`, `methods`, `my_etcd`, `line_numbers`, `spreadsheet`.
+`folder_merge`, `member_file`, `edited_raft`, `methods`, `own_module`, `my_etcd`, `line_numbers`,
+`spreadsheet`.
 """

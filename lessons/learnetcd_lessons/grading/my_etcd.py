@@ -1,38 +1,71 @@
 """`my_etcd/`: a copy of the tiny edition, with the methods that the student has written in it.
 
-The folder is built from our modules and from the latest passing answer to each `Method`. A hidden
-file in it keeps those answers, so that further attempts at an exercise do not break the program.
-It also has a checksum of each module, because one that the student has edited is never replaced.
+The folder belongs to the student. A passing answer replaces only its method, and the helpers of the
+answer before it. A hidden file keeps the answers, to tell them from the student's edits, and to
+rebuild a missing module. A module that was never touched also follows new versions of ours.
 """
 
 from __future__ import annotations
 
 import json
-import re
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Literal
 
 from learnetcd.errors import UserError
 from learnetcd.platforms import lock_folder
-from learnetcd.text import read_text
+from learnetcd.text import join_with_and, read_text
 from learnetcd_lessons.checks.exercise import Method
-from learnetcd_lessons.content.chapter import chapters, tiny_edition_files
+from learnetcd_lessons.content.answer import Answer
+from learnetcd_lessons.content.chapter import chapters, label_of, tiny_edition_files
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
-from learnetcd_lessons.content.splice import method_spans, splice
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.content.source_file import SourceFile
+from learnetcd_lessons.grading import folder, own_module
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 
 STATE_FILE = ".answers.json"
-MARK = "    # Yours, from exercise {id_}."
+
+Status = Literal["answered", "outdated", "edited", "left out", "unsolved", "broken"]
+STATUS_TEXTS: dict[Status, str] = {
+    "answered": "yours",
+    "outdated": "an earlier answer of yours: check {exercise} again",
+    "edited": "yours, with edits that no check has tested",
+    "left out": "ours: check {exercise} again",
+    "unsolved": "ours, until you solve {exercise}",
+    "broken": "missing, or in a file that does not load",
+}
 
 
 @dataclass(slots=True)
 class _State:
     answers: dict[str, str] = field(default_factory=dict)
-    """By the exercise's ID."""
+    """The latest passing answer, by the exercise's ID."""
     checksums: dict[str, str] = field(default_factory=dict)
-    """Of each module as it was written, by its file name."""
+    """Of each module as it was last written without any edit of the student's, by its file name."""
+    earlier: dict[str, list[str]] = field(default_factory=dict)
+    """The answers before those, newest first. An editor or git may bring any of them back."""
+    pending: list[str] = field(default_factory=list)
+    """The IDs of the answers that have yet to enter their modules."""
+
+    def record(self, id_: str, answer: str) -> None:
+        """Keep a new answer. It goes last, so that it is the one to yield if two names clash."""
+        if id_ in self.answers:
+            versions = [self.answers.pop(id_), *self.earlier.get(id_, [])]
+            self.earlier[id_] = list(dict.fromkeys(versions))
+        self.answers[id_] = answer
+        if id_ not in self.pending:
+            self.pending.append(id_)
+
+    def versions(self, id_: str) -> list[Answer]:
+        """Return an exercise's passing answers, starting with the latest."""
+        texts = [self.answers.get(id_, ""), *self.earlier.get(id_, [])]
+        answers = []
+        for text in filter(None, texts):
+            with suppress(UserError):
+                answers.append(own_module.answer_to(methods()[id_], text))
+        return answers
 
 
 def methods() -> dict[str, Method]:
@@ -71,95 +104,182 @@ def update(lessons_dir: Path) -> None:
 
 
 def build(parent: Path, new_answers: dict[str, str]) -> dict[str, str]:
-    """Write the modules. For each answer that had to be left out, return the reason by its ID."""
+    """Complete the modules. For each answer that had to be left out, return the reason by ID."""
     directory = parent / OWN_FOLDER
     directory.mkdir(exist_ok=True)
     with lock_folder(directory):
         state = _read_state(directory)
         for id_, answer in new_answers.items():
-            state.answers.pop(id_, None)  # last, so that it is the one to yield if two names clash
-            state.answers[id_] = answer
-        texts, problems = _modules_with(state.answers)
-        for name, text in texts.items():
-            path = directory / name
-            wanted = folder.checksum(text)
-            found = folder.checksum(path.read_bytes()) if path.exists() else None
-            if found not in (None, wanted, state.checksums.get(name)):
-                ids = [id_ for id_, each in methods().items() if each.module == path.stem]
-                problems |= dict.fromkeys(ids, _describe_edited(name))
-                continue
-            if found != wanted:
-                folder.write(path, text)
-            state.checksums[name] = wanted
-        folder.write(directory / STATE_FILE, json.dumps(asdict(state), indent=1))
-    return problems
+            state.record(id_, answer)
+        reasons: dict[str, str] = {}
+        try:
+            for name in _our_modules():
+                reasons |= _complete(directory / name, state, may_upgrade=not new_answers)
+            state.pending = list(reasons)
+        finally:
+            folder.write(directory / STATE_FILE, json.dumps(asdict(state), indent=1))
+    return {
+        id_: f"But {OWN_FOLDER}/{methods()[id_].module}.py was left as it is. {reason} "
+        "Then check again."
+        for id_, reason in reasons.items()
+    }
+
+
+def _complete(path: Path, state: _State, *, may_upgrade: bool) -> dict[str, str]:
+    """Create a module, or put its pending answers into it. Return why any is left out."""
+    if not path.exists():
+        text, reasons = _rebuilt(path, state)
+        folder.write(path, text)
+        state.checksums[path.name] = folder.checksum(text)
+        return reasons
+    pending = [id_ for id_ in _answered_in(path, state) if id_ in state.pending]
+    try:
+        before = own_module.read(path)
+        is_untouched = _is_untouched(path, state)
+        text, reasons = _with_answers(before, pending, path, state)
+        if is_untouched and (may_upgrade or reasons):
+            newest, left_out = _rebuilt(path, state)
+            if not left_out and not own_module.has_same_code(text, newest):
+                text = newest
+                reasons = {}
+        if text != before:
+            own_module.write(path, text)
+    except UserError as error:
+        return dict.fromkeys(pending, str(error))
+    if is_untouched:
+        state.checksums[path.name] = folder.checksum(text)
+    return reasons
+
+
+def _rebuilt(path: Path, state: _State) -> tuple[str, dict[str, str]]:
+    return _with_answers(_our_modules()[path.name], _answered_in(path, state), path, state)
+
+
+def _with_answers(
+    text: str, ids: list[str], path: Path, state: _State
+) -> tuple[str, dict[str, str]]:
+    """Return a module's text with some answers in it, and why any of them is not."""
+    reasons = {}
+    for id_ in ids:
+        exercise = methods()[id_]
+        file = SourceFile(text, exercise.class_name)
+        try:
+            new = own_module.answer_to(exercise, state.answers[id_])
+            for other in _answered_in(path, state):
+                if new.helpers and other != id_ and (neighbor := _answer_in(text, other, state)):
+                    own_module.check_shared_names(new, neighbor)
+            _, *earlier = state.versions(id_)
+            known = [*earlier, own_module.our_answer(exercise)]
+            own_module.install(file, new, known, label_of(id_), path)
+            text = file.text
+        except UserError as error:
+            reasons[id_] = str(error)
+    return text, reasons
+
+
+def _answered_in(path: Path, state: _State) -> list[str]:
+    return [id_ for id_ in state.answers if methods()[id_].module == path.stem]
+
+
+def _answer_in(text: str, id_: str, state: _State) -> Answer | None:
+    """Return the passing answer that a module has, if any."""
+    file = SourceFile(text, methods()[id_].class_name)
+    return next((each for each in state.versions(id_) if own_module.has_answer(file, each)), None)
+
+
+def _is_untouched(path: Path, state: _State) -> bool:
+    return folder.checksum(path.read_bytes()) == state.checksums.get(path.name)
+
+
+# --- whose code it is -----------------------------------------------------------------------------
+
+
+def statuses(directory: Path) -> dict[str, Status]:
+    """Tell whose each method is, going by the code that would run."""
+    state = _read_state(directory)
+    return {id_: _status(directory, id_, state) for id_ in methods()}
+
+
+def _status(directory: Path, id_: str, state: _State) -> Status:
+    exercise = methods()[id_]
+    try:
+        file = SourceFile(own_module.read(directory / f"{exercise.module}.py"), exercise.class_name)
+        if exercise.function not in file.members:
+            return "broken"
+    except (OSError, UserError):
+        return "broken"
+    if answer := _answer_in(file.text, id_, state):
+        return "answered" if answer == state.versions(id_)[0] else "outdated"
+    if not own_module.has_answer(file, own_module.our_answer(exercise)):
+        return "edited"
+    return "left out" if id_ in state.answers else "unsolved"
 
 
 def describe(parent: Path) -> str:
-    """Say whose each method is, going by the files that would run."""
+    """Say whose each method is, with a line for each."""
     directory = parent / OWN_FOLDER
+    rows = [_row(id_, status) for id_, status in statuses(directory).items()]
+    return "\n".join([*rows, *_warnings(directory)])
+
+
+def summarize(parent: Path) -> str:
+    """Name the student's methods in one line. Add a line for whatever needs their attention."""
+    directory = parent / OWN_FOLDER
+    by_id = statuses(directory)
+    own = [
+        methods()[id_].function for id_ in by_id if by_id[id_] in ("answered", "edited", "outdated")
+    ]
+    summary = f"Your methods: {join_with_and(own)}." if own else "All methods are still ours."
+    rows = [_row(id_, by_id[id_]) for id_ in by_id if by_id[id_] in ("left out", "outdated")]
+    return "\n".join([summary, *rows, *_warnings(directory)])
+
+
+def _row(id_: str, status: Status) -> str:
+    exercise = methods()[id_]
+    whose = STATUS_TEXTS[status].format(exercise=f"“{exercise.title}” ({label_of(id_)})")
+    return f"{exercise.class_name + '.' + exercise.function:26}{whose}"
+
+
+def _warnings(directory: Path) -> list[str]:
     state = _read_state(directory)
-    ours = _our_modules()
-    lines = []
-    for id_, exercise in methods().items():
-        name = f"{exercise.module}.py"
-        text = read_text(directory / name, "Python file")
-        if MARK.format(id_=id_) in text or _method_text(ours[name], exercise) not in text:
-            whose = "yours"
-        elif id_ in state.answers:
-            whose = f"ours: check exercise {id_} again to see why"
-        else:
-            whose = f"ours, until you solve exercise {id_}"
-        lines.append(f"{exercise.class_name + '.' + exercise.function:26}{whose}")
-    for name in ours:
-        if folder.checksum((directory / name).read_bytes()) != state.checksums.get(name):
-            lines.append(f"{OWN_FOLDER}/{name} also has edits of yours, which no check has tested.")
-    return "\n".join(lines)
-
-
-def _modules_with(answers: dict[str, str]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the text of each module, and why any answer is not in it."""
-    texts = _our_modules()
-    problems = {}
-    for id_, answer in answers.items():
-        exercise = methods()[id_]
-        name = f"{exercise.module}.py"
+    warnings = []
+    for name in _our_modules():
+        path = directory / name
         try:
-            text = splice(texts[name], exercise.class_name, exercise.function, answer).text
-        except (UserError, SyntaxError) as error:
-            reason = re.sub(r"^Line \d+: ", "", str(error))
-            problems[id_] = f"But it does not fit with your other methods in {OWN_FOLDER}: {reason}"
+            text = own_module.read(path)
+        except UserError as error:
+            warnings.append(f"{OWN_FOLDER}/{name}: {error}")
             continue
-        method = _method_text(text, exercise)
-        texts[name] = text.replace(method, f"{MARK.format(id_=id_)}\n{method}")
-    return texts, problems
+        if not _is_untouched(path, state):
+            tested, _ = _rebuilt(path, state)
+            if not own_module.has_same_code(text, tested):
+                warnings.append(f"{OWN_FOLDER}/{name} differs from the code that the checks ran.")
+    return warnings
+
+
+# --- files ----------------------------------------------------------------------------------------
 
 
 def _our_modules() -> dict[str, str]:
     return {Path(path).name: text for path, text in tiny_edition_files().items()}
 
 
-def _method_text(module: str, exercise: Method) -> str:
-    span = method_spans(module)[exercise.class_name][exercise.function]
-    return "".join(module.splitlines(keepends=True)[span])
-
-
 def _answer_in_file(lessons_dir: Path, id_: str) -> str:
     return read_text(folder.path_of(lessons_dir, id_), "Python file")
 
 
-def _describe_edited(name: str) -> str:
-    return (
-        f"You have edited {OWN_FOLDER}/{name}, so it was left as it is. "
-        "Copy your method into it, or move the file away and check again."
-    )
-
-
 def _read_state(directory: Path) -> _State:
-    """Without a readable state, every module that differs from a new one counts as edited."""
+    """A damaged state, as after a merge conflict, is copied aside: it may hold the only answer."""
+    path = directory / STATE_FILE
     try:
-        stored = json.loads((directory / STATE_FILE).read_bytes())
+        stored = json.loads(path.read_bytes())
         answers = {id_: str(text) for id_, text in stored["answers"].items() if id_ in methods()}
-        return _State(answers, dict(stored["checksums"]))
-    except (OSError, ValueError, LookupError, TypeError, AttributeError):
+        # Version 0.7.0 stored neither of these.
+        earlier = {id_: [*map(str, texts)] for id_, texts in stored.get("earlier", {}).items()}
+        pending = list(stored.get("pending", answers))
+        return _State(answers, dict(stored["checksums"]), earlier, pending)
+    except FileNotFoundError:
+        return _State()
+    except (ValueError, LookupError, TypeError, AttributeError):
+        folder.back_up(path)
         return _State()

@@ -16,11 +16,13 @@ import ast
 import builtins
 import inspect
 import linecache
-import symtable
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from types import FunctionType, ModuleType
+
+from learnetcd_lessons.content.source_file import split_lines
+from learnetcd_lessons.content.syntax import Function, attributes_of_self, defined_and_used_names
 
 NOTEBOOK_ONLY = {"get_ipython", "lesson", "display"}
 """Names that only a notebook defines. IPython translates `%pwd` to a call of the first."""
@@ -31,7 +33,19 @@ Namespace = Mapping[str, object]
 def find_defining_cell(definition: object) -> str:
     """Return the text of the cell that defines a function or a class, or "" if it is unknown."""
     function = unwrap_function(definition)
-    return "".join(linecache.getlines(function.__code__.co_filename)) if function else ""
+    if function is None:
+        return ""
+    cached = "".join(linecache.getlines(function.__code__.co_filename))
+    # In the copy that IPython caches, a form feed or U+2028 has become a line break.
+    for cell in reversed(_history(function.__globals__)):
+        if cell.splitlines() == cached.splitlines():
+            return cell.removesuffix("\n") + "\n"
+    return cached
+
+
+def _history(namespace: Namespace) -> list[str]:
+    cells = namespace.get("In")  # IPython's list of the cells that have run
+    return list(cells) if isinstance(cells, list) else []
 
 
 def namespace_of(definition: object) -> Namespace:
@@ -47,14 +61,18 @@ def unwrap_function(definition: object) -> FunctionType | None:
     return next((function for function in functions if isinstance(function, FunctionType)), None)
 
 
-def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
-    """Return the file for a cell, and a remark about any variables that it cannot include."""
+def make_standalone(
+    cell: str, namespace: Namespace, methods: Collection[str] = ()
+) -> tuple[str, str]:
+    """Return the file for a cell, and a remark about any variables that it cannot include.
+
+    `methods` are the names in `namespace` that the cell may also use as `self.NAME`.
+    """
     try:
         text = without_notebook_statements(cell)
-        defined, needed = defined_and_used_names(text)
+        definitions, missing = _collect_definitions(text, namespace, methods)
     except SyntaxError:  # the check reports it
         return cell, ""
-    definitions, missing = _collect_definitions(needed, defined, namespace)
     program = insert_after_imports(text, definitions)
     if not missing:
         return program, ""
@@ -63,33 +81,34 @@ def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
 
 
 def _collect_definitions(
-    needed: set[str], defined: set[str], namespace: Namespace
+    text: str, namespace: Namespace, methods: Collection[str]
 ) -> tuple[list[str], list[str]]:
     """Return the definitions of the needed names, dependencies first, and the names without one."""
-    visited = set(defined)
+    visited, _ = defined_and_used_names(text)
     definitions: list[str] = []
     missing: list[str] = []
 
-    def include(names: set[str]) -> None:
+    def include(code: str) -> None:
+        _, names = defined_and_used_names(code)
+        names |= attributes_of_self(ast.parse(code)).intersection(methods)
         for name in sorted(names & namespace.keys()):
             if name in visited:
                 continue
             visited.add(name)
             if source := build_variable_definition(name, namespace):
-                _, dependencies = defined_and_used_names(source)
-                include(dependencies)
+                include(source)
                 if source not in definitions:
                     definitions.append(source)
             elif not hasattr(builtins, name):
                 missing.append(name)
 
-    include(needed)
+    include(text)
     return definitions, missing
 
 
 def insert_after_imports(text: str, definitions: list[str]) -> str:
     """Insert definitions between a program's leading imports and the rest of it."""
-    lines = text.splitlines(keepends=True)
+    lines = split_lines(text)
     start = end_of_imports(text)
     lines[start:start] = [f"\n{source}\n\n" for source in definitions]
     return "".join(lines)
@@ -115,7 +134,7 @@ def without_notebook_statements(cell: str) -> str:
     removed = set[int]()
     for statement in ast.parse(cell).body:
         defined, needed = defined_and_used_names(ast.unparse(statement))
-        if needed & unavailable and not isinstance(statement, ast.FunctionDef | ast.ClassDef):
+        if needed & unavailable and not isinstance(statement, Function | ast.ClassDef):
             unavailable |= defined
             removed.update(range(statement.lineno - 1, statement.end_lineno or 0))
     return "\n".join(line for number, line in enumerate(lines) if number not in removed)
@@ -160,8 +179,7 @@ def is_literal(value: object) -> bool:
 
 def candidate_cells(value: object, namespace: Namespace) -> list[str]:
     """Return the cells that may define a value, with the most likely one last."""
-    history = namespace.get("In")  # IPython's list of the cells that have run
-    cells = list(history) if isinstance(history, list) else []
+    cells = _history(namespace)
     if namespace_of(value) is namespace:
         cells.append(find_defining_cell(value))
     return cells
@@ -176,21 +194,3 @@ def split_statements(cell: str) -> Iterator[str]:
                 yield "\n".join(cell.split("\n")[decorators[0].lineno - 1 : statement.end_lineno])
             else:
                 yield ast.get_source_segment(cell, statement) or ""
-
-
-def defined_and_used_names(source: str) -> tuple[set[str], set[str]]:
-    """Return the global names that some code defines, and those that it uses."""
-    module = symtable.symtable(source, "<cell>", "exec")
-    symbols = module.get_symbols()
-    defined = {
-        symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()
-    }
-    used = set[str]()
-    scopes = [module]
-    while scopes:
-        scope = scopes.pop()
-        scopes += scope.get_children()
-        for symbol in scope.get_symbols():
-            if symbol.is_global() and symbol.is_referenced():
-                used.add(symbol.get_name())
-    return defined, used

@@ -164,18 +164,24 @@ class Lesson(Checker):
 
     def my_etcd(self) -> Path:
         """Return the folder of the learner's etcd, and print whose each of its methods is."""
+        directory = self._complete_program()
+        print(my_etcd.describe(directory.parent))
+        return directory
+
+    def _complete_program(self) -> Path:
         if self.lessons_dir:
             my_etcd.update(self.lessons_dir)
         else:
             my_etcd.build(self._program_parent, {})
-        print(my_etcd.describe(self._program_parent))
         return self._program_parent / OWN_FOLDER
 
     def my_cluster(self, *, snapshot_count: int | None = None) -> object:
         """A `TinyCluster` of the learner's etcd."""
         if sys.platform == "emscripten":
             return CellOutput("Stepping through your etcd needs trio, which a browser cannot run.")
-        cluster = learnetcd.TinyCluster(self.my_etcd(), snapshot_count=snapshot_count)
+        directory = self._complete_program()
+        print(my_etcd.summarize(directory.parent))
+        cluster = learnetcd.TinyCluster(directory, snapshot_count=snapshot_count)
         cluster.step()  # the opening shows the loop, which answers an exercise
         return cluster
 

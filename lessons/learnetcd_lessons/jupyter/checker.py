@@ -30,8 +30,6 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.content.definitions import module_text
-from learnetcd_lessons.content.splice import global_definitions
 from learnetcd_lessons.grading import folder, member_file, my_etcd
 from learnetcd_lessons.grading.grader import grade, grade_exercise
 from learnetcd_lessons.grading.grader_process import failing_run
@@ -43,7 +41,7 @@ from learnetcd_lessons.grading.run_grader import (
     grade_run,
     matching_initial_run,
 )
-from learnetcd_lessons.jupyter import cell_source, workspace
+from learnetcd_lessons.jupyter import cell_source, method_cell, workspace
 from learnetcd_lessons.jupyter.cell_output import CellOutput, FailureOutput
 from learnetcd_lessons.terminal.pages import WorkSaver, save_failure_warning, with_note
 
@@ -83,6 +81,9 @@ class Checker:
         exercise = self.chapter.owner_of(name).exercise(name)
         if not can_run_here(exercise):
             return CellOutput(NEEDS_UNIX)
+        if isinstance(exercise, Method) and mine is None:
+            notebook = sys._getframe(1).f_globals
+            mine = method_cell.decorated_methods(exercise, notebook).get(exercise.function)
         match exercise:
             case MakeIt() | BreakIt():
                 return self._check_cluster(exercise, mine)
@@ -130,10 +131,10 @@ class Checker:
         except UserError as error:
             return CellOutput(str(error))
         namespace = cell_source.namespace_of(function)
-        if isinstance(exercise, Method):  # it gets these names from its module instead
-            provided = global_definitions(module_text(exercise.module))
-            namespace = {name: value for name, value in namespace.items() if name not in provided}
-        text, remark = cell_source.make_standalone(cell, namespace)
+        if isinstance(exercise, Method):
+            text, remark = method_cell.make_standalone(exercise, cell, namespace)
+        else:
+            text, remark = cell_source.make_standalone(cell, namespace)
         verdict, note = self.check_cell(exercise, cell, text)
         if not verdict.passed:
             note = with_note(note, remark).strip()

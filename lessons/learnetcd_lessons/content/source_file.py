@@ -1,0 +1,101 @@
+"""The text of a module, edited by whole lines, so that all other lines keep their exact bytes."""
+
+from __future__ import annotations
+
+import ast
+import io
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.content.merge_sources import statement_line_numbers
+from learnetcd_lessons.content.syntax import definitions_in
+
+
+class Line(NamedTuple):
+    """One line of code."""
+
+    text: str
+    origin: int = 0
+    """Its number in the student's answer, if it comes from there."""
+
+
+BLANK = Line("")
+
+
+def split_lines(text: str) -> list[str]:
+    """Split as Python's parser does. `str.splitlines` also splits at a form feed or U+2028."""
+    return io.StringIO(text, newline="").readlines()
+
+
+def span_of(statement: ast.stmt) -> slice:
+    """Return the positions of a statement's lines, with its decorators."""
+    return slice(statement_line_numbers(statement).start - 1, statement.end_lineno)
+
+
+def shares_a_line(statement: ast.stmt, body: list[ast.stmt]) -> bool:
+    """Whether a semicolon joins a statement to another."""
+    return statement in body and any(
+        other.lineno == statement.end_lineno or other.end_lineno == statement.lineno
+        for other in body
+        if other is not statement
+    )
+
+
+class SourceFile:
+    """A module, and the one class in it that is of interest."""
+
+    def __init__(self, text: str, class_name: str) -> None:
+        self.class_name = class_name
+        self.lines = [Line(line) for line in split_lines(text)]
+        self.tree = ast.parse(text)
+        self._newline = max("\r\n", "\n", "\r", key=text.count)
+
+    @property
+    def text(self) -> str:
+        """The module, as edited so far."""
+        return self.text_at(slice(None))
+
+    def text_at(self, span: slice) -> str:
+        """Return some of its lines."""
+        return "".join(line.text for line in self.lines[span])
+
+    @property
+    def class_(self) -> ast.ClassDef:
+        """The class. Raise `UserError` if there is none."""
+        for statement in reversed(self.tree.body):
+            if isinstance(statement, ast.ClassDef) and statement.name == self.class_name:
+                return statement
+        raise UserError(f"The class `{self.class_name}` is missing. Put it back.")
+
+    @property
+    def globals(self) -> dict[str, ast.stmt]:
+        """The module's definitions, by name."""
+        return definitions_in(self.tree.body)
+
+    @property
+    def members(self) -> dict[str, ast.stmt]:
+        """The class's definitions, by name."""
+        return definitions_in(self.class_.body)
+
+    @property
+    def late_names(self) -> set[str]:
+        """The globals that do not exist yet while the class is being defined."""
+        body = self.tree.body
+        return self.globals.keys() - definitions_in(body[: body.index(self.class_)]).keys()
+
+    def margin_of(self, statement: ast.stmt) -> str:
+        """Return a statement's indentation."""
+        return self.lines[statement.lineno - 1].text[: statement.col_offset]
+
+    def insert(self, position: int, lines: Sequence[Line]) -> None:
+        """Add lines after the first `position` lines."""
+        self.replace(slice(position, position), lines)
+
+    def replace(self, span: slice, lines: Sequence[Line]) -> None:
+        """Replace lines with new ones, which get the file's line ending."""
+        ended = [Line(line.text + self._newline, line.origin) for line in lines]
+        if span.start == len(self.lines) and not self.text.endswith(("\n", "\r")):
+            self.lines[-1] = Line(self.lines[-1].text + self._newline)
+        self.lines[span] = ended
+        self.tree = ast.parse(self.text)
