@@ -14,12 +14,13 @@ from urllib.parse import urlsplit
 import trio
 
 from .member import Member
-from .raft import InstallSnapshot, Message
+from .raft import AppendEntries, InstallSnapshot, Message
 from .server import Address, Handler, handle_client, handle_peer, send_to_peer, serve_connection
 from .wal import Wal, WalError
 
 CLUSTER = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2384"
 OUTBOX_SIZE = 64  # messages queued for one peer; a stalled peer must not stall the member
+MAX_BACKLOG = 4  # with this many messages queued, a peer gets no further AppendEntries
 
 
 async def run_member(options: argparse.Namespace) -> None:
@@ -32,8 +33,7 @@ async def run_member(options: argparse.Namespace) -> None:
 
     def send(message: Message) -> None:
         channels = snapshot_outboxes if isinstance(message.body, InstallSnapshot) else outboxes
-        with suppress(trio.WouldBlock):
-            channels[message.receiver].send_nowait(message)
+        enqueue(channels[message.receiver], message)
 
     wal = Wal(options.data_dir or Path("tiny.etcd", name))
     member = Member(name, peers, wal, send, Printer(options.trace), Random())
@@ -48,6 +48,17 @@ async def run_member(options: argparse.Namespace) -> None:
         await listen(nursery, (host, port), partial(handle_client, member, url))
         log(f"{name} serves clients at {url} (process {os.getpid()})")
         await member.run()
+
+
+def enqueue(outbox: trio.MemorySendChannel[Message], message: Message) -> None:
+    """Queue a message, or drop it if the peer is not keeping up."""
+    # Each AppendEntries repeats the unacknowledged entries. A slow peer that had to read a long
+    # queue of such copies would never catch up.
+    backlog = outbox.statistics().current_buffer_used
+    if isinstance(message.body, AppendEntries) and backlog >= MAX_BACKLOG:
+        return
+    with suppress(trio.WouldBlock):
+        outbox.send_nowait(message)
 
 
 async def listen(nursery: trio.Nursery, address: Address, handler: Handler) -> None:

@@ -4,9 +4,10 @@ import trio
 from trio.testing import MockClock, memory_stream_pair
 
 from learnetcd.tiny import server
+from learnetcd.tiny.__main__ import MAX_BACKLOG, OUTBOX_SIZE, enqueue
 from learnetcd.tiny.codec import decode
 from learnetcd.tiny.member import TICK_SECONDS
-from learnetcd.tiny.raft import ELECTION_TICKS, ForwardProposal, Message
+from learnetcd.tiny.raft import ELECTION_TICKS, AppendEntries, ForwardProposal, Message
 
 
 class Peer:
@@ -77,3 +78,14 @@ def test_connecting_to_a_silent_peer_times_out(monkeypatch):
         await send("b")
 
     assert play(scenario, monkeypatch).commands == ["b"]
+
+
+def test_repeated_entries_do_not_fill_the_queue_of_a_slow_peer():
+    outbox, _ = trio.open_memory_channel(OUTBOX_SIZE)
+    for body, queued in (
+        (AppendEntries(0, 0, [], 0), MAX_BACKLOG),
+        (ForwardProposal("a"), OUTBOX_SIZE),
+    ):
+        for _ in range(OUTBOX_SIZE):
+            enqueue(outbox, Message("m1", "m2", 1, body))
+        assert outbox.statistics().current_buffer_used == queued
