@@ -22,7 +22,7 @@ from importlib.util import find_spec
 from statistics import median
 from typing import Any
 
-from learnetcd.bench import hooks
+from learnetcd.bench import hooks, tiny
 from learnetcd.bench.figure import Figure, at_least, at_most, print_table
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.raft.seeded_random import draw
@@ -55,6 +55,7 @@ def run(args: Namespace) -> int:
     print("Measuring; this takes about two minutes.\n")
     figures = [*measure_rates(), *measure_long_run_cost(), *compare_with_pysyncobj()]
     figures += [*hooks.measure_rates(), *hooks.measure_many_runs(), *hooks.measure_growth()]
+    figures += tiny.measure_rewind()
     figures += [*measure_seek(), *measure_memory(), *measure_determinism(args.seeds)]
     print_table([*figures, *measure_other_packages()])
     return 0

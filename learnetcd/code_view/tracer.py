@@ -265,6 +265,7 @@ class _FrameTracer:
                 self.call.verdicts.setdefault(self.statement, []).append(verdict)
 
 
+@lru_cache(maxsize=1024)
 def _can_suspend(statement: ast.AST) -> bool:
     """Whether a statement awaits or yields, which Python also traces as a "return"."""
     head = getattr(statement, "test", statement)

@@ -10,6 +10,7 @@ the movement of a message during a beat, and a *tile* is a log entry.
 import json
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from itertools import combinations
 from typing import Any, Protocol
 
@@ -159,7 +160,7 @@ class Animation:
             voted_for=self.ids.get(voted_for, 0),
             timer=None,
             timer_ms=None,
-            log=tuple(map(tile, log.entries)),
+            log=tuple(map(tile, log.entries[-MAX_TILES:])),
             last_index=last_index,
             commit_index=commit_index,
             snapshot_index=log.snapshot.index,
@@ -219,8 +220,13 @@ def command_text(command: object) -> str:
 
     A tiny member's command is a JSON list. The lab's is plain text, and a student's is arbitrary.
     """
+    return _summarize(str(command or "no-op"))
+
+
+@lru_cache(maxsize=1024)
+def _summarize(command: str) -> str:
     try:
-        request = json.loads(str(command))
+        request = json.loads(command)
     except ValueError:
         request = None
     match request:
@@ -228,7 +234,7 @@ def command_text(command: object) -> str:
             return Label("get ", key_label(str(key).removeprefix("/")), verb="get")
         case [_, _, key, value, *_] | {"key": key, "value": value}:
             return pair_label(str(key).removeprefix("/"), str(value))
-    return str(command or "no-op")
+    return command
 
 
 def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:

@@ -24,7 +24,7 @@ def draw(animation: Animation, world: World) -> stage.Frame:
     states = world.states.values()
     frame = animation.frame(
         members=[_member(animation, state, world.tick_ms) for state in states],
-        messages=[drawn(animation, packet) for packet in world.packets if not packet.is_routine],
+        messages=messages(animation, world),
         meters=[_meter(state) for state in states if state.supporters is not None],
         now_ms=world.now_ms,
     )
@@ -45,6 +45,11 @@ def draw(animation: Animation, world: World) -> stage.Frame:
         violation=world.safety.violation,
         marks=tuple(marks),
     )
+
+
+def messages(animation: Animation, world: World) -> tuple[stage.Message, ...]:
+    """The messages in flight, except for routine ones."""
+    return tuple(drawn(animation, packet) for packet in world.packets if not packet.is_routine)
 
 
 def drawn(animation: Animation, packet: Packet) -> stage.Message:

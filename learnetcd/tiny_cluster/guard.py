@@ -79,13 +79,17 @@ class Guard:
         self._sources = sources
         self._blocking = dict.fromkeys(_blocking_lines(sources), 0) | dict(blocking)
         self.total_lines = 0
-        self.place = Place("", 0)
-        """The last line that has begun."""
+        self._place = "", 0
         self.is_watching = False
         """Whether the thread is running the student's code, as opposed to the engine or a hook."""
         self.is_abandoned = False
         """Nobody waits for the thread any more, so no further line may run."""
         self._limit = MAX_LINES
+
+    @property
+    def place(self) -> Place:
+        """The last line that has begun."""
+        return Place(*self._place)
 
     def renew(self) -> None:
         """Allow another `MAX_LINES`."""
@@ -112,12 +116,13 @@ class Guard:
         if path not in self._sources.texts:
             return None
         if event == "line":
-            self._count(Place(path, frame.f_lineno))
+            self.total_lines += 1
+            self._place = path, frame.f_lineno
+            if self._blocking or self.total_lines > self._limit or self.is_abandoned:
+                self._check(self.place)
         return self.trace
 
-    def _count(self, place: Place) -> None:
-        self.total_lines += 1
-        self.place = place
+    def _check(self, place: Place) -> None:
         if place in self._blocking and self.total_lines >= self._blocking[place]:
             raise Blocked
         if self.total_lines <= self._limit and not self.is_abandoned:

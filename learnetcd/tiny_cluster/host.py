@@ -17,6 +17,7 @@ from contextlib import redirect_stdout
 from io import StringIO
 from queue import SimpleQueue
 from threading import Thread
+from types import FrameType
 from typing import Any, TypeVar
 
 import trio
@@ -100,17 +101,32 @@ class Host:
 class _Tracing(trio.abc.Instrument):
     """Traces the members' tasks, and nothing else. It must be created inside `record`."""
 
-    def __init__(self, guard: Guard, calls: list[code_view.Call]) -> None:
+    def __init__(self, sources: Sources, guard: Guard, calls: list[code_view.Call]) -> None:
+        self._paths = sources.texts
         self._guard = guard
         self._calls = calls
-        self._tracer: Any = sys.gettrace()
+        self._recorder: Any = sys.gettrace()
         guard.watch(None)
+
+    def _record(self, frame: FrameType, event: str, argument: object) -> object:
+        """Most calls are inside trio and h11. Of those, only the result of the outermost counts."""
+        if frame.f_code.co_filename not in self._paths:
+            if not frame.f_back or frame.f_back.f_code.co_filename not in self._paths:
+                return None
+            frame.f_trace_lines = False
+        return self._recorder(frame, event, argument)
+
+    def _count_lines(self, frame: FrameType, _event: str, _argument: object) -> object:
+        """Record no new call. A task that resumes keeps its trace function."""
+        if frame.f_code.co_filename not in self._paths:
+            return None
+        return frame.f_trace or self._guard.trace
 
     def before_task_step(self, task: trio.lowlevel.Task) -> None:
         if machine := task.context.get(current_machine):
             if task.context[current_disk] is machine.disk:
                 machine.tasks[task] = None
-            self._guard.watch(self._tracer)
+            self._guard.watch(self._record if machine.world.records_calls else self._count_lines)
 
     def after_task_step(self, task: trio.lowlevel.Task) -> None:
         if machine := task.context.get(current_machine):
@@ -139,7 +155,7 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
     texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}
     guard.watch(guard.trace)  # `record` keeps it running
     with code_view.record(texts) as calls:
-        trio.run(serve, clock=clock, instruments=[_Tracing(guard, calls)])
+        trio.run(serve, clock=clock, instruments=[_Tracing(sources, guard, calls)])
 
 
 async def _run_job(

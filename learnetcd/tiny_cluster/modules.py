@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from copy import copy
 from dataclasses import is_dataclass
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from inspect import isclass
 from itertools import count
 from pathlib import Path
@@ -91,6 +91,20 @@ class Modules:
         fork._package = f"{self._package}_{next(_package_numbers)}"
         fork._modules = dict(self._modules)
         return fork
+
+    def remember_decoding(self) -> None:
+        """Decode each record only once, in this fork and its forks, which then share the result."""
+        decode = getattr(self.codec, "decode", None)
+        if decode is None:
+            return
+        cached = lru_cache(maxsize=1024)(decode)
+
+        def decode_once(data: object, *arguments: object, **options: object) -> object:
+            if isinstance(data, bytes) and not (arguments or options):
+                return cached(data)
+            return decode(data, *arguments, **options)
+
+        self._modules["codec"] = SimpleNamespace(**vars(self.codec) | {"decode": decode_once})
 
     def load_process(self, *, with_classes: bool = True) -> None:
         """Execute what a member needs, with the classes that were given or with the folder's."""

@@ -54,6 +54,29 @@ class Recorder(Stepper):
             cut_links=frozenset(world.cut_links),
         )
 
+    async def repeat(self, moment: Moment, *, records_calls: bool) -> None:
+        """Execute the command of an earlier world's moment, whose beat is already known."""
+        world = self.world
+        world.records_calls = records_calls
+        self.report(await self._dispatch(moment.command))
+        world.records_calls = True
+        self.journal.end_beat()
+        self.animation.beats.append(moment.beat)
+        if not self._has_reached(moment):
+            raise UserError(
+                "The run went differently when it was replayed, so it cannot be changed "
+                "here. Read no clock, and take random numbers only from `self.random`."
+            )
+
+    def _has_reached(self, moment: Moment) -> bool:
+        world = self.world
+        frame = moment.beat.after
+        return (
+            world.now_ms == frame.now_ms
+            and all(state.looks_like(moment.states[name]) for name, state in world.states.items())
+            and frames.messages(self.animation, world) == frame.messages
+        )
+
     async def _dispatch(self, command: Command) -> Step:
         world = self.world
         name = command.name

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from contextlib import redirect_stdout
 from contextvars import copy_context
+from functools import cached_property
 from io import StringIO
 from random import Random
 
@@ -22,7 +23,7 @@ class Recovery:
     def __init__(self, name: str, peers: list[str], modules: Modules, guard: Guard) -> None:
         self._name = name
         self._peers = peers
-        self._modules = modules
+        self._shared = modules
         self._guard = guard
         self._files: list[FileState] = []
         self._state: State | None = State(name)
@@ -35,6 +36,12 @@ class Recovery:
             self._files = files
             self._state = copy_context().run(self._recover, copy)
         return self._state
+
+    @cached_property
+    def _modules(self) -> Modules:
+        modules = self._shared.fork()
+        modules.remember_decoding()  # each fsync adds one record, and all are read again
+        return modules
 
     def _recover(self, disk: Disk) -> State | None:
         current_disk.set(disk)

@@ -15,7 +15,6 @@ from threading import current_thread
 
 from learnetcd.code_view import CodeView
 from learnetcd.errors import UserError
-from learnetcd.progress import checkpoint
 from learnetcd.simulator.network import describe_cut, parse_cut
 from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
@@ -25,8 +24,9 @@ from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.moment import Command, Moment
 from learnetcd.tiny_cluster.recorder import Recorder
+from learnetcd.tiny_cluster.rewind import rebuild
 from learnetcd.tiny_cluster.sources import Sources, read_sources
-from learnetcd.tiny_cluster.world import Hook, World
+from learnetcd.tiny_cluster.world import Hook
 
 TITLE = "The tiny edition"
 LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
@@ -39,10 +39,6 @@ def open_run(
 ) -> TinyRun:
     """Start three members of the tiny edition, or of a copy of its folder."""
     return TinyRun(read_sources(folder, snapshot_count=snapshot_count), seed, title_of(folder))
-
-
-async def _new_recorder(world: World) -> Recorder:
-    return Recorder(world)
 
 
 def _execute(host: Host, recorder: Recorder, command: Command) -> Moment:
@@ -115,25 +111,14 @@ class TinyRun(Run):
             moment = _with_output(moment, host.output)
         self.number += 1
         self.moments[self.number :] = [moment]
-        print(host.output, end="")
         error, world.hook_error = world.hook_error, None
         if error:
             raise error
 
     def _replay(self) -> tuple[Host, Recorder]:
         """Bring a new world to the current moment."""
-        moments = self.moments[: self.number + 1]
-
         host = Host(self._sources, self._seed, self._blocking)
-        recorder = host.call(_new_recorder)
-        for number, moment in enumerate(moments):
-            checkpoint("Replaying", number, len(moments))
-            if _execute(host, recorder, moment.command).beat.after != moment.beat.after:
-                raise UserError(
-                    "The run went differently when it was replayed, so it cannot be changed "
-                    "here. Read no clock, and take random numbers only from `self.random`."
-                )
-        return host, recorder
+        return host, rebuild(host, self.moments[: self.number + 1])
 
     def forget_future(self) -> None:
         """End the run at the current moment."""

@@ -14,6 +14,7 @@ from inspect import isclass, isfunction
 from pathlib import Path
 from types import CodeType, FunctionType
 
+from learnetcd.code_view.tracer import parse_source
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd.verification.tiny.editions import FOLDER
@@ -34,7 +35,7 @@ class Sources:
 
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
-        lines = self.texts[path].split("\n")[number - 1 : number]
+        lines = parse_source(self.texts[path]).lines[number - 1 : number]
         return "".join(lines).partition("  # ")[0].strip()
 
 

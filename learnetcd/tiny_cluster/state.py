@@ -9,12 +9,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
+from functools import lru_cache
+from operator import attrgetter
 from typing import Any
 
 from learnetcd.tiny.raft import Entry, Snapshot
 from learnetcd.tiny_cluster.guard import InterfaceError
 
 ROLES = ("follower", "candidate", "leader")
+
+_entry = lru_cache(maxsize=4096)(Entry)
+"""Each step copies and compares whole logs, which is quick if equal entries are one object."""
 
 
 @dataclass(frozen=True)
@@ -75,12 +80,17 @@ class State:
         """Whether it is running."""
         return self.role != "down"
 
+    def looks_like(self, other: State) -> bool:
+        """Whether Raft is at the same point in both. A value may hold a timestamp."""
+        outline = attrgetter("role", "term", "voted_for", "commit_index", "log.last_index", "timer")
+        return outline(self) == outline(other)
+
 
 def log_of(raft: Any) -> Log:  # noqa: ANN401 (a student's class)
     """Copy a Raft's log."""
     snapshot = raft.log.snapshot
     entries = [
-        Entry(int(entry.index), int(entry.term), str(entry.command))
+        _entry(int(entry.index), int(entry.term), str(entry.command))
         for entry in raft.log.after(snapshot.index)
     ]
     return Log(Snapshot(int(snapshot.index), int(snapshot.term), ""), tuple(entries))

@@ -77,6 +77,8 @@ class World:
         self.now_ms = 0
         self.tick_ms = TICK_MS
         """The interval of the members' timers."""
+        self.records_calls = True
+        """Whether the machines keep the lines that run, with their values."""
         self.hooks: Sequence[Hook] = ()
         self.hook_error: BaseException | None = None
         self._clock = clock
