@@ -13,8 +13,7 @@ import sys
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
 from concurrent.futures import Future, wait
-from contextlib import redirect_stdout
-from io import StringIO
+from contextlib import ExitStack, redirect_stderr, redirect_stdout
 from queue import SimpleQueue
 from threading import Thread
 from types import FrameType
@@ -27,6 +26,9 @@ from learnetcd import code_view
 from learnetcd.cluster.programs.determinism import deterministic
 from learnetcd.tiny_cluster.guard import Guard, Place
 from learnetcd.tiny_cluster.machine import current_machine
+from learnetcd.tiny_cluster.outside.hiding import Output, hidden
+from learnetcd.tiny_cluster.outside.interception import intercepting
+from learnetcd.tiny_cluster.outside.log_handlers import LogHandlers, remove_handlers_of
 from learnetcd.tiny_cluster.sources import Sources
 from learnetcd.tiny_cluster.system.disk import current_disk
 from learnetcd.tiny_cluster.world import World
@@ -61,12 +63,14 @@ class Host:
         self._finalize = weakref.finalize(self, self._jobs.put, None)
         self._finalize.atexit = False
         self.output = ""
-        """What the last call printed. From the thread, it would reach the wrong notebook cell."""
+        """What the last call printed, to either stream."""
+        self._stdout = Output()
+        self._stderr = Output()
 
     def call(self, function: Callable[[World], Awaitable[Result]]) -> Result:
         """Run a coroutine in the thread, and return its result."""
         future: Future[Result] = Future()
-        with deterministic("tiny"), redirect_stdout(StringIO()) as output:
+        with deterministic("tiny"), redirect_stdout(self._stdout), redirect_stderr(self._stderr):
             if self._thread.ident is None:
                 self._thread.start()
             self._jobs.put((function, future))
@@ -75,14 +79,23 @@ class Host:
             finally:
                 if not future.done():  # it is blocked, or the user has pressed Ctrl+C
                     self._guard.is_abandoned = True
+                    remove_handlers_of(self._thread)
                     self._finalize()
-        self.output = output.getvalue()
+        self._print_output()
         return future.result()
 
     def close(self) -> None:
         """End the thread, and wait for it."""
         self._finalize()
         self._thread.join()
+
+    def _print_output(self) -> None:
+        """From the thread, it would reach the wrong notebook cell."""
+        self.output = ""
+        for output, stream in (self._stdout, sys.stdout), (self._stderr, sys.stderr):
+            if text := output.take():
+                print(text, end="", file=stream)
+                self.output += text
 
     def _wait_for(self, future: Future[Any]) -> None:
         guard = self._guard
@@ -126,11 +139,13 @@ class _Tracing(trio.abc.Instrument):
         if machine := task.context.get(current_machine):
             if task.context[current_disk] is machine.disk:
                 machine.tasks[task] = None
+            machine.log_handlers.attach()
             self._guard.watch(self._record if machine.world.records_calls else self._count_lines)
 
     def after_task_step(self, task: trio.lowlevel.Task) -> None:
         if machine := task.context.get(current_machine):
             self._guard.watch(None)
+            machine.log_handlers.detach()
             machine.has_run = True
             machine.calls += self._calls
             self._calls.clear()
@@ -142,26 +157,35 @@ class _Tracing(trio.abc.Instrument):
 
 def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None]) -> None:
     clock = MockClock()
+    shared_handlers = LogHandlers()
+    ending = ExitStack()
 
     async def serve() -> None:
         async with trio.open_nursery() as nursery:
             world = World(sources, seed, guard, nursery, clock)
             while job := jobs.get():  # this blocks all tasks, which is the point
-                await _run_job(world, *job)
+                await _run_job(world, shared_handlers, *job)
                 del job  # it may refer to the host, which could then never be freed
+            ending.enter_context(intercepting())
+            ending.enter_context(hidden())  # the members' `finally` blocks are about to run
             world.close()
 
     # No beat shows the codec, and recording it would double the cost of a message.
     texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}
     guard.watch(guard.trace)  # `record` keeps it running
-    with code_view.record(texts) as calls:
+    with ending, code_view.record(texts) as calls:
         trio.run(serve, clock=clock, instruments=[_Tracing(sources, guard, calls)])
 
 
 async def _run_job(
-    world: World, function: Callable[[World], Awaitable[Any]], future: Future[Any]
+    world: World,
+    handlers: LogHandlers,
+    function: Callable[[World], Awaitable[Any]],
+    future: Future[Any],
 ) -> None:
     try:
-        future.set_result(await function(world))
+        with intercepting(), handlers.attached():
+            result = await function(world)
+        future.set_result(result)
     except Exception as error:  # the caller's thread raises it again
         future.set_exception(error)

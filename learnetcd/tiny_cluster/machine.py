@@ -18,9 +18,10 @@ import trio
 from learnetcd.code_view import Call
 from learnetcd.tiny_cluster.guard import Failure, InterfaceError
 from learnetcd.tiny_cluster.inbox import GatedInputs
+from learnetcd.tiny_cluster.outside.log_handlers import LogHandlers
 from learnetcd.tiny_cluster.recovery import Recovery
 from learnetcd.tiny_cluster.state import State, state_in_memory
-from learnetcd.tiny_cluster.system.disk import Disk, current_disk
+from learnetcd.tiny_cluster.system.disk import DATA_ROOT, Disk, current_disk
 from learnetcd.tiny_cluster.system.threads import fsync_delay
 
 if TYPE_CHECKING:
@@ -56,7 +57,7 @@ class Machine:
         self.world = world
         self.peers = [peer for peer in NAMES if peer != name]
         self.modules = world.modules
-        self.disk = Disk(f"/tiny.etcd/{name}")
+        self.disk = Disk(f"{DATA_ROOT}/{name}")
         # It outlives a crash, or a restarted member would repeat the IDs of earlier requests.
         self.random = Random(f"{world.seed} {name}")
         self.member: Any = None
@@ -76,6 +77,7 @@ class Machine:
         self.taken: list[object] = []
         """The inputs that its loop has taken since this list was last replaced."""
         self.has_run = False
+        self.log_handlers = LogHandlers()
         self._nursery = world.nursery
         self._context = copy_context()
         self._recovery = Recovery(name, self.peers, world.modules, world.guard)
@@ -87,6 +89,7 @@ class Machine:
     def start(self) -> None:
         """Start the member from its disk."""
         self.failure = None
+        self.log_handlers = LogHandlers()
         self.loop_calls = self.calls
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)

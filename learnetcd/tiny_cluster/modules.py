@@ -9,10 +9,10 @@ from __future__ import annotations
 import builtins
 import sys
 from collections.abc import Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from copy import copy
 from dataclasses import is_dataclass
-from functools import cache, lru_cache, partial
+from functools import cache, lru_cache
 from inspect import isclass
 from itertools import count
 from pathlib import Path
@@ -20,14 +20,16 @@ from types import ModuleType, SimpleNamespace
 from typing import Any, get_type_hints
 
 from learnetcd.tiny import raft as our_raft
+from learnetcd.tiny_cluster.outside.hiding import unless_hidden
+from learnetcd.tiny_cluster.outside.log_handlers import hidden_process
 from learnetcd.tiny_cluster.sources import Sources, compile_text, methods_of
 from learnetcd.tiny_cluster.system.disk import current_disk
-from learnetcd.tiny_cluster.system.files import SimulatedPath, open_anywhere, open_file
+from learnetcd.tiny_cluster.system.files import open_anywhere
+from learnetcd.tiny_cluster.system.paths import SimulatedPath
 from learnetcd.tiny_cluster.system.stand_ins import StandIns
 from learnetcd.verification.tiny.editions import FOLDER
 
 HANDLERS = ("serve_connection", "handle_peer", "handle_client")
-WITHOUT_DISK = ("raft", "store", "codec")
 
 _package_numbers = count()
 
@@ -79,8 +81,10 @@ class Modules:
         self.codec.get_type_hints = cache(get_type_hints)  # it takes most of the codec's time
         trial = self.fork()  # report now what no member could import
         try:
-            trial.load_process()
-            trial.load_server()
+            # Hidden code creates no file, so only a member can tell whether one is missing.
+            with hidden_process(), suppress(FileNotFoundError):
+                trial.load_process()
+                trial.load_server()
         finally:
             trial.unload()
         self.missing_handlers = trial.missing_handlers
@@ -175,8 +179,11 @@ class Modules:
     def _execute(self, name: str, path: str, text: str) -> ModuleType:
         module = self._modules[name] = ModuleType(f"{self._package}:{name}")
         sys.modules[module.__name__] = module  # `dataclass` looks it up
-        opener = open_anywhere if name in (*WITHOUT_DISK, "member", "server") else open_file
-        own_builtins = vars(builtins) | {"__import__": partial(self._import, name), "open": opener}
+        own_builtins = vars(builtins) | {
+            "__import__": self._import,
+            "open": open_anywhere,
+            "print": unless_hidden(print),
+        }
         vars(module).update(__file__=path, __builtins__=own_builtins)
         exec(compile_text(text, path), vars(module))
         if self._sources.snapshot_count and "SNAPSHOT_COUNT" in vars(module):
@@ -185,7 +192,6 @@ class Modules:
 
     def _import(
         self,
-        importer: str,
         name: str,
         _globals: object = None,
         _locals: object = None,
@@ -198,8 +204,6 @@ class Modules:
             return self._import_sibling(name, names or ())
         if package == Path(self._sources.paths["raft"]).parent.name and names:
             return self._import_sibling(rest, names)
-        if name == "pathlib" and importer in WITHOUT_DISK:
-            return __import__(name)
         stand_in = self._stand_ins.module(name if names else package)
         if stand_in and self._stand_ins.module(name):
             return stand_in

@@ -16,6 +16,7 @@ from learnetcd.tiny_cluster.details import details_of
 from learnetcd.tiny_cluster.events import events_of
 from learnetcd.tiny_cluster.machine import NAMES
 from learnetcd.tiny_cluster.moment import Command, Moment
+from learnetcd.tiny_cluster.outside.hiding import hidden
 from learnetcd.tiny_cluster.step import Step
 from learnetcd.tiny_cluster.stepper import Stepper
 from learnetcd.tiny_cluster.world import TICK_MS, Packet, World, time_to_wakeup_ms
@@ -58,7 +59,8 @@ class Recorder(Stepper):
         """Execute the command of an earlier world's moment, whose beat is already known."""
         world = self.world
         world.records_calls = records_calls
-        self.report(await self._dispatch(moment.command))
+        with hidden():
+            self.report(await self._dispatch(moment.command))
         world.records_calls = True
         self.journal.end_beat()
         self.animation.beats.append(moment.beat)

@@ -5,14 +5,13 @@ This is how a WAL may have any format, and any number of files.
 
 from __future__ import annotations
 
-from contextlib import redirect_stdout
 from contextvars import copy_context
 from functools import cached_property
-from io import StringIO
 from random import Random
 
 from learnetcd.tiny_cluster.guard import Guard
 from learnetcd.tiny_cluster.modules import Modules
+from learnetcd.tiny_cluster.outside.log_handlers import hidden_process
 from learnetcd.tiny_cluster.state import State, log_of
 from learnetcd.tiny_cluster.system.disk import Disk, FileState, current_disk
 
@@ -49,7 +48,7 @@ class Recovery:
         guard.renew()
         modules = self._modules.fork()
         try:
-            with guard.watching(guard.trace), redirect_stdout(StringIO()):
+            with hidden_process(), guard.watching(guard.trace):
                 # A program's own classes may record their instances, so they must see no others.
                 modules.load_process(with_classes=False)
                 raft = modules.new_member(self._name, self._peers, _ignore, _ignore, Random(0)).raft

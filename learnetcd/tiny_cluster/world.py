@@ -6,9 +6,7 @@ Nothing happens by itself. Each coroutine causes one thing, and returns once eve
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from contextlib import redirect_stdout
 from dataclasses import dataclass
-from io import StringIO
 from itertools import count
 from typing import Any
 
@@ -21,6 +19,7 @@ from learnetcd.tiny_cluster.client import CONNECTION_LOST, Request, serve_messag
 from learnetcd.tiny_cluster.guard import Guard, InterfaceError
 from learnetcd.tiny_cluster.machine import NAMES, Gate, Machine, current_machine
 from learnetcd.tiny_cluster.modules import Modules
+from learnetcd.tiny_cluster.outside.hiding import hidden
 from learnetcd.tiny_cluster.safety import Safety
 from learnetcd.tiny_cluster.sources import Sources
 from learnetcd.tiny_cluster.state import State
@@ -117,13 +116,14 @@ class World:
     async def crash(self, name: str) -> None:
         """Cut a member's power."""
         self.machines[name].stop(loses_power=True)
-        with redirect_stdout(StringIO()):  # a real `finally` would not run, so it prints nothing
+        with hidden():  # a real `finally` would not run
             await self._settle()
 
     def close(self) -> None:
         """End every task."""
         for machine in self.machines.values():
             machine.stop()
+            machine.log_handlers.added.clear()  # another world may be running by now
         self.nursery.cancel_scope.cancel()
         self._clock.autojump_threshold = 0  # for the workers that still sleep
         self.modules.unload()

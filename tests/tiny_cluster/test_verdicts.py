@@ -187,7 +187,8 @@ def test_a_snapshot_that_forgets_keys_is_noticed(tmp_path):
         ("from gzip import open; open(str(self.path), 'w')", "`gzip.open`"),
         ("import logging; logging.FileHandler(self.path)", "this call"),
         ("self.path.symlink_to('b')", "`Path.symlink_to`"),
-        ("open('elsewhere', 'w')", "files outside"),
+        ("os.replace('elsewhere', self.path)", "this call on a path outside"),
+        ("Path('elsewhere').replace(self.path)", "moving a file"),
     ],
 )
 def test_the_simulator_names_what_it_lacks(statement, lacking, tmp_path):

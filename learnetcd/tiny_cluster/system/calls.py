@@ -9,7 +9,7 @@ from itertools import count
 from stat import S_IFDIR, S_IFREG
 from typing import IO, Any
 
-from learnetcd.tiny_cluster.system.disk import Disk, Names, Node, OpenFile, current_disk
+from learnetcd.tiny_cluster.system.disk import DATA_ROOT, Disk, Names, Node, OpenFile, current_disk
 from learnetcd.tiny_cluster.system.unsupported import Unsupported
 
 FIRST_DESCRIPTOR = 1_000_000
@@ -24,7 +24,11 @@ _descriptors = count(FIRST_DESCRIPTOR)
 
 def abspath(path: object) -> str:
     """The working directory is the root, and there are no links."""
-    return posixpath.normpath(posixpath.join("/", str(path)))
+    text = str(path).replace(os.sep, "/")
+    parent, root, rest = text.rpartition(DATA_ROOT)
+    if parent and os.path.normpath(parent) == os.getcwd():  # as in `Path.cwd() / directory`
+        text = root + rest
+    return posixpath.normpath(posixpath.join("/", text))
 
 
 def isdir(path: object) -> bool:
@@ -164,8 +168,6 @@ def _disk() -> Disk:
 
 
 def _opened(descriptor: int) -> OpenFile:
-    if 0 <= descriptor < FIRST_DESCRIPTOR:
-        raise Unsupported("files outside the data directory")
     if descriptor not in _disk().descriptors:
         raise _error(errno.EBADF, descriptor)
     return _disk().descriptors[descriptor]
@@ -185,7 +187,7 @@ def _node(path: object) -> Node[Any]:
 def _locate(path: object) -> tuple[Node[Names], str]:
     parent, name = posixpath.split(abspath(path))
     if not is_in_data_directory(path):
-        raise Unsupported("files outside the data directory")
+        raise Unsupported("this call on a path outside the member's data directory")
     if not isdir(parent):
         raise _error(errno.ENOENT, path)
     return _disk().directories[parent], name

@@ -19,6 +19,9 @@ from dataclasses import dataclass
 from itertools import count
 from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
+DATA_ROOT = "/tiny.etcd"
+"""The parent of the members' data directories."""
+
 Contents = TypeVar("Contents")
 
 current_disk: ContextVar[Disk] = ContextVar("current_disk")

@@ -1,17 +1,17 @@
-"""`open`, `pathlib.Path` and `tempfile` on the simulated calls, with Python's own buffers."""
+"""`open` and `tempfile` on the simulated calls, with Python's own buffers."""
 
 from __future__ import annotations
 
 import io
 import os
-from collections.abc import Callable, Iterator
-from fnmatch import fnmatchcase
+from collections.abc import Callable
 from itertools import count
-from pathlib import Path, PurePosixPath
-from typing import IO, Any, Self
+from typing import IO, Any
 
+from learnetcd.tiny_cluster.outside import real_files
 from learnetcd.tiny_cluster.system import calls
 from learnetcd.tiny_cluster.system.disk import current_disk
+from learnetcd.tiny_cluster.system.routing import routed
 from learnetcd.tiny_cluster.system.unsupported import Unsupported
 
 MODE_FLAGS = {
@@ -107,11 +107,7 @@ def open_file(
     return opened
 
 
-def open_anywhere(file: Any, *arguments: Any, **options: Any) -> Any:  # noqa: ANN401 (as `open`)
-    """`open` outside the WAL, where a student may keep a real file for debugging."""
-    if isinstance(file, int) or calls.is_in_data_directory(file):
-        return open_file(file, *arguments, **options)
-    return open(str(file), *arguments, **options)
+open_anywhere = routed(open_file, real_files.open_file)
 
 
 def mkstemp(suffix: str = "", prefix: str = "tmp", dir: object = "/tmp") -> tuple[int, str]:
@@ -134,75 +130,3 @@ def named_temporary_file(
         raise Unsupported("`NamedTemporaryFile` without `delete=False`")
     descriptor, path = mkstemp(suffix, prefix, dir)
     return open_file(path, mode, opener=lambda *_: descriptor)
-
-
-class SimulatedPath(PurePosixPath):
-    """The methods of `pathlib.Path` that a WAL needs."""
-
-    exists = calls.exists
-    is_dir = calls.isdir
-    is_file = calls.isfile
-    stat = calls.stat
-    open = open_file
-
-    def resolve(self, strict: bool = False) -> Self:
-        """Make the path absolute."""
-        return type(self)(calls.abspath(self))
-
-    absolute = expanduser = resolve
-
-    def mkdir(self, mode: int = 0, parents: bool = False, exist_ok: bool = False) -> None:
-        """Create the directory."""
-        calls.makedirs(self, mode, exist_ok)
-
-    def iterdir(self) -> Iterator[Self]:
-        """The paths in the directory."""
-        return (self / name for name in calls.listdir(self))
-
-    def glob(self, pattern: str) -> Iterator[Self]:
-        """The paths in the directory whose names match."""
-        if "/" in pattern:
-            raise Unsupported("`Path.glob` across directories")
-        return (path for path in self.iterdir() if fnmatchcase(path.name, pattern))
-
-    def touch(self, mode: int = 0, exist_ok: bool = True) -> None:
-        """Create the file."""
-        open_file(self, "ab" if exist_ok else "xb").close()
-
-    def read_bytes(self) -> bytes:
-        """Read the whole file."""
-        with open_file(self, "rb") as file:
-            return bytes(file.read())
-
-    def read_text(self, encoding: str = "utf-8", errors: str = "strict") -> str:
-        """Read the whole file as text."""
-        return self.read_bytes().decode(encoding, errors)
-
-    def write_bytes(self, data: bytes) -> int:
-        """Overwrite the file, without an fsync."""
-        with open_file(self, "wb") as file:
-            return file.write(data)
-
-    def write_text(self, data: str, encoding: str = "utf-8", errors: str = "strict") -> int:
-        """Overwrite the file with text."""
-        return self.write_bytes(data.encode(encoding, errors))
-
-    def replace(self, target: object) -> Self:
-        """Rename the file."""
-        calls.replace(self, target)
-        return type(self)(str(target))
-
-    rename = replace
-
-    def unlink(self, missing_ok: bool = False) -> None:
-        """Remove the file."""
-        if calls.exists(self) or not missing_ok:
-            calls.unlink(self)
-
-    def __fspath__(self) -> str:
-        raise Unsupported("this call, which would use the real disk")
-
-    def __getattr__(self, name: str) -> object:
-        if not name.startswith("_") and hasattr(Path, name):
-            raise Unsupported(f"`Path.{name}`")
-        raise AttributeError(f"'Path' object has no attribute {name!r}")

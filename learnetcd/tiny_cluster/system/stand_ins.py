@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import posixpath
+import os
 import random
 from collections.abc import Callable, Mapping
 from fnmatch import fnmatchcase
@@ -15,7 +15,10 @@ from uuid import UUID
 
 import trio
 
-from learnetcd.tiny_cluster.system import calls, files, threads
+from learnetcd.tiny_cluster.outside import real_files
+from learnetcd.tiny_cluster.outside.hiding import unless_hidden
+from learnetcd.tiny_cluster.system import calls, files, paths, threads
+from learnetcd.tiny_cluster.system.routing import routed
 from learnetcd.tiny_cluster.system.unsupported import Unsupported, unsupported
 
 EPOCH_S = 1_700_000_000
@@ -54,13 +57,29 @@ LACKING = {
 HARMLESS = (
     "PathLike",
     "cpu_count",
+    "get_terminal_size",
+    "getcwd",
     "getenv",
     "getpid",
+    "gettempdir",
     "getuid",
     "stat_result",
     "strerror",
     "uname",
 )
+REAL_AS_THEY_ARE = {
+    "codecs": "open",
+    "glob": "glob iglob",
+    "gzip": "open",
+    "lzma": "open",
+    "os": "access close fstat isatty listdir lseek lstat read readlink scandir stat walk",
+    "os.path": "abspath exists expand* get* isdir isfile islink lexists realpath relpath samefile",
+}
+"""What runs unchanged outside the data directory. It only reads, or it writes through `open`."""
+REAL_UNLESS_HIDDEN = {
+    "os": "chmod link makedirs mkdir remove rename replace rmdir symlink *truncate unlink utime",
+    "shutil": "copy copy2 copyfile copytree move rmtree",
+}
 TEXT_FUNCTIONS = ("basename", "dirname", "isabs", "join", "normpath", "split", "splitext")
 
 
@@ -90,6 +109,12 @@ class StandIns:
         full_name = f"{module}.{name}"
         if inner := self.module(full_name):
             return inner
+        simulated = self._simulated(module, name)
+        real = _on_real_disk(module, name)
+        return routed(simulated, real) if real else simulated
+
+    def _simulated(self, module: str, name: str) -> Any:  # noqa: ANN401 (any attribute)
+        full_name = f"{module}.{name}"
         if replacement := self._replacements.get(module, {}).get(name):
             return _checked(full_name, replacement) if isfunction(replacement) else replacement
         real = getattr(import_module(module), name)
@@ -99,8 +124,21 @@ class StandIns:
             or (isclass(real) and issubclass(real, Exception))
         ):
             return real
-        is_lacking = any(fnmatchcase(name, pattern) for pattern in LACKING.get(module, "").split())
-        return unsupported(full_name) if is_lacking else real
+        return unsupported(full_name) if _is_listed(LACKING, module, name) else real
+
+
+def _on_real_disk(module: str, name: str) -> Callable[..., object] | None:
+    """The version of a function for files outside the data directory, if it has one."""
+    real: Callable[..., object] | None = getattr(import_module(module), name, None)
+    if real and _is_listed(REAL_UNLESS_HIDDEN, module, name):
+        return unless_hidden(real)
+    if _is_listed(REAL_AS_THEY_ARE, module, name):
+        return real
+    return REAL_REPLACEMENTS.get(f"{module}.{name}")
+
+
+def _is_listed(table: Mapping[str, str], module: str, name: str) -> bool:
+    return any(fnmatchcase(name, pattern) for pattern in table.get(module, "").split())
 
 
 class _Module:
@@ -142,7 +180,7 @@ def _ignore(*_: object) -> None:
 
 
 FCNTL = SimpleNamespace(
-    fcntl=_fcntl,
+    fcntl=routed(_fcntl, _ignore),
     flock=_ignore,
     lockf=_ignore,
     ioctl=unsupported("fcntl.ioctl"),
@@ -152,6 +190,15 @@ FCNTL = SimpleNamespace(
     LOCK_NB=4,
     LOCK_UN=8,
 )
+REAL_REPLACEMENTS: dict[str, Callable[..., object]] = {
+    "builtins.open": real_files.open_file,
+    "io.open": real_files.open_file,
+    "os.fdatasync": _ignore,  # a simulated crash cannot harm a real file
+    "os.fdopen": real_files.open_file,
+    "os.fsync": _ignore,
+    "os.open": real_files.open_descriptor,
+    "os.write": real_files.write,
+}
 REPLACEMENTS: dict[str, Mapping[str, object]] = {
     "builtins": {"open": files.open_file},
     "io": {"open": files.open_file},
@@ -186,9 +233,9 @@ REPLACEMENTS: dict[str, Mapping[str, object]] = {
         "isdir": calls.isdir,
         "isfile": calls.isfile,
         "realpath": calls.abspath,
-        **{name: _on_text(getattr(posixpath, name)) for name in TEXT_FUNCTIONS},
+        **{name: _on_text(getattr(os.path, name)) for name in TEXT_FUNCTIONS},
     },
-    "pathlib": {"Path": files.SimulatedPath, "PosixPath": files.SimulatedPath},
+    "pathlib": {"Path": paths.SimulatedPath, "PosixPath": paths.SimulatedPath},
     "tempfile": {"mkstemp": files.mkstemp, "NamedTemporaryFile": files.named_temporary_file},
     "time": {
         "monotonic": trio.current_time,

@@ -14,7 +14,7 @@ from typing import IO, Any, Self
 import trio
 
 from learnetcd.tiny_cluster.system.disk import current_disk
-from learnetcd.tiny_cluster.system.files import open_file
+from learnetcd.tiny_cluster.system.files import open_anywhere
 
 MAX_BLOCKING_SLEEP_S = 0.1
 """Outside a worker, a sleep of up to a heartbeat interval is harmless, and is skipped."""
@@ -60,7 +60,7 @@ def sleep(seconds: float) -> None:
 
 async def open_async_file(*arguments: Any, **options: Any) -> AsyncFile:  # noqa: ANN401 (as `open`)
     """`trio.open_file`."""
-    return AsyncFile(await run_sync(partial(open_file, *arguments, **options)))
+    return AsyncFile(await run_sync(partial(open_anywhere, *arguments, **options)))
 
 
 class AsyncFile:

@@ -1,0 +1,51 @@
+"""Whether the code that a thread runs is hidden, and output that respects this."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from io import StringIO
+from threading import local
+from typing import Any
+
+_thread = local()
+
+
+def is_hidden() -> bool:
+    """Whether the code that is running must have no effect outside the simulation."""
+    return getattr(_thread, "is_hidden", False)
+
+
+@contextmanager
+def hidden() -> Iterator[None]:
+    """Hide what this thread does in a block, in all of its tasks."""
+    previous = is_hidden()
+    _thread.is_hidden = True
+    try:
+        yield
+    finally:
+        _thread.is_hidden = previous
+
+
+def unless_hidden(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap a function, so that a hidden call does nothing."""
+
+    def call(*arguments: object, **options: object) -> object:
+        return None if is_hidden() else function(*arguments, **options)
+
+    return call
+
+
+class Output(StringIO):
+    """A run's stdout or stderr. It lasts as long as the run, because a log handler keeps it."""
+
+    def write(self, text: str) -> int:
+        """Keep the text, unless it is hidden."""
+        return len(text) if is_hidden() else super().write(text)
+
+    def take(self) -> str:
+        """Return what has been written, and forget it."""
+        text = self.getvalue()
+        self.seek(0)
+        self.truncate()
+        return text
