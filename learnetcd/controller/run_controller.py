@@ -14,7 +14,7 @@ from functools import partial
 from typing import get_args
 
 from learnetcd.controller.key_defaults import default_member, isolating_groups
-from learnetcd.controller.keys import KEYS, Key
+from learnetcd.controller.keys import KEYS, KEYS_BY_NAME, Key
 from learnetcd.controller.run_moves import MOVES
 from learnetcd.controller.run_undo import UndoHistory
 from learnetcd.controller.target import Target
@@ -93,8 +93,7 @@ class RunController:
     def press(self, key: Key) -> Action | Topic | None:
         """Handle a key. Return an action that needs an answer first, or a tab to toggle."""
         if not self.has_key(key):
-            place = "a recorded run" if self.is_film else "the tiny edition"
-            raise UserError(f"The key {key.label} ({key.help}) is not available in {place}.")
+            raise UserError(self._describe_missing(key))
         if key.label in TOPICS:
             return TOPICS[key.label]
         if key.action == "choose_member":
@@ -111,9 +110,18 @@ class RunController:
             return self.begin(self.action_of(key))
         return None
 
+    def _describe_missing(self, key: Key) -> str:
+        place = "a recorded run" if self.is_film else "the tiny edition"
+        capital = KEYS_BY_NAME.get(key.label.upper())
+        if capital and self.has_key(capital):
+            advice = f"Shift-{capital.label}: {capital.help}."
+            return f"The key {key.label} is not available in {place}. {advice}"
+        return f"The key {key.label} ({key.help}) is not available in {place}."
+
     def _select_member(self, member: int) -> None:
         if all(member != known.id for known in self.frame.members):
-            raise UserError(f"There is no member S{member}.")
+            names = ", ".join(known.name for known in self.frame.members)
+            raise UserError(f"There is no member {member}. The members are {names}.")
         self.selected = Target("member", member=member)
 
     # -- actions -----------------------------------------------------------------------------------

@@ -35,12 +35,16 @@ class StagePage:
     def __init__(self, page: Page, run: Session | Transcript, theme: str = "light") -> None:
         is_session = isinstance(run, Session)
         self.bridge = BrowserBridge(run) if is_session else BrowserBridge.for_transcript(run)
-        self.page, self.session = page, self.bridge.controller.session
+        self.session = self.bridge.controller.session
+        self._open(page, "stage/widget.js", theme)
+
+    def _open(self, page: Page, module: str, theme: str) -> None:
+        self.page = page
         page.expose_function("kernel", self._respond)
         page.set_content(f'<!doctype html><body style="margin: 0" data-theme="{theme}">')
         page.add_style_tag(content=style_sheet())
         page.evaluate("shown => { window.shown = JSON.parse(shown) }", self._state_json())
-        widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
+        widget = f"const widget = {scripts.script(module)}.default;"
         page.add_script_tag(content=widget + CONNECT)
         self.stage = page.locator(".le-stage")
         self.panel = self.stage.get_by_role("tabpanel")

@@ -69,8 +69,8 @@ class Keyboard:
             self.picker = self.search(name, "")
         elif name == "Enter":
             controller.do("deliver" if controller.selected_packet else "next_beat")
-        elif name in MARK_KEYS and (number := controller.stage.nearest_mark(MARK_KEYS[name])):
-            self.perform("seek", str(controller.stage.view().stops[number].step))
+        elif name in MARK_KEYS:
+            self._go_to_mark(name)
         elif name in BROWSER_KEYS:
             key = self._aim(BROWSER_KEYS[name])
             had_message = controller.selected_packet is not None
@@ -106,6 +106,14 @@ class Keyboard:
             self._pane.open("")
         elif action == "play":
             controller.notice = ""  # it would repeat the title
+
+    def _go_to_mark(self, name: str) -> None:
+        stage = self._controller.stage
+        number = stage.nearest_mark(MARK_KEYS[name])
+        if number is None:
+            self.perform(BROWSER_KEYS[name].action)
+        else:
+            self.perform("seek", str(stage.view().stops[number].step))
 
     def _aim(self, key: Key) -> Key:
         controller = self._controller

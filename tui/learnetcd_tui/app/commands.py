@@ -171,7 +171,7 @@ class Commands:
 
     def _go_to_mark(self, by: int, action: str) -> None:
         """The timeline has only the nearby beats. Beyond them, `action` searches the whole run."""
-        if number := self.player.stage.nearest_mark(by):
+        if (number := self.player.stage.nearest_mark(by)) is not None:
             self.player.seek(number)
         else:
             self.controller.do(action)

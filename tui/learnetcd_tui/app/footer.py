@@ -75,9 +75,11 @@ def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ..
     if state.is_playing:
         cluster.remove(keys.PLAY)
         moves.append(keys.PAUSE)
+    if app.has_pane_focus:
+        return *moves, *pane, *cluster, keys.MENU, keys.QUIT
     if state.selected_member:
         pane = [keys.DESELECT]
-    return *moves, *cluster[:2], *pane[:1], *cluster[2:], *pane[1:], keys.MENU, keys.QUIT
+    return *moves, *cluster[:2], *pane[:2], *cluster[2:], *pane[2:], keys.MENU, keys.QUIT
 
 
 def _selection_footer(
