@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import trio
 
 from .member import Member
-from .raft import AppendEntries, InstallSnapshot, Message
+from .raft import InstallSnapshot, Message
 from .server import Address, Handler, handle_client, handle_peer, send_to_peer, serve_connection
 from .wal import Wal, WalError
 
@@ -55,7 +55,7 @@ def enqueue(outbox: trio.MemorySendChannel[Message], message: Message) -> None:
     # Each AppendEntries repeats the unacknowledged entries. A slow peer that had to read a long
     # queue of such copies would never catch up.
     backlog = outbox.statistics().current_buffer_used
-    if isinstance(message.body, AppendEntries) and backlog >= MAX_BACKLOG:
+    if hasattr(message.body, "entries") and backlog >= MAX_BACKLOG:
         return
     with suppress(trio.WouldBlock):
         outbox.send_nowait(message)
