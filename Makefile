@@ -23,7 +23,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 
 .PHONY: help tui lab class units test test-all tests quick-tests slow-tests lint types quick-types spelling javascript
 .PHONY: site kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture tables hooks constraints clean
-.PHONY: colab-test webkit-test lowest-test wine-test platform-types platform-wheels
+.PHONY: fault-test colab-test webkit-test lowest-test wine-test platform-types platform-wheels
 .NOTPARALLEL:
 
 help:
@@ -39,6 +39,7 @@ help:
 	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, jq, zsh, fish, haproxy and npm)"
 	@echo "make site         build the site in build/site (needs npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
+	@echo "make fault-test   run the course's last notebook on real processes (needs an idle machine)"
 	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
 	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver and xvfb)"
 	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
@@ -134,6 +135,10 @@ site: $(VENV)/installed-dev
 lab-test: site
 	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
 
+# In one process, because on an overloaded machine, the members stall.
+fault-test: $(VENV)/installed-dev
+	$(PYTEST) -n 0 tests/fault_test $(ARGS)
+
 NEEDS_UV = $(or $(UV),$(error make $@ needs uv. To install it: pip install uv))
 
 platform-wheels:
@@ -225,6 +230,7 @@ long: $(VENV)/installed-dev
 	$(BIN)/learnetcd check mutants
 	$(BIN)/python -m tests.simulator.log_tables.test_answers
 	$(BIN)/python -m tests.raft_lab.mutation
+	$(BIN)/python -m tests.fault_test.programs
 	$(BIN)/python -m tests.stage.test_wrong_repairs 50
 	$(BIN)/python -m tests.stage.test_debriefs
 	$(BIN)/python -m tests.stage.claims.search 1000 $$(date +%Y%m%d000)

@@ -21,7 +21,7 @@ jobs:
       matrix:
         step: >-
           ${{ fromJSON(github.event_name == 'schedule' && '["long"]' ||
-          '["test", "oracle", "kubernetes", "slow", "packaging", "browser", "compiled", "newest"]') }}
+          '["test", "faults", "oracle", "kubernetes", "slow", "packaging", "browser", "compiled", "newest"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ matrix.step == 'long' && 360 || 45 }}
     container:

@@ -61,9 +61,10 @@ def chapter_page(chapter: Chapter) -> str:
 def unnumbered_page(page: unnumbered.UnnumberedPage) -> str:
     """Return a tutorial, the error messages or the v2 appendix, as the JSON of a notebook."""
     page_cells = [part_cell(chapter, part) for chapter, part in page.parts()]
-    if next_chapter := page.next_chapter:
+    if page.after:
         how = "*This page shows stored output. To run and change its cells, use `learnetcd lab`.*"
         page_cells.insert(1, notebook.markdown_cell(how))
+    if next_chapter := page.next_chapter:
         page_cells.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
     return notebook.serialize_notebook(page_cells)
 

@@ -19,6 +19,7 @@ explanation of Raft; the sentences that describe a run come from the rules that 
 | `terminal` | lessons as text and as pages in the TUI |
 | `search` | the search of the sections, the scenes and the glossary |
 | `jupyter` | lessons as notebooks |
+| `fault_test` | real processes of the learner's etcd, for the last notebook |
 | `belief_test` | the pre- and post-test |
 | `authoring` | tools for writing a chapter |
 

@@ -122,7 +122,7 @@ def test_an_answer_replaces_its_method_and_nothing_else(text):
         splice(module_text("raft"), "Raft", "tick", text)
 
 
-def test_the_finale_runs_the_students_five_methods_in_real_processes(lesson_folder):
+def test_the_member_notebook_runs_the_students_five_methods_in_real_processes(lesson_folder):
     methods = my_etcd.methods()
     del methods["12.6"]  # it comes after this notebook
     for id_, exercise in methods.items():
@@ -131,7 +131,7 @@ def test_the_finale_runs_the_students_five_methods_in_real_processes(lesson_fold
         my_etcd.add(lesson_folder, id_, text)
     names = {}
     with chdir(lesson_folder):
-        *_, finale = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
+        *_, finale, _ = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
     assert finale.text.count("yours") == 5
     assert finale.text.endswith("m3 returns red")
     assert all((lesson_folder / each.function).exists() for each in methods.values())
@@ -170,13 +170,13 @@ def test_a_chapter_that_was_finished_without_methods_stays_finished(
     assert "is complete" in contents.checklist(chapter_by_number(number), progress)
 
 
-def test_next_leads_through_the_three_notebooks(lesson_folder):
+def test_next_leads_through_the_four_notebooks(lesson_folder):
     progress = Progress.read(lesson_folder)
     visits = []
-    while (id_ := progress.next_id()) != "9.1":
-        visits += [(name, id_) for name in re.findall(r"0\da", messages.next_step_text(progress))]
+    while (id_ := progress.next_id()) != "13.quiz":
+        visits += [(name, id_) for name in re.findall(r"\d\da", messages.next_step_text(progress))]
         progress.for_exercise(id_).skipped = True
-    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7")]
+    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7"), ("12a", "13.1")]
 
 
 def test_a_section_includes_its_subsections(capsys):

@@ -8,9 +8,9 @@ from learnetcd_lessons.content import course, shipped_scenes
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, grader_process
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter import contents, lab, progress_view
+from learnetcd_lessons.jupyter import contents, lab, notebook, progress_view
 from learnetcd_lessons.jupyter.cells import Lesson, show_contents
-from learnetcd_lessons.jupyter.notebook_file import write_contents
+from learnetcd_lessons.jupyter.notebook_file import NotebookFile, write_contents
 from learnetcd_lessons.terminal.pages import correct_letter
 from tests.paths import ROOT
 
@@ -150,3 +150,17 @@ def test_an_update_renews_only_the_scenes_that_were_not_edited(lesson_folder, mo
     lab.handle_outdated(lesson_folder, update=True)
     assert untouched.read_bytes() == current
     assert edited.read_bytes().endswith(b"crash S1\n")
+
+
+def test_an_update_says_where_a_begun_exercise_has_moved(lesson_folder, monkeypatch, capsys):
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(lesson_folder.parent / "jupyter"))
+    chapter = chapter_by_number(12)
+    (exercise,) = (each for each in chapter.exercises if each.shown_in == "17")
+    file = NotebookFile(lesson_folder, chapter)
+    file.path.write_text(notebook.serialize_notebook(notebook.exercise_cells(chapter, exercise)))
+    work = folder.path_of(lesson_folder, chapter.id_of(exercise))
+    work.write_text("# my attempt\n")
+    lab.handle_outdated(lesson_folder, update=True)
+    (note,) = (line for line in capsys.readouterr().out.splitlines() if exercise.title in line)
+    assert notebook.file_name(chapter_by_number(17)) in note
+    assert work.name in note

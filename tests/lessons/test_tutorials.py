@@ -3,6 +3,7 @@
 import ast
 import json
 import re
+import subprocess
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -13,9 +14,12 @@ import pytest
 from learnetcd import platforms
 from learnetcd.cli import main
 from learnetcd_book import notebook_lab
+from learnetcd_lessons.content.definitions import source_text
 from learnetcd_lessons.content.lesson import Cell, Prose
-from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS
+from learnetcd_lessons.content.unnumbered import FAULT_TEST, PAGES, TUTORIALS
+from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.own_commands import print_commands
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.paths import ROOT
@@ -24,8 +28,8 @@ EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIAL
 VARIES = "# this number varies"
 LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}
 """What the tutorials use without showing it."""
-ELSEWHERE = {"Wal.recover", "Member.run", "Member.take_snapshot"}
-"""What the student writes, and what chapter 12 shows."""
+ELSEWHERE = {"Wal.recover", "Member.run"}
+"""What the student writes."""
 
 
 def cells_of(name):
@@ -75,7 +79,7 @@ def test_a_stored_notebook_has_the_cells_of_its_page(name):
     assert sources(stored) == sources(notebook.page_text(PAGES[name])), "run `make picture`"
 
 
-@EVERY_TUTORIAL
+@pytest.mark.parametrize("name", [page.name for page in TUTORIALS if page is not FAULT_TEST])
 def test_a_tutorial_prints_what_is_stored(name, run):
     stored = stored_outputs(PAGES[name].subfolder())
     assert stored, "run `make picture`"
@@ -84,6 +88,27 @@ def test_a_tutorial_prints_what_is_stored(name, run):
             assert 1 <= int(text.strip("'")) <= (9 if name == "server" else 1000)
         else:
             assert text == stored[cell].text
+
+
+@pytest.mark.parametrize("decorator", ["", "@method_of(Member)\n"])
+def test_the_students_loop_saves_the_write_that_the_first_attempt_lost(decorator, run):
+    names, outputs = run("member")
+    (rerun,) = (cell for cell in outputs if "Member.run = run" in cell.code)
+    assert outputs[rerun].endswith("Key not found")
+    run_cell(Cell(decorator + source_text("member", "Member.run")), names)
+    text = run_cell(rerun, names).text
+    assert "22 ms  OK" in text
+    assert "value='red'" in text
+
+
+def test_the_printed_commands_work_in_a_shell_that_has_no_python(tmp_path, capsys):
+    lessons_dir = tmp_path / "my lessons"
+    lessons_dir.mkdir()
+    my_etcd.build(lessons_dir, {})
+    print_commands(lessons_dir)
+    tui, cd, members, _ = re.findall(r"^  (.+)", capsys.readouterr().out, re.M)
+    script = f"PATH=; {tui} --help && {cd} && {members} --help"
+    assert "--initial-cluster" in subprocess.check_output(["sh", "-c", script], text=True)
 
 
 def your_turn(name):
@@ -112,7 +137,7 @@ def test_a_constant_in_place_of_an_increment_is_visible(run):
     assert "likes: 10" in run_cell(Cell(changed), run("server")[0]).text
 
 
-@pytest.mark.parametrize("name", ["wal", "member"])
+@pytest.mark.parametrize("name", ["wal", "member", "faults"])
 def test_without_unix_the_remaining_cells_still_run(name, monkeypatch):
     monkeypatch.setattr(platforms, "IS_UNIX", False)
     cells = json.loads(notebook.page_text(PAGES[name]))["cells"]

@@ -24,7 +24,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, ids_of
-from learnetcd_lessons.content.unnumbered import TUTORIAL_MINUTES, UnnumberedPage, with_tutorials
+from learnetcd_lessons.content.unnumbered import UnnumberedPage, with_tutorials
 
 WORDS_PER_MINUTE = 200
 MINUTES: dict[type[Exercise], int] = {
@@ -69,7 +69,7 @@ class Route:
 MAIN_ROUTE = Route(
     "How etcd works",
     tuple(range(1, 13)),
-    "Start here. The chapters show what etcd does, and three notebooks between them build it.",
+    "Start here. The chapters show what etcd does, and four notebooks build and test your own.",
 )
 ROUTES = (
     MAIN_ROUTE,
@@ -171,7 +171,7 @@ PATHS = {
 def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = True) -> int:
     """Estimate how long a chapter or a tutorial takes."""
     if isinstance(chapter, UnnumberedPage):
-        return TUTORIAL_MINUTES
+        return chapter.minutes
     words = len(chapter.text("lesson.md").split())
     reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:

@@ -1,4 +1,4 @@
-"""The pages of the course that have no number: three tutorials, a reference and an appendix.
+"""The pages of the course that have no number: four tutorials, a reference and an appendix.
 
     PAGES["wal"].title          "A write-ahead log", which `learnetcd lesson wal` opens
     tutorial_after(6)           the same page
@@ -16,8 +16,6 @@ from dataclasses import dataclass
 from learnetcd_lessons.content import lesson, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 
-TUTORIAL_MINUTES = 60
-
 
 @dataclass(frozen=True, slots=True)
 class UnnumberedPage:
@@ -33,6 +31,8 @@ class UnnumberedPage:
     """The chapter whose subfolder `name` holds its text, or 0 for the appendix."""
     after: int = 0
     """For a tutorial: the chapter that it follows."""
+    minutes: int = 60
+    """For a tutorial: an estimate of how long it takes."""
 
     @property
     def file_name(self) -> str:
@@ -72,10 +72,21 @@ class UnnumberedPage:
 
     @property
     def next_chapter(self) -> Chapter | None:
-        """The chapter that follows a tutorial."""
-        return chapter_by_number(self.after + 1) if self.after else None
+        """The chapter that follows a tutorial, unless that ends the main route."""
+        if not self.after or self is FAULT_TEST:
+            return None
+        return chapter_by_number(self.after + 1)
 
 
+FAULT_TEST = UnnumberedPage(
+    "faults",
+    "12a_testing_your_etcd",
+    "Testing your etcd",
+    "Write a small Jepsen, and see whether your etcd survives partitions, kills and corruption.",
+    owner=18,
+    after=12,
+    minutes=50,
+)
 TUTORIALS = (
     UnnumberedPage(
         "server",
@@ -101,8 +112,9 @@ TUTORIALS = (
         owner=18,
         after=8,
     ),
+    FAULT_TEST,
 )
-"""The notebooks that build the tiny edition."""
+"""The notebooks that build the tiny edition, and test it."""
 ERRORS = UnnumberedPage(
     "errors",
     "error_messages",

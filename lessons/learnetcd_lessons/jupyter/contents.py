@@ -73,6 +73,8 @@ def _next_step(progress: Progress) -> str:
     link = _chapter_link(chapter_by_id(id_), progress)
     if page := progress.tutorial_before(id_):
         detail = _name_of(id_) if page.has_exercise else f"Then chapter {link}"
+        if page is unnumbered.FAULT_TEST:
+            detail = "It ends the main route. After it, choose one of the further routes below"
         return f"**Next, build it: {page.link()}.** {detail}."
     return f"**Next: chapter {link}.** {_name_of(id_)}."
 

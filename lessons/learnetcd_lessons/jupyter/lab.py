@@ -110,6 +110,8 @@ def handle_outdated(lessons_dir: Path, *, update: bool) -> None:
         for file in outdated:
             copy = file.update()
             print(f"Updated {file.path.name}. Your earlier one is now {copy.name}.", flush=True)
+            for note in file.describe_moved_work(copy):
+                print(f"  {note}")
         if renewed := folder.renew_scenes(lessons_dir):
             print(f"Updated {count(renewed, 'scene file')} that you had not edited.")
         print("The notebooks are up to date.")

@@ -12,6 +12,7 @@ Left out: merging. Notes, and code that was never checked, remain in the earlier
 from __future__ import annotations
 
 import json
+import re
 import sqlite3
 from contextlib import closing, suppress
 from dataclasses import dataclass
@@ -24,14 +25,27 @@ from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
-from learnetcd_lessons.content.chapter import Chapter, chapters, exercise_names_in_text
-from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage, with_tutorials
+from learnetcd_lessons.content.chapter import (
+    Chapter,
+    chapter_by_number,
+    chapters,
+    exercise_names_in_text,
+)
+from learnetcd_lessons.content.unnumbered import (
+    ERRORS,
+    FAULT_TEST,
+    PAGES,
+    V2,
+    UnnumberedPage,
+    with_tutorials,
+)
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 
 EDITION_KEY = "learnetcd_edition"
+EXERCISE_CALL = re.compile(r'lesson\.(?:check|open|predict)\("(\w+)"')
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +91,25 @@ class NotebookFile:
         folder.write(self.path, text)
         return backup
 
+    def describe_moved_work(self, earlier: Path) -> list[str]:
+        """Say where each begun exercise is that the earlier notebook had, and this one lacks."""
+        if isinstance(self.chapter, UnnumberedPage):
+            return []
+        gone = _exercises_in(earlier) - _exercises_in(self.path)
+        notes = []
+        for exercise in self.chapter.exercises:
+            id_ = self.chapter.id_of(exercise)
+            if exercise.name not in gone or folder.is_untouched(self.lessons_dir, id_):
+                continue
+            place = "is no longer in this notebook"
+            if exercise.shown_in:
+                host = PAGES.get(exercise.shown_in) or chapter_by_number(int(exercise.shown_in))
+                place = f"has moved to {NotebookFile(self.lessons_dir, host).path.name}"
+            file = folder.path_of(self.lessons_dir, id_).relative_to(self.lessons_dir)
+            label = self.chapter.label_of(exercise)
+            notes.append(f'"{exercise.title}" ({label}) {place}. Your work is in {file}.')
+        return notes
+
     def _owners(self) -> list[Chapter]:
         """Return the chapters whose exercises may be in this notebook."""
         if isinstance(self.chapter, UnnumberedPage):
@@ -88,6 +121,9 @@ class NotebookFile:
         """Return the contents of a new notebook, marked with its edition."""
         contents: dict[str, Any] = json.loads(self._render())
         contents["metadata"][EDITION_KEY] = self._current_edition()
+        if self.chapter is FAULT_TEST:  # our runs would pass for the learner's, and spoil them
+            for cell in contents["cells"]:
+                cell.get("outputs", []).clear()
         return contents
 
     def _render(self) -> str:
@@ -121,6 +157,11 @@ def write_contents(lessons_dir: Path) -> None:
     if path.exists() and _sources(path.read_bytes()) != _sources(text):
         folder.back_up(path, extension=".ipynb")
     folder.write(path, serialize_and_sign(json.loads(text)))
+
+
+def _exercises_in(path: Path) -> set[str]:
+    """Return the names of the exercises that a notebook's cells present."""
+    return set(EXERCISE_CALL.findall(_sources(path.read_bytes())))
 
 
 def _sources(text: str | bytes) -> str:

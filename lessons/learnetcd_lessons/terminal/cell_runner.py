@@ -19,6 +19,7 @@ from learnetcd import Cluster
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_lessons.content.lesson import Cell
+from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
 
@@ -68,6 +69,8 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
         provide_dot()
         svg = output.value.pipe(format="svg", encoding="utf-8")
         return Output(output.printed, Figure(without_prolog(svg), output.value.source))
+    if isinstance(output.value, Report):
+        return Output(output.printed, output.value.draw())
     if isinstance(output.value, Cluster):
         return Output(output.printed, output.value.draw("stage"))
     if type(output.value).__name__ == "TinyCluster":  # importing it would need trio

@@ -160,12 +160,12 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
     is_over = path is not None and next_id not in path.ids()
     done = f"You have completed the {progress.path} route. " if is_over else ""
     if page := progress.tutorial_before(next_id):
-        relation = "with" if page.has_exercise else "and then"
-        return (
-            f"{done}Next: the notebook {page.file_name}, {relation} {label_of(next_id)}\n"
-            f"  learnetcd {'lab':<22} run it\n"
-            f"  learnetcd lesson {page.name:<15} read it"
-        )
+        if page is unnumbered.FAULT_TEST:
+            lead = f"Next: the notebook {page.file_name}, which ends the main route"
+        else:
+            relation = "with" if page.has_exercise else "and then"
+            lead = f"{done}Next: the notebook {page.file_name}, {relation} {label_of(next_id)}"
+        return f"{lead}\n  learnetcd {'lab':<22} run it\n  learnetcd lesson {page.name:<15} read it"
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
     return (
         f"{done}Next: {label_of(next_id)}, in {file}\n"

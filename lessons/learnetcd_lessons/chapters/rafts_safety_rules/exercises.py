@@ -294,18 +294,19 @@ LOOP = Method(
     shown_in="member",
     title="Write the loop",
     task="""
-Check our first attempt, and step through the write that it loses. Then finish it:
+Check our first attempt, and step through the write that it loses. Then finish it, so that:
 
-- No vote, acknowledgment or response may leave before the records that it depends on are saved.
-  Responses come from `apply_committed`.
-- Call `self.take_snapshot()` for each input, which keeps the log short (chapter 12).
-- Finally, wake the watchers: set `self.stepped`, and replace it with a new `trio.Event`.
+- Whatever a member has told a peer or a client still holds after a power failure.
+- The log does not grow forever.
+- Tasks that wait for `self.stepped`, such as `submit` and the watchers, wake up after each input.
+  A `trio.Event` can be set only once.
 """,
     hints=Hints(
         question="Which of the calls let others learn of a record, and which makes it durable?",
         rule="A member updates its persistent state on stable storage before it responds (Raft "
         "Figure 2).",
-        near_solution="Swap two lines, and add three at the end of the loop's body.",
+        near_solution="Save, then send, then apply. After that, call `self.take_snapshot()`, set "
+        "`self.stepped`, and replace it with a new `trio.Event()`.",
     ),
     class_name="Member",
     function="run",

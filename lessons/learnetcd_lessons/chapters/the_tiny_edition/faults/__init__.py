@@ -1,0 +1,1 @@
+"""The last tutorial: a fault test of the student's etcd."""

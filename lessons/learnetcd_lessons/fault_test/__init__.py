@@ -1,0 +1,8 @@
+"""The machinery of the course's last notebook, which tests three real processes of `my_etcd`.
+
+The clients, the nemesis and the checks are in the notebook, where the student reads them:
+`chapters/the_tiny_edition/faults/lesson.md`.
+
+Modules, in reading order: `history`, `network`, `cluster`, `runner`, `report`, `timeline`,
+`mutants`.
+"""

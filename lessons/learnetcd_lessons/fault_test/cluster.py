@@ -1,0 +1,302 @@
+"""Three processes of a copy of the tiny edition, with requests for one key, and faults.
+
+    async def story(cluster):
+        await cluster.start("m1", "m2")
+        print(await cluster.write("m1", value="red"))
+
+    run_cluster(Path("my_etcd"), story)
+
+The members use free ports and a temporary folder. However a run ends, they are killed.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from collections import deque
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from itertools import permutations
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TypeVar
+from urllib.parse import urlencode
+
+import trio
+
+from learnetcd.errors import UserError
+from learnetcd.server.local.local_member import free_ports
+from learnetcd_lessons.fault_test.history import MEMBERS, Change, History, Kind, Operation
+from learnetcd_lessons.fault_test.network import HOST, Network
+
+KEY = "/v2/keys/list"
+REQUEST_TIMEOUT_S = 2
+POLL_S = 0.02
+RETRY_INTERVAL_S = 0.2
+STALL_TIMEOUT_S = 60
+ROLE_CHANGE = re.compile(r"term (\d+): becomes (\w+)$")
+KEPT_LINES = 8
+"""Of a member's output, to explain its exit."""
+CORRUPTED_BYTE = 20
+"""It is in the WAL's first record, so the damage cannot be mistaken for a torn write."""
+
+Result = TypeVar("Result")
+
+
+class StallError(UserError):
+    """The cluster has stopped making progress."""
+
+
+def run_cluster(program: str | Path, main: Callable[[ProcessCluster], Awaitable[Result]]) -> Result:
+    """Call `main` with a cluster whose members have yet to be started, and return its result."""
+    folder = program_folder(program)
+
+    async def run(data_dir: Path) -> Result:
+        async with trio.open_nursery() as nursery:
+            cluster = ProcessCluster(folder, data_dir, nursery)
+            await cluster.connect()
+            result = await main(cluster)
+            nursery.cancel_scope.cancel()
+        return result
+
+    with TemporaryDirectory(prefix="learnetcd-") as data_dir:
+        try:
+            return trio.run(run, Path(data_dir))
+        except BaseExceptionGroup as group:
+            error: BaseException = group
+            while isinstance(error, BaseExceptionGroup):  # each nursery adds a layer
+                error = error.exceptions[0]
+    if isinstance(error, KeyboardInterrupt):
+        raise KeyboardInterrupt("The members have been stopped.")
+    raise error
+
+
+def program_folder(program: object) -> Path:
+    """Return a program's absolute path, or raise `UserError` if it is not one."""
+    if not (isinstance(program, str | Path) and Path(program, "__main__.py").is_file()):
+        raise UserError(f"Expected a program's folder, such as lesson.my_etcd(), got {program!r}.")
+    return Path(program).resolve()
+
+
+async def until(condition: Callable[[], object]) -> None:
+    """Wait until a condition holds, or raise `StallError`."""
+    with trio.move_on_after(STALL_TIMEOUT_S):
+        while not condition():  # noqa: ASYNC110 (the condition can be anything)
+            await trio.sleep(POLL_S)
+        return
+    raise StallError(f"The cluster has made no progress for {STALL_TIMEOUT_S} s.")
+
+
+class ProcessCluster:
+    """The members m1, m2 and m3. All that happens to them is recorded in `history`."""
+
+    def __init__(self, program: Path, data_dir: Path, nursery: trio.Nursery) -> None:
+        self.history = History()
+        self._program = program
+        self._data_dir = data_dir
+        self._nursery = nursery
+        self._began = trio.current_time()
+        self._network = Network(nursery, self._record_snapshot)
+        self._processes: dict[str, trio.Process] = {}
+        self._starting: set[str] = set()
+        ports = iter(free_ports(2 * len(MEMBERS)))
+        self._client_ports = {member: next(ports) for member in MEMBERS}
+        # By sender and receiver. Only a member itself is told the port on which it listens.
+        self._peer_ports = {(member, member): next(ports) for member in MEMBERS}
+
+    async def connect(self) -> None:
+        """Start the relays."""
+        for sender, receiver in permutations(MEMBERS, 2):
+            port = await self._network.add_link(
+                sender, receiver, self._peer_ports[receiver, receiver]
+            )
+            self._peer_ports[sender, receiver] = port
+
+    def now(self) -> float:
+        """The seconds since the run began."""
+        return trio.current_time() - self._began
+
+    def roles(self) -> list[str]:
+        """The latest leader, followed by the other two members."""
+        leader = self.history.leader
+        return [leader, *(member for member in MEMBERS if member != leader)]
+
+    # Requests
+
+    async def read(self, member: str, **options: object) -> Operation:
+        """GET the key."""
+        return await self._request("read", "GET", member, options)
+
+    async def write(self, member: str, **options: object) -> Operation:
+        """PUT the key."""
+        return await self._request("write", "PUT", member, options)
+
+    async def watch(self, member: str, **options: object) -> Operation:
+        """Wait for a change to the key."""
+        return await self._request("watch", "GET", member, {"wait": "true", **options})
+
+    async def retry(
+        self, request: Callable[..., Awaitable[Operation]], member: str, **options: object
+    ) -> str:
+        """Repeat `read` or `write` until it succeeds, and return the key's value."""
+        with trio.move_on_after(STALL_TIMEOUT_S):
+            while not (operation := await request(member, **options)).ok:
+                if member not in self._processes:
+                    raise StallError(f"{member} is not running.")
+                await trio.sleep(RETRY_INTERVAL_S)
+            return " ".join(operation.names)
+        raise StallError(f"No request to {member} has succeeded in {STALL_TIMEOUT_S} s.")
+
+    async def _request(
+        self, kind: Kind, method: str, member: str, options: dict[str, object]
+    ) -> Operation:
+        _check_members(member)
+        start = self.now()
+        status = None
+        value = ""
+        no_response = suppress(OSError, trio.BrokenResourceError, ValueError)
+        with trio.move_on_after(REQUEST_TIMEOUT_S), no_response:
+            status, value = await _send_request(self._client_ports[member], method, options)
+        operation = Operation(kind, member, start, self.now(), status, value.split(), options)
+        self.history.operations.append(operation)
+        return operation
+
+    # Faults
+
+    def announce(self, name: str) -> None:
+        """Print that a fault begins, and mark it in the picture."""
+        title = f"{len(self.history.faults) + 1}. {name.replace('_', ' ')}"
+        self.history.faults.append((self.now(), title))
+        print(f"{self.now():3.0f} s {len(self.history.ok('write')):4} writes   {title}", flush=True)
+
+    def isolate(self, member: str) -> None:
+        """Cut a member off from its peers. Clients can still reach it."""
+        _check_members(member)
+        self._network.isolated.add(member)
+        self._record(member, "isolated")
+
+    def heal(self) -> None:
+        """End the partition."""
+        for member in self._network.isolated:
+            self._record(member, "healed")
+        self._network.heal()
+
+    async def kill(self, *members: str) -> None:
+        """End the members' processes at once, as `kill -9` does."""
+        _check_members(*members)
+        killed = []
+        for member in members:
+            if process := self._processes.pop(member, None):
+                process.kill()
+                killed.append(process)
+                self._record(member, "killed")
+        for process in killed:
+            await process.wait()
+
+    def flip_bit(self, member: str) -> None:
+        """Corrupt a member's WAL."""
+        _check_members(member)
+        wal = self._data_dir / member / "tiny.wal"
+        if not wal.exists() or wal.stat().st_size <= CORRUPTED_BYTE:
+            raise StallError(f"{member} has no record in {wal.name} to corrupt.")
+        data = bytearray(wal.read_bytes())
+        data[CORRUPTED_BYTE] ^= 1
+        wal.write_bytes(data)
+        self._record(member, "corrupted")
+
+    # Processes
+
+    async def start(self, *members: str) -> None:
+        """Start those that are down, and wait until each serves clients or has exited."""
+        _check_members(*members)
+        for member in set(members) - self._processes.keys() - self._starting:
+            self._starting.add(member)
+            self._nursery.start_soon(self._run_member, member)
+        await until(lambda: not self._starting)
+
+    def _command(self, member: str) -> list[str]:
+        peers = (f"{peer}=http://{HOST}:{self._peer_ports[member, peer]}" for peer in MEMBERS)
+        return [
+            sys.executable,
+            "-m",
+            self._program.name,
+            f"--name={member}",
+            f"--data-dir={self._data_dir / member}",
+            f"--initial-cluster={','.join(peers)}",
+            f"--listen-client-urls=http://{HOST}:{self._client_ports[member]}",
+        ]
+
+    @trio.lowlevel.enable_ki_protection  # or an interrupt could skip the `finally`
+    async def _run_member(self, member: str) -> None:
+        process = await trio.lowlevel.open_process(
+            self._command(member),
+            cwd=self._program.parent,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
+        self._processes[member] = process
+        assert process.stdout is not None
+        try:
+            async with process.stdout:
+                last_lines = await self._follow_output(member, process.stdout)
+            status = await process.wait()
+        finally:
+            process.kill()
+            with trio.CancelScope(shield=True):
+                await process.wait()
+        if self._processes.get(member) is process:  # we did not kill it
+            del self._processes[member]
+            self._starting.discard(member)
+            self._record_exit(member, status, last_lines)
+
+    async def _follow_output(self, member: str, output: trio.abc.ReceiveStream) -> str:
+        """Record the changes that a member prints, and return its last other lines."""
+        others: deque[str] = deque(maxlen=KEPT_LINES)
+        unfinished = ""
+        async for data in output:
+            *lines, unfinished = (unfinished + data.decode(errors="replace")).split("\n")
+            for line in lines:
+                if change := ROLE_CHANGE.search(line):
+                    term, role = change.groups()
+                    self._record(member, role, int(term))
+                elif "serves clients" in line:
+                    self._starting.discard(member)
+                    self._record(member, "started")
+                else:
+                    others.append(line)
+        return "\n".join(others)
+
+    def _record_exit(self, member: str, status: int, output: str) -> None:
+        """An exit is a crash, unless its cause is a signal, a port in use or a corrupt WAL."""
+        has_cause = "can't listen" in output or self.history.changes_of("corrupted", member)
+        self._record(member, "exited" if status <= 0 or has_cause else "crashed")
+        for folder in self._data_dir, self._program.parent:
+            output = output.replace(f"{folder}/", "")
+        print(f"{member} has exited:\n{output}", flush=True)
+
+    def _record_snapshot(self, sender: str, receiver: str) -> None:
+        if sender in self._processes:  # otherwise, a partition has delayed it, and it is outdated
+            self._record(receiver, "snapshot")
+
+    def _record(self, member: str, kind: str, term: int = 0) -> None:
+        self.history.changes.append(Change(self.now(), member, kind, term))
+
+
+def _check_members(*members: str) -> None:
+    for member in members:
+        if member not in MEMBERS:
+            raise UserError(f"Expected one of the members {', '.join(MEMBERS)}, got {member!r}.")
+
+
+async def _send_request(port: int, method: str, options: dict[str, object]) -> tuple[int, str]:
+    """Return the response's status and value. Raise `ValueError` if it is cut short."""
+    async with await trio.open_tcp_stream(HOST, port) as stream:
+        # In HTTP/1.0, the response is everything up to the end of the connection.
+        await stream.send_all(f"{method} {KEY}?{urlencode(options)} HTTP/1.0\r\n\r\n".encode())
+        response = b"".join([data async for data in stream])
+    head, body = response.split(b"\r\n\r\n")
+    _, status, *_ = head.split()
+    return int(status), json.loads(body).get("node", {}).get("value", "")

@@ -1,0 +1,95 @@
+"""The record of a fault test: what the clients were told, and what happened to the members."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import Literal
+
+MEMBERS = ("m1", "m2", "m3")
+MAX_PRINTED_NAMES = 4
+
+Kind = Literal["read", "write", "watch"]
+
+
+@dataclass(frozen=True)
+class Operation:
+    """A request and its response. Times are in seconds since the start of the test."""
+
+    kind: Kind
+    member: str
+    start: float
+    end: float
+    status: int | None
+    """The HTTP status, or None if there was no response."""
+    names: list[str]
+    """The words of the value in the response."""
+    options: dict[str, object] = field(default_factory=dict)
+    """The request's parameters, such as `waitIndex`."""
+
+    @property
+    def ok(self) -> bool:
+        """Whether it succeeded. "Key not found" is a successful read of an empty list."""
+        if self.status == HTTPStatus.NOT_FOUND:
+            return self.kind == "read"
+        return self.status in (HTTPStatus.OK, HTTPStatus.CREATED)
+
+    def __repr__(self) -> str:
+        request = f"{self.start:5.2f} to {self.end:5.2f} s  {self.kind:5} at {self.member}"
+        if self.status is None:
+            return f"{request}  no response"
+        if not self.ok:
+            return f"{request}  error {self.status}"
+        shown = self.names[-MAX_PRINTED_NAMES:]
+        if shown != self.names:
+            shown.insert(0, "…")
+        return f"{request}  [{' '.join(shown)}]"
+
+
+@dataclass(frozen=True)
+class Change:
+    """Something that happened to a member."""
+
+    time: float
+    member: str
+    kind: str
+    """A new role, or: started, killed, exited, crashed, isolated, healed, corrupted, snapshot."""
+    term: int = 0
+    """The term of a new role."""
+
+
+@dataclass
+class History:
+    """All that a test has observed, in the order in which it ended."""
+
+    operations: list[Operation] = field(default_factory=list)
+    changes: list[Change] = field(default_factory=list)
+    faults: list[tuple[float, str]] = field(default_factory=list)
+    """When each fault began, and its title."""
+
+    @property
+    def leader(self) -> str:
+        """The winner of the latest election, or the first member if there has been none."""
+        wins = [(change.term, change.member) for change in self.changes_of("leader")]
+        _, winner = max(wins, default=(0, MEMBERS[0]))
+        return winner
+
+    def ended(self, kind: Kind, *members: str, since: float = 0) -> list[Operation]:
+        """The operations at these members, or at any, that started at `since` or later."""
+        return [
+            each
+            for each in self.operations
+            if each.kind == kind and each.member in (members or MEMBERS) and each.start >= since
+        ]
+
+    def ok(self, kind: Kind, *members: str, since: float = 0) -> list[Operation]:
+        """Those of them that succeeded."""
+        return [each for each in self.ended(kind, *members, since=since) if each.ok]
+
+    def changes_of(self, kind: str, *members: str, since: float = 0) -> list[Change]:
+        """The changes of one kind, selected in the same way."""
+        return [
+            each
+            for each in self.changes
+            if each.kind == kind and each.member in (members or MEMBERS) and each.time >= since
+        ]

@@ -1,0 +1,56 @@
+"""Plant a bug in a temporary copy of the student's etcd."""
+
+from __future__ import annotations
+
+import atexit
+import shutil
+from pathlib import Path
+from tempfile import mkdtemp
+from textwrap import dedent
+
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.text import read_text
+from learnetcd_lessons.content.source_file import SourceFile
+from learnetcd_lessons.content.splice import splice
+from learnetcd_lessons.fault_test.cluster import program_folder
+
+MODULES = {
+    "Raft": "raft.py",
+    "Log": "raft.py",
+    "Wal": "wal.py",
+    "Member": "member.py",
+    "Store": "store.py",
+}
+
+
+def mutant(program: str | Path, method: str, code: str) -> Path:
+    """Return a copy of a program in which `code` replaces a method, such as `Wal.append`.
+
+    The copy is deleted when Python exits.
+    """
+    folder = program_folder(program)
+    if not isinstance(code, str):
+        raise UserError(f"Expected the method's code in a string, got {code!r}.")
+    try:
+        module = _module_of(folder, method)
+        class_name, function = method.split(".")
+        text = splice(read_text(module, "Python file"), class_name, function, dedent(code)).text
+    except SyntaxError as error:
+        line = (error.text or "").strip()
+        raise UserError(f"Expected Python, but found `{line}`: {error.msg}.") from None
+    parent = Path(mkdtemp(prefix="learnetcd-"))
+    atexit.register(shutil.rmtree, parent, ignore_errors=True)
+    copy = parent / "mutant"
+    shutil.copytree(folder, copy, ignore=shutil.ignore_patterns("__pycache__", ".*"))
+    (copy / module.name).write_text(text, encoding="utf-8")
+    return copy
+
+
+def _module_of(folder: Path, method: str) -> Path:
+    modules = {}
+    for class_name, name in MODULES.items():
+        for function in SourceFile(read_text(folder / name, "Python file"), class_name).members:
+            modules[f"{class_name}.{function}"] = folder / name
+    if method not in modules:
+        raise unknown_name_error("method", str(method), list(modules))
+    return modules[method]

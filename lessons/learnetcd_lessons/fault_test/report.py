@@ -1,0 +1,64 @@
+"""The result of a fault test. A notebook displays it as a picture."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from learnetcd.figures.figure import Figure
+from learnetcd.text import count
+from learnetcd_lessons.fault_test.history import History
+from learnetcd_lessons.jupyter.plot_output import Plot
+
+Verdict = Literal["Passed", "Failed", "Stalled"]
+
+
+@dataclass(frozen=True)
+class Report:
+    """A history, and what the checks have found in it."""
+
+    history: History
+    violations: dict[str, Sequence[object]]
+    """The evidence against each promise."""
+    duration_s: float
+    is_complete: bool
+    """Whether the nemesis has finished."""
+
+    @property
+    def verdict(self) -> Verdict:
+        """A stall says nothing about the program, because a busy computer can cause it."""
+        if any(self.violations.values()):
+            return "Failed"
+        return "Passed" if self.is_complete else "Stalled"
+
+    @property
+    def headline(self) -> str:
+        """The verdict, and how much it rests on."""
+        writes = count(len(self.history.ok("write")), "acknowledged write")
+        headline = f"{self.verdict} after {count(len(self.history.faults), 'fault')} and {writes}"
+        return f"{headline}: no verdict" if self.verdict == "Stalled" else headline
+
+    def checklist(self) -> list[tuple[Verdict, str]]:
+        """A line for each promise. Only a complete run can confirm one."""
+        lines: list[tuple[Verdict, str]] = []
+        for promise, evidence in self.violations.items():
+            if evidence:
+                lines.append(("Failed", f"✗ {promise}: {count(len(evidence), 'violation')}"))
+            elif self.is_complete:
+                lines.append(("Passed", f"✓ {promise}"))
+            else:
+                lines.append(("Stalled", f"? {promise}"))
+        return lines
+
+    def draw(self) -> Figure:
+        """The picture, with the verdict as its text."""
+        from learnetcd_lessons.fault_test.timeline import draw_timeline  # it needs matplotlib
+
+        return Figure(draw_timeline(self), repr(self))
+
+    def __repr__(self) -> str:
+        return "\n".join([self.headline, *(line for _, line in self.checklist())])
+
+    def _repr_html_(self) -> str:
+        return Plot(self.draw()).html

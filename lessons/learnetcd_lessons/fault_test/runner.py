@@ -1,0 +1,61 @@
+"""Run a fault test: clients and a nemesis on one cluster, until the end or the first violation."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from pathlib import Path
+
+import trio
+
+from learnetcd_lessons.fault_test.cluster import ProcessCluster, StallError, run_cluster
+from learnetcd_lessons.fault_test.history import MEMBERS, History
+from learnetcd_lessons.fault_test.report import Report
+
+CHECK_INTERVAL_S = 0.5
+AFTERMATH_S = 2
+"""How long the clients continue after a violation, so that the picture shows what follows."""
+NO_CRASH = "No member crashes by itself"
+STALL_ADVICE = (
+    "Either your computer is busy, or the program hangs. Close other programs, and try again."
+)
+
+Task = Callable[[ProcessCluster], Awaitable[None]]
+Check = Callable[[History], Sequence[object]]
+"""Returns the evidence against a promise."""
+
+
+def run_test(
+    program: str | Path, clients: Sequence[Task], nemesis: Task, checks: Mapping[str, Check]
+) -> Report:
+    """Test a copy of the tiny edition. `checks` has a function for each promise."""
+
+    def find_violations(history: History) -> dict[str, Sequence[object]]:
+        violations = {promise: check(history) for promise, check in checks.items()}
+        return violations | {NO_CRASH: history.changes_of("crashed")}
+
+    async def stop_at_violation(history: History, scope: trio.CancelScope) -> None:
+        """A broken cluster often hangs, so the nemesis would wait in vain."""
+        while not any(find_violations(history).values()):  # noqa: ASYNC110 (checks are costly)
+            await trio.sleep(CHECK_INTERVAL_S)
+        scope.cancel()
+
+    async def main(cluster: ProcessCluster) -> Report:
+        is_complete = False
+        async with trio.open_nursery() as nursery:
+            with trio.CancelScope() as scope:
+                nursery.start_soon(stop_at_violation, cluster.history, scope)
+                try:
+                    await cluster.start(*MEMBERS)
+                    for client in clients:
+                        nursery.start_soon(client, cluster)
+                    await nemesis(cluster)
+                    is_complete = True
+                except StallError as error:
+                    print(error, STALL_ADVICE, sep="\n")
+            if scope.cancelled_caught:
+                await trio.sleep(AFTERMATH_S)
+            nursery.cancel_scope.cancel()
+        return Report(cluster.history, find_violations(cluster.history), cluster.now(), is_complete)
+
+    print("Starting three members.", flush=True)
+    return run_cluster(program, main)

@@ -1,0 +1,96 @@
+"""The last notebook's checks, mutants and stored runs. `tests/fault_test/` runs its processes."""
+
+import json
+
+import pytest
+
+from learnetcd import platforms
+from learnetcd.errors import UserError
+from learnetcd_lessons.content.course import MAIN_ROUTE, estimate_minutes
+from learnetcd_lessons.content.unnumbered import FAULT_TEST
+from learnetcd_lessons.fault_test.history import Change, History, Operation
+from learnetcd_lessons.fault_test.mutants import mutant
+from learnetcd_lessons.jupyter.notebook_file import NotebookFile
+from learnetcd_lessons.terminal.output import stored_outputs
+from tests.fault_test.programs import MUTANTS, run_without_processes
+
+
+@pytest.fixture(scope="module")
+def run():
+    return run_without_processes()
+
+
+def operation(kind, start, names, member="m1", status=200, **options):
+    return Operation(kind, member, start, start + 1, status, list(names), options)
+
+
+WRITE = operation("write", 0, "a")
+FLIP = Change(1, "m2", "corrupted")
+
+
+@pytest.mark.parametrize(
+    ("history", "expected"),
+    [
+        (History([WRITE, operation("read", 2, "a")]), []),
+        (History([WRITE, operation("read", 0.5, "")]), []),
+        (History([operation("write", 0, "", status=None), operation("read", 2, "")]), []),
+        (History([WRITE, operation("read", 2, "", status=404)]), ["lost_writes"]),
+        (
+            History([WRITE, operation("read", 2, "a"), operation("read", 4, "", "m2")]),
+            ["stale_reads"],
+        ),
+        (History([WRITE, operation("write", 0, "b", "m2")]), ["conflicting_swaps"]),
+        (History([operation("watch", 0, "ab", waitIndex=1)]), ["watch_gaps"]),
+        (History(changes=[Change(0, "m2", "started"), FLIP]), []),
+        (History(changes=[FLIP, Change(2, "m2", "started")]), ["corrupt_starts"]),
+    ],
+)
+def test_each_check_finds_its_own_anomaly_and_no_other(history, expected, run):
+    names, _ = run
+    assert [check.__name__ for check in names["CHECKS"].values() if check(history)] == expected
+
+
+def test_the_stored_runs_show_what_the_text_describes(run):
+    stored = stored_outputs(FAULT_TEST.subfolder())
+    assert stored, "run `make picture`"
+    _, outputs = run
+    assert outputs == {cell: stored[cell].text for cell in outputs}
+    own, naive_voter, no_fsync = (each.value.text for each in stored.values() if each.value)
+    assert own.count("✓") == no_fsync.count("✓") == 6
+    assert naive_voter.startswith("Failed after 3 faults")
+    assert "✗ No acknowledged write is lost" in naive_voter
+
+
+@pytest.mark.parametrize(("is_unix", "pictures"), [(True, 0), (False, 3)])
+def test_only_a_learner_without_unix_gets_our_pictures(is_unix, pictures, tmp_path, monkeypatch):
+    monkeypatch.setattr(platforms, "IS_UNIX", is_unix)
+    contents = NotebookFile(tmp_path, FAULT_TEST)._generate()
+    assert json.dumps(contents).count("image/svg+xml") == pictures
+
+
+@pytest.mark.parametrize("name", MUTANTS)
+def test_a_mutant_differs_from_its_original_in_one_file(name, run):
+    names, _ = run
+    copy = mutant(names["my_etcd"], *MUTANTS[name])
+    files = names["my_etcd"].glob("*.py")
+    assert sum(file.read_bytes() != (copy / file.name).read_bytes() for file in files) == 1
+
+
+@pytest.mark.parametrize(
+    ("method", "code", "expected"),
+    [
+        ("Raft.tik", "def tik(self): pass", "Raft.tick"),
+        ("Raft.tick", "def tock(self): pass", "tick"),
+        ("Raft.tick", "def tick(self) pass", "Expected Python"),
+        ("Raft.tick", print, "in a string"),
+    ],
+)
+def test_a_mistaken_mutant_is_explained(method, code, expected, run):
+    names, _ = run
+    with pytest.raises(UserError, match=expected):
+        mutant(names["my_etcd"], method, code)
+
+
+def test_it_ends_a_route_of_at_most_twenty_hours():
+    assert MAIN_ROUTE.pages()[-1] is FAULT_TEST
+    assert sum(map(estimate_minutes, MAIN_ROUTE.pages())) <= 20 * 60
