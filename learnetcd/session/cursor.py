@@ -211,6 +211,13 @@ class Cursor:
         """Whether a branch is new or has grown since `saved`."""
         return not self.branch_lengths().issubset(self.saved)
 
+    def branch_here(self, verb: str) -> None:
+        """Continue on a new branch, named after `verb`, that has no steps ahead."""
+        timeline = self.timeline
+        timeline.branch_here()
+        self.history.rename(timeline.branch, self.unique_branch_name(f"{verb} at {timeline.step}"))
+        self.follows = True
+
     def branch_lengths(self, *histories: History) -> frozenset[tuple[str, int]]:
         """The branches of these histories, or of all, with their lengths."""
         return frozenset(

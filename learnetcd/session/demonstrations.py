@@ -13,7 +13,15 @@ from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import AppendNoOp, ChangeSettings, Cut, Decision, Heal, Note
+from learnetcd.simulator.decisions import (
+    AppendNoOp,
+    Campaign,
+    ChangeSettings,
+    Cut,
+    Decision,
+    Heal,
+    Note,
+)
 from learnetcd.simulator.step_sizes import Lookahead
 from learnetcd.simulator.world import World
 
@@ -34,6 +42,18 @@ def plan_pre_vote(state: str) -> list[Decision]:
     else:
         raise UserError(f"Expected 'prevote on' or 'prevote off', found {state!r} after 'prevote'.")
     return [ChangeSettings(f"pre_vote={state}"), note]
+
+
+def plan_timeouts(world: World, members: list[int]) -> list[Decision]:
+    """Start an election on each member, before any of them has sent its vote requests."""
+    lookahead = Lookahead(world)
+    for member in members:
+        if world_queries.role_name(world, member) == "leader":
+            raise UserError(f"{member_name(member)} is the leader, so it has no election timer.")
+        lookahead.decide(Campaign(member))
+    while decision := world_queries.local_work(lookahead.world, members):
+        lookahead.decide(decision)
+    return lookahead.decisions
 
 
 def snapshot_receivers(world: World) -> list[int]:

@@ -398,6 +398,10 @@ class Timeline:
             self.world = self._keyframe_at(0).fork()
         self.seek(step)
 
+    def branch_here(self) -> None:
+        """Start a branch that ends at the current step."""
+        self._begin_branch(self.step)
+
     def fork(self) -> Timeline:
         """Return an independent timeline whose only branch ends at the current step."""
         copy = Timeline(self.setup)

@@ -63,6 +63,7 @@ class LinkedStage(Cluster):
         with self.lock:
             if self._drawn_position != self.runner.cursor.position:
                 self.bridge.stage.shows_poster = False
+                self.bridge.stage.undo.clear()
                 self._refresh(self.view())
 
     def _redraw_after_pause(self) -> None:

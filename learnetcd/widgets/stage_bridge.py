@@ -2,7 +2,8 @@
 
 {"do": "next"}                                        one beat further than the browser knows
 {"do": "seek", "step": 12}                            the browser has moved to this step
-{"do": "crash", "target": "member 2"}                 also restart, time_out, put, get and why
+{"do": "crash", "target": "member 2"}                 also restart, isolate, time_out, put, get, why
+{"do": "cut", "words": "1|23"}                        also heal, time_out_together and new_cluster
 {"do": "drop", "target": "message 1-2-7-0"}           also hold and deliver
 {"do": "toggle", "target": "link 1 3"}                cut or heal one link
 {"do": "show", "picture": "raft"}                     the same run and step in another picture
@@ -13,7 +14,7 @@
 {"do": "choose", "target": "/", "words": "crash", "index": 0}
 {"do": "predict", "words": "B"}
 {"do": "show_loss"}                                   record a run that loses an entry
-{"do": "undo"}                                        return to the run before the last change
+{"do": "undo"}                                        return to the run before the last action
 {"do": "run", "words": "etcdctl put x 1"}             a line at the prompt; also complete
 {"do": "hint"}                                        in an incident; also reveal and start_over
 {"do": "play", "words": "split"}                      open a scene, with its run ahead
@@ -21,6 +22,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from dataclasses import asdict, replace
 from typing import Any
 
@@ -30,18 +32,21 @@ from learnetcd.controller.controller import NEW_BRANCH, Controller
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages import Subject
-from learnetcd.session.views import BranchView
 from learnetcd.stage import Stage, scripts, to_json
 from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS, Keyboard
 from learnetcd.widgets.controls.pane import Pane, offer
+from learnetcd.widgets.controls.undo import UndoButton
 from learnetcd.widgets.prompt_bridge import PromptBridge
 from learnetcd.widgets.stage_script import build_film_script, build_poster, build_script
 
 PRELOADED_BEATS = 8
 """The browser gets this many beats on each side, which it can play without waiting for Python."""
 
-ACTIONS = ("crash", "restart", "time_out", "put", "get", "deliver", "drop", "hold")
+ACTIONS = ("crash", "restart", "isolate", "time_out", "put", "get", "deliver", "drop", "hold")
 """The actions of the controller that the menu of a member or a message offers."""
+
+WHAT_IF_ACTIONS = ("cut", "heal", "time_out_together", "new_cluster")
+"""Those that `stage/what_if.js` offers."""
 
 LIST_KEYS = {"Scenes": "S", "Branches": "B", "Export": "x"}
 MESSAGE_KEYS = {"Deliver": "Enter", "Drop": "X"}
@@ -64,6 +69,9 @@ class StageBridge:
         """Whether the stage previews the scene's key moment, until the reader's first action."""
         self.pane = Pane()
         self.keyboard = Keyboard(controller, self.pane)
+        self.undo = UndoButton(controller)
+        self._ends_play = False
+        """Whether the last command has left a notice. What a hook prints does not count."""
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
         """A simulated run's first notice, hidden because it repeats the title and caption."""
@@ -86,11 +94,23 @@ class StageBridge:
         self.keyboard.answer = None
         before = self.stage.view().beat if controller.selected else None
         try:
-            self._dispatch(command)
+            with nullcontext() if self._only_moves(command) else self.undo.recording():
+                self._dispatch(command)
         except UserError as error:
             controller.notice = str(error)
+        self._ends_play = bool(self._notice())
         if before and (after := self.stage.view().beat).last != before.last:
             key_defaults.follow_move(controller, before.after, after.after)
+
+    def _only_moves(self, command: dict[str, Any]) -> bool:
+        """Whether a command steps, or opens a scene. Undo does not stop at these."""
+        match command:
+            case {"do": "key", "words": "Enter"}:
+                return self.controller.selected_packet is None
+            case {"do": "key", "words": str(name)} if name in BROWSER_KEYS:
+                return BROWSER_KEYS[name].group == "go"
+            case _:
+                return command.get("do") in ("next", "seek", "undo", "play")
 
     def act_on(self, target: Target, action: str, text: str = "") -> None:
         """Perform an action on a target, without changing what the keys and the pages follow."""
@@ -117,9 +137,9 @@ class StageBridge:
                 self.prompt.save(text)
             case {"do": "play", "words": str(scene)}:
                 self.keyboard.perform("play", scene)
-            case {"do": "undo"} if branch := self._diverged_branch():
-                controller.do("branch", branch.parent)
-                controller.do("seek", str(branch.parts_at))
+                self.undo.clear()
+            case {"do": "undo"}:
+                self.undo.press()
             case {"do": "show_loss"}:
                 self.keyboard.perform("show_loss")
             case {"do": "show", "picture": str(picture)}:
@@ -128,7 +148,7 @@ class StageBridge:
                 if not controller.warn_if_simulated_past("cut"):
                     _, *members = target.split()  # as in "link 1 3"
                     self.stage.toggle_link(*map(int, members))
-            case {"do": "heal" | "predict" as action}:
+            case {"do": str(action)} if action in (*WHAT_IF_ACTIONS, "predict"):
                 controller.do(action, command.get("words", ""))
             case {"do": str(action), "target": str(target)} if action in ACTIONS:
                 self.act_on(self._parse_target(target), action, command.get("words", ""))
@@ -195,7 +215,8 @@ class StageBridge:
             "goals": [asdict(goal) for goal in self.stage.goals()],
             "prompt": self._prompt_state(),
             "notice": self._notice(),
-            "can_undo": self._diverged_branch() is not None,
+            "keeps_playing": not self._ends_play,
+            "can_undo": self.undo.is_enabled,
             "question": self._question(),
         }
 
@@ -251,11 +272,6 @@ class StageBridge:
             "prompt": prompt,
             "notice": notice,
         }
-
-    def _diverged_branch(self) -> BranchView | None:
-        """The current branch, if it has replaced the future of another one."""
-        branches = self.controller.session.branches()
-        return next((branch for branch in branches if branch.current and branch.parent), None)
 
     def _next(self) -> None:
         """Play the next beat or, at the end of the run, the transcript's next command."""

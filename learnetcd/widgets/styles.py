@@ -21,8 +21,9 @@ STAGE_COLORS = PALETTE | {
 
 def style_sheet() -> str:
     """Return the widget's CSS."""
-    parts = ("goals", "diagram", "picker", "prompt", "raft_editor", "client_graph", "on_call")
-    return stage_style_sheet("pane", "code", *parts)
+    pane = ("pane", "code", "goals", "diagram")
+    controls = ("picker", "what_if", "prompt", "raft_editor")
+    return stage_style_sheet(*pane, *controls, "client_graph", "on_call")
 
 
 def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:

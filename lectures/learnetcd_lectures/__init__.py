@@ -19,7 +19,7 @@ watches the projector page or the TUI's screen, and students answer on their pho
 | the room | `room` `cluster_feed` `room_files` |
 | its server | `addresses` `room_server` `qr_code` `measure` |
 | the pages' input | `page_commands` |
-| a class | `class_record` `class_recordings` `presentation` `comparison` |
+| a class | `class_record` `class_recordings` `presentation` `no_op` `comparison` |
 | the lecturer | the package `lecturer`, and then `terminal` |
 | the command | `chapter_lecture` `catalogue` `command` |
 """

@@ -1,16 +1,16 @@
 // What a lecturer does besides following the script: counting hands, trying an idea, and asking why.
 // Both the projector page and the presenter page have it.
 
+import { isShortcut } from "../../learnetcd/widgets/stage/keys.js";
+import { button } from "../../learnetcd/widgets/stage/shapes.js";
 import { Stage } from "../../learnetcd/widgets/stage/stage.js";
 import { element, press, send, shrinkToFit } from "./lecturer.js";
+import { Toolbar } from "./toolbar.js";
 
 /** @typedef {import("./lecturer.js").Screen} Screen */
 
 /** @type {Screen} */
 let screen = { kind: "stage" };
-
-/** @type {(label: string, onclick: () => void) => HTMLElement} */
-const button = (label, onclick) => Object.assign(element("button", "", label), { type: "button", onclick });
 
 /** @type {(label: string, ...children: HTMLElement[]) => HTMLDialogElement} */
 function dialog(label, ...children) {
@@ -63,26 +63,13 @@ export function countHands() {
 
 // --- what if ---
 
-const members = element("fieldset", "");
+const sharedControls = element("section", "");
 const logs = Object.assign(document.createElement("textarea"), {
   rows: 5,
   maxLength: 2000,
   required: true,
   placeholder: "1 1 2\n1 1\n1 3",
 });
-
-/** The checked members and the others, such as `12` and `345`. */
-function sides() {
-  const boxes = [...members.querySelectorAll("input")];
-  /** @param {boolean} isChecked */
-  const side = (isChecked) => boxes.map((box) => (box.checked === isChecked ? box.value : "")).join("");
-  return [side(true), side(false)];
-}
-
-const partition = Object.assign(document.createElement("button"), { textContent: "Partition" });
-members.onchange = () => {
-  partition.disabled = sides().includes("");
-};
 
 /** @type {(label: string, action: string, target?: string) => HTMLElement} */
 const choice = (label, action, target) =>
@@ -94,11 +81,16 @@ const choice = (label, action, target) =>
 const crashes = element("div", "");
 const preVote = element("button", "");
 
+const letRun = button("Let it run", () => {
+  whatIf.close();
+  press("play");
+});
+
 const whatIf = dialog(
   "What if…?",
+  sharedControls,
   crashes,
-  form(() => ({ do: "cut", words: sides().join("|") }), members, partition, choice("Heal", "heal")),
-  form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote),
+  form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote, letRun),
   element(
     "div",
     "",
@@ -113,6 +105,10 @@ const whatIf = dialog(
   ),
 );
 whatIf.className = "what-if";
+whatIf.onclose = () => {
+  shownStage?.closeMenu();
+  followMenu();
+};
 
 /** @type {(member: Member) => HTMLElement} */
 const crashOrRestart = ({ id, name, up }) =>
@@ -125,18 +121,16 @@ export function askWhatIf() {
   crashes.replaceChildren(
     ...current.filter(({ membership }) => membership !== "not started").map(crashOrRestart),
   );
-  const boxes = (screen.members ?? []).map((id) => {
-    const box = Object.assign(document.createElement("input"), { type: "checkbox", value: String(id) });
-    return element("label", "", box, ` S${id}`);
-  });
-  members.replaceChildren(element("legend", "", "Cut off these members"), ...boxes);
-  partition.disabled = true;
+  sharedControls.replaceChildren(shownStage?.whatIfControls() ?? "");
   preVote.textContent = screen.pre_vote ? "Turn PreVote off" : "Turn PreVote on";
-  whatIf.showModal();
+  shownStage?.closeMenu();
+  whatIf.show(); // not modal, so that the members in the picture can be clicked
+  followMenu();
 }
 
 addEventListener("keydown", (event) => {
-  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (isShortcut(event)) return;
+  if (event.key === "Escape") whatIf.close();
   if (event.key === "PageDown" || event.key === "PageUp") {
     // A clicker has no other key with which to leave a dialog.
     if (hands.open && counts.value) countsForm.requestSubmit();
@@ -150,36 +144,50 @@ addEventListener("keydown", (event) => {
 
 // --- the picture ---
 
-const notice = Object.assign(element("span", "notice"), { role: "status" });
-const returnButton = button("Return to the lecture ⌫", () => press("return"));
-const bar = element("div", "detour", notice, returnButton);
 const explanation = Object.assign(element("aside", "explanation"), { hidden: true, ariaLabel: "Why?" });
-returnButton.hidden = true;
 
 /** @type {Stage | undefined} */
 let shownStage;
+/** @type {Toolbar | undefined} */
+let toolbar;
+
+/** It waits, so that a menu's command is sent before Play goes on. */
+function followMenu() {
+  queueMicrotask(() => toolbar?.followMenu(whatIf.open || Boolean(shownStage?.hasMenu)));
+}
 
 /** Put the stage that the class sees into a box, and return the function that shows a script on it.
- * @type {(box: HTMLElement, onRest?: () => void) => {stage: Stage, show: (script: Script) => void}} */
+ * @type {(box: HTMLElement, onRest?: () => void) => {stage: Stage, buttons: HTMLElement, show: (script: Script) => void}} */
 export function clickableStage(box, onRest) {
-  const stage = new Stage({ send, onRest });
+  const stage = new Stage({
+    send(command) {
+      whatIf.close();
+      send(command);
+    },
+    onRest() {
+      toolbar?.followStage();
+      onRest?.();
+    },
+    onMenu: followMenu,
+  });
+  toolbar = new Toolbar(stage, askWhatIf);
   shownStage = stage;
   stage.element.classList.add("bare", "clickable");
   box.prepend(stage.element);
-  box.append(explanation, bar);
+  box.append(explanation, toolbar.element);
   /** @param {Script} script */
   const show = (script) => {
-    stage.element.querySelector(".popup")?.setAttribute("hidden", ""); // a menu is about the last picture
+    if (!script.play_speed) whatIf.close(); // it is about the last picture
     stage.show({ ...script, interactive: true });
   };
-  return { stage, show };
+  return { stage, buttons: toolbar.buttons, show };
 }
 
 /** @param {Screen} next */
 export function drawDetour(next) {
+  if (next.kind !== screen.kind) shownStage?.closeMenu();
   screen = next;
-  notice.textContent = screen.notice ?? "";
-  returnButton.hidden = !screen.is_detour;
+  toolbar?.show(screen);
   if (!screen.option_count) hands.close();
   explanation.hidden = !screen.why;
   shownStage?.showVerdicts(screen.why?.title === "Why?");

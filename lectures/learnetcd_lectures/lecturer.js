@@ -1,12 +1,15 @@
 // What the projector page and the presenter page share: the secret, the connection and the clicker.
 
+import { isShortcut } from "../../learnetcd/widgets/stage/keys.js";
 import { follow } from "./news.js";
 
-/** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return"} Key */
+/** @typedef {"next" | "back" | "blank" | "address" | "switch" | "advance" | "why" | "close" | "return" | PlayKey} Key */
+/** @typedef {"play" | "pause" | "faster" | "slower" | "hold" | "release"} PlayKey */
+/** @typedef {{is_playing?: boolean, is_held?: boolean, speed?: number}} Playback */
 /** @typedef {{kind: string, title?: string, points?: string[], script?: Script}} Slide */
 /** @typedef {{title: string, lines: string[]}} Why */
-/** @typedef {{is_detour?: boolean, members?: number[], pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
-/** @typedef {Slide & Detour & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide}} Screen */
+/** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
+/** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide}} Screen */
 
 /** @type {Record<string, Key>} */
 const KEYS = {
@@ -25,6 +28,9 @@ const KEYS = {
   "?": "why",
   Escape: "close",
   Backspace: "return",
+  "+": "faster",
+  "=": "faster",
+  "-": "slower",
 };
 
 const MENU_KEYS = [" ", "Escape", "ArrowUp", "ArrowDown"];
@@ -115,7 +121,7 @@ const blurFocus = () => /** @type {HTMLElement | null} */ (document.activeElemen
 /** @param {KeyboardEvent} event */
 function onKey(event) {
   const { key, target } = event;
-  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (isShortcut(event) && key !== "Tab") return;
   if (document.querySelector("dialog[open]")) {
     isAfterDigit = false; // the counts went into their field
     return;

@@ -4,6 +4,7 @@
     {"do": "cut", "words": "12|345"}
     {"do": "logs", "words": "1 1 2 / 1 1 / 1"}
     {"do": "counts", "words": "4 19 2"}
+    {"do": "played", "words": "57"}             the page has played step 57; see `lecturer.playback`
 
 A page can act only on the simulated cluster. It cannot open or save a file, or use the prompt.
 """
@@ -18,7 +19,12 @@ from typing import Literal, get_args
 from learnetcd.errors import UserError
 from learnetcd.simulator.log_tables.table import parse_table
 
-Action = Literal["next", "advance", "back", "blank", "address", "switch", "why", "close", "return"]
+PlayAction = Literal["play", "pause", "faster", "slower", "hold", "release"]
+"""Play waits from "hold" to "release", while a menu is open."""
+
+Action = Literal[
+    "next", "advance", "back", "blank", "address", "switch", "why", "close", "return", PlayAction
+]
 """What a key does. "advance" is like "next", but never closes a vote."""
 
 ACTIONS: dict[bytes, Action] = {action.encode(): action for action in get_args(Action)}
@@ -31,6 +37,7 @@ MESSAGE = f"message {NUMBER}(-{NUMBER}){{3}}"
 TARGETS = {
     "crash": MEMBER,
     "restart": MEMBER,
+    "isolate": MEMBER,
     "time_out": MEMBER,
     "put": MEMBER,
     "get": MEMBER,
@@ -41,6 +48,10 @@ TARGETS = {
     "hold": MESSAGE,
     "why": f"{MEMBER}|(entry|revision|lease) [1-7] {NUMBER}|(client|term|vote|timer) {NUMBER}",
     "cut": "",
+    "time_out_together": "",
+    "new_cluster": "",
+    "undo": "",
+    "played": "",
     "pre_vote": "",
     "logs": "",
     "outlook": "",

@@ -21,6 +21,8 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
+from learnetcd_lectures.lecturer.playback import Playback
+from learnetcd_lectures.no_op import enable_no_op
 from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
@@ -57,6 +59,7 @@ class Presentation:
         self.record = record
         self.room = room
         self.controller = controller
+        self.playback = Playback()
         self.open_question: QuestionPart | None = None
         """The question that the room is currently answering."""
         self.show: Callable[[Key], None] = ignore_display_effects
@@ -123,6 +126,7 @@ class Presentation:
     def go_forward(self) -> None:
         """Advance to the next part, or to the next beat of a detour."""
         if not self.is_on_script:
+            self.prepare_step()
             self.controller.do("next_beat")
             self.follow_manual_steps()
         elif self.position + 1 == len(self.parts):
@@ -131,6 +135,12 @@ class Presentation:
             self.go_to(self.position + 1)
         else:
             self.show_part(self.position + 1)
+
+    def prepare_step(self) -> None:
+        """Before a step of a detour, make new leaders append a no-op, as etcd's do."""
+        session = self.controller.session.full()
+        if not self.is_on_script and session.choices():
+            enable_no_op(session, self.rehearsed.runs[self.rehearsed.scene_at(self.position)])
 
     def go_back(self) -> None:
         """Go to the previous part or beat. Going back from the start of a detour ends it."""
@@ -260,6 +270,7 @@ class Presentation:
     def show_cluster(self) -> None:
         """Show the class the cluster, in the picture that the lecturer sees."""
         picture = self.controller.stage.chosen_picture
+        self.room.play_speed = self.playback.speed if self.playback.is_playing else 0
         self.room.show(self.controller.session.full(), self.spoilers, picture)
 
     def publish(self) -> None:

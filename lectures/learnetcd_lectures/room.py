@@ -133,6 +133,8 @@ class Room:
         self._step = 0
         """The step that the pages show."""
 
+        self.play_speed: float = 0
+        """How fast all pages play while the cluster is left running, and otherwise 0."""
         self._feed = ClusterFeed()
         self._drawn_appearance = (NO_SPOILERS, "")
         """The spoilers and the picture with which the pages show the cluster."""
@@ -269,7 +271,7 @@ class Room:
                 shown={
                     "scene": spoilers.title or latest.view.scene,
                     "step": latest.view.step,
-                    "stage": latest.script,
+                    "stage": latest.script | {"play_speed": self.play_speed},
                     "is_voting": spoilers.is_voting,
                     "is_detour": spoilers.is_detour,
                 }

@@ -49,8 +49,9 @@ SCRIPTS_AND_STYLES = (
     "stage.css",
     "detour.js",
     "detour.css",
+    "toolbar.js",
 )
-STAGE = "../../learnetcd/widgets/stage/stage.js"
+STAGE = re.compile(r"\.\./\.\./learnetcd/widgets/stage/\w+\.js")
 """How the pages import the stage in the source tree. All its modules are served as `stage.js`."""
 CONTENT_TYPES = {"html": "text/html", "js": "text/javascript", "css": "text/css"}
 
@@ -70,11 +71,12 @@ def file_response(name: str) -> HttpResponse:
 def file_text(name: str) -> str:
     """Return the contents of one of this package's files or one of the widget's."""
     if name == "stage.js":
-        return f"export const {{ Stage }} = {script('stage/stage.js')};"
+        names = "button, isShortcut, SpeedControl, Stage, timeOf"
+        return f"export const {{ {names} }} = {script('stage/lecture_parts.js')}.default;"
     if name == "stage.css":
         return page_style_sheet(COLORS)
     text = files("learnetcd_lectures").joinpath(name).read_text("utf-8")
-    return text.replace(STAGE, "./stage.js")
+    return STAGE.sub("./stage.js", text)
 
 
 def browser_id(request: HttpRequest) -> str:

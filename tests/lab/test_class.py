@@ -297,6 +297,47 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     assert PAGE_ERRORS == []
 
 
+def test_a_lecturer_leaves_the_cluster_running_with_the_mouse(lecture: LectureApp, page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    page.set_viewport_size({"width": 1280, "height": 720})
+    page.goto(lecture.window.address)
+
+    def click(*names: str) -> None:
+        for name in names:
+            page.get_by_role("button", name=name).click()
+
+    click("Next", "Next")
+    expect(page.locator(".timer-race .remaining")).to_have_text(
+        ["1,400 ms", "1,100 ms", "1,800 ms"]
+    )
+    click("Next", "Next", "Next")
+    expect(page.locator("#panel")).to_be_visible()
+    expect(page.locator(".timer-race")).to_have_count(0)
+
+    click("What if")
+    page.get_by_label("Size").select_option("4")
+    click("New cluster", "Play", "Faster", "Faster", "Faster")
+    expect(page.locator(".sentence > p").first).to_have_text(
+        "Nothing more will happen, except heartbeats."
+    )
+    page.locator(".member.leader").click()
+    click("Crash S")
+    expect(page.locator(".member.leader")).to_contain_text("term 2")
+    click("What if", "S1, ", "S2, ", "Partition")
+    session = lecture.controller.session
+    wait_until(lambda: len(session.view().cuts) == 8)
+    click("Pause", "Undo")
+    wait_until(lambda: not session.view().cuts)
+
+    click("Return to the lecture")
+    expect(page.locator(".member")).to_have_count(3)
+    click("S1, ")
+    expect(page.locator(".popup")).to_be_visible()
+    lecture.call_later(lecture.act, "blank")  # like a card, it leaves the cluster as it is
+    expect(page.locator(".popup")).to_be_hidden()
+    assert PAGE_ERRORS == []
+
+
 CUT_OFF = """selector => [...document.querySelectorAll(selector)].filter(element => {
   if (!element.checkVisibility()) return false;
   const box = element.getBoundingClientRect();

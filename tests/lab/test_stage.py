@@ -457,6 +457,23 @@ def test_a_change_of_the_past_offers_undo_instead_of_naming_keys(page: Page):
     expect(view.button("Undo")).to_be_hidden()
 
 
+def test_play_goes_on_after_a_crash_and_gives_no_advice(still_page: Page):
+    stage = Stage.open("first-leader", api="scene")
+    stage.seek(4)
+    view = StagePage(still_page, stage.session.full())
+    view.press("Play", "Actions", "Faster", "Faster", "Faster")  # it waits for the open list
+    view.press("S1, follower, term 1", "Partition", "Actions", "Heal")
+    view.stage.locator(".member.leader").click()
+    view.stage.get_by_role("button", name="Crash S").click()
+    expect(view.stage.locator(".crashed")).to_have_count(1)
+    expect(view.caption).to_have_text("Nothing more will happen, except heartbeats.")
+    expect(view.stage.locator(".member.leader")).to_have_count(1)
+    view.press("Pause")
+    expect(view.stage.locator(".time")).to_have_text(
+        f"{view.bridge.stage.stage.view().beat.after.now_ms / 1000:.3f} s"
+    )
+
+
 def test_a_browser_draws_the_log_indexes_of_the_model(page: Page):
     stage = Stage.open("figure7-f", api="scene")
     frame = stage.seek(2).beat.after

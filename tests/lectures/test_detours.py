@@ -11,6 +11,8 @@ from learnetcd_lectures.parts import QuestionPart
 from tests.lectures.helpers import start_presentation
 
 QUESTION = 4
+LEADING = 7
+WRITE = PageCommand("put", "member 2", "x=1")
 CRASH = PageCommand("crash", "member 2")
 FIGURE_8 = PageCommand("logs", words="1 2 4\n1 2\n1 2\n1\n1 3")
 
@@ -75,6 +77,62 @@ def test_a_detour_can_begin_at_every_kind_of_part():
     assert seen == [(position, is_away) for position in positions for is_away in (True, False)]
 
 
+def played(presenter):
+    """What a page reports once it has played the current beat."""
+    step = presenter.controller.session.view().step
+    presenter.execute(PageCommand("played", words=str(step)))
+
+
+def test_a_write_commits_although_its_leader_crashes():
+    lecture = present(LEADING, WRITE, "next", CRASH, *["next"] * 12)
+    members = lecture.controller.stage.view().beat.after.members
+    logs = [[(tile.text, tile.state) for tile in member.log] for member in members if member.up]
+    assert logs == [[("x=1", "committed"), ("no-op", "committed")]] * 2
+
+
+@pytest.mark.parametrize("way_back", [["back"] * 4, [PageCommand("undo")] * 2])
+def test_going_back_past_the_no_op_setting_rejoins_the_lecture(way_back):
+    lecture = present(LEADING, WRITE, "next", CRASH, "next", *way_back)
+    assert (lecture.position, lecture.is_on_script) == (LEADING, True)
+
+
+@pytest.mark.parametrize(("name", "command"), [("majority", CRASH), ("election", FIGURE_8)])
+def test_figure_8_and_a_table_keep_their_setup(name, command):
+    presenter = Presenter(start_presentation(name))
+    presenter.act("next")
+    presenter.execute(command)
+    timeline = presenter.controller.session.history.timeline
+    config = timeline.world.config(1)
+    presenter.act("next")
+    assert timeline.world.config(1) == config
+
+
+def test_play_takes_one_beat_however_many_pages_report_it():
+    def two_pages(presenter):
+        report = PageCommand("played", words=str(presenter.controller.session.view().step))
+        presenter.execute(report)
+        presenter.execute(report)
+
+    lecture = present(LEADING, WRITE, "play", CRASH, two_pages, "hold", played, "release", played)
+    assert lecture.digest() == present(LEADING, WRITE, "next", CRASH, "next", "next").digest()
+    assert lecture.room.screen["is_playing"]
+
+
+@pytest.mark.parametrize("action", ["pause", "next", "back", "why", "blank", "return"])
+def test_a_key_ends_play(action):
+    lecture = present(LEADING, "play", played, action, played)
+    assert not lecture.room.screen["is_playing"]
+    assert lecture.digest() == present(LEADING, "play", played, action).digest()
+    assert lecture.is_on_script == (action == "return")
+
+
+def test_play_ends_when_no_member_is_running():
+    crashes = [PageCommand("crash", f"member {member}") for member in (1, 2, 3)]
+    screen = present(1, "play", *crashes, played).room.screen
+    assert not screen["is_playing"]
+    assert "no member is running" in screen["notice"]
+
+
 def test_a_vote_keeps_its_counts_through_a_detour():
     lecture = present(QUESTION, PageCommand("counts", words="4 19 2"), CRASH, "next", "return")
     assert (lecture.room.is_open, lecture.room.counts()) == (True, (4, 19, 2))
@@ -82,7 +140,7 @@ def test_a_vote_keeps_its_counts_through_a_detour():
 
 def test_only_next_reveals_an_answer():
     commands = [PageCommand("why", "member 2"), PageCommand("outlook"), PageCommand("show_loss")]
-    lecture = present(QUESTION, "advance", "why", "close", "return", "switch", *commands)
+    lecture = present(QUESTION, "advance", "play", "why", "close", "return", "switch", *commands)
     assert isinstance(lecture.part, QuestionPart)
     assert (lecture.position, lecture.is_on_script, lecture.room.is_open) == (QUESTION, True, True)
     assert "why" not in lecture.room.screen

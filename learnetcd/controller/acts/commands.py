@@ -77,6 +77,13 @@ def pre_vote(controller: Controller, text: str) -> None:
     controller.session.full().execute(demonstrations.plan_pre_vote(text))
 
 
+def time_out_together(controller: Controller, text: str) -> None:
+    """Make some members, such as `1 3`, start elections at the same instant."""
+    members = [_parse_member(controller, name) for name in text.split()]
+    session = controller.session.full()
+    session.execute(demonstrations.plan_timeouts(session.history.timeline.world, members))
+
+
 def _set_quota(controller: Controller, text: str) -> None:
     _require_simulation(controller)
     quota = parse_number(text, "The quota in bytes")
@@ -214,4 +221,4 @@ def _parse_member(controller: Controller, text: str) -> int:
     return ids[name]
 
 
-ACTIONS = {action.__name__: action for action in (more, pre_vote)}
+ACTIONS = {action.__name__: action for action in (more, pre_vote, time_out_together)}

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.acts.commands import is_command, more
+from learnetcd.core.tracing import member_name
 
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
@@ -28,6 +29,11 @@ def restart(controller: Controller, text: str) -> None:
 def cut(controller: Controller, text: str) -> None:
     """Partition the network."""
     controller.session.full().cut(text.strip())
+
+
+def isolate(controller: Controller, text: str) -> None:
+    """Cut all links of the selected member."""
+    more(controller, f"isolate {member_name(controller.member)}")
 
 
 def heal(controller: Controller, text: str) -> None:
@@ -128,6 +134,7 @@ ACTIONS = {
         crash,
         restart,
         cut,
+        isolate,
         heal,
         deliver,
         drop,

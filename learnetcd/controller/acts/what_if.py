@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.target import Target
@@ -9,7 +10,7 @@ from learnetcd.errors import UserError
 from learnetcd.session import opening, table_runs
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Campaign
-from learnetcd.simulator.defaults import default_setup
+from learnetcd.simulator.defaults import default_setup, with_timeouts
 from learnetcd.simulator.log_tables.outlook import outlook_of, plan_loss
 
 if TYPE_CHECKING:
@@ -22,11 +23,17 @@ def logs(controller: Controller, text: str) -> None:
 
 
 def new_cluster(controller: Controller, text: str) -> None:
-    """Start a cluster of this many members, keeping the current run as a branch."""
+    """Start a cluster of this many members, keeping the current run as a branch.
+
+    `4 members 150-300` also gives the range of its election timeouts, in ms.
+    """
     size = text.partition("member")[0].strip()  # the list of sizes passes `3 members`
     if size not in tuple("1234567"):
         raise UserError(f"Expected 1 to 7 members, found {text!r}.")
-    controller.switch_run(Session(opening.new_cluster(default_setup(int(size)))))
+    setup = default_setup(int(size))
+    if timeouts := re.search(r" ([0-9]{1,6})-([0-9]{1,6})$", text):
+        setup = with_timeouts(setup, [int(bound) for bound in timeouts.groups()])
+    controller.switch_run(Session(opening.new_cluster(setup)))
 
 
 def outlook(controller: Controller, text: str) -> None:

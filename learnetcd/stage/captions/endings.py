@@ -15,12 +15,12 @@ from learnetcd.core.raft.messages import (
 from learnetcd.core.raft.roles import Candidate
 from learnetcd.core.tracing import elections, member_name
 from learnetcd.session.ground_truth import GroundTruth
-from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator import calls, decisions, world_queries
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.advice import suggestions
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.nouns import CaptionSubject
-from learnetcd.stage.reasons import faults
+from learnetcd.stage.reasons import faults, replication
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step, Tracer
@@ -45,12 +45,27 @@ def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | 
     world = span.after
     if not _is_at_rest(world):
         return None
+    if not span.causes and (waiting := _describe_missing_no_op(world)):
+        return waiting
     caption = _describe_rest(span)
     if gives_advice and (choices := suggestions(world)):
         advice = choices[rounds % len(choices)]  # they take turns
         sentence = Sentence(caption.sentence, f" Try {advice.action}.")
         return Caption(sentence, caption.reason.given(advice.note))
     return caption
+
+
+def _describe_missing_no_op(world: World) -> Caption | None:
+    """Say so if the leader's last entry only waits for an entry of the leader's own term."""
+    leader = world_queries.leader_of_latest_term(world)
+    if not world_queries.can_commit(world) or not calls.lacks_first_entry(world, leader):
+        return None
+    log = world.member(leader).raft.log
+    if log.commit_index == log.last_index:
+        return None
+    template = "{leader} has not committed entry {index}. A no-op or a new write would commit it."
+    reason = replication.NO_OP_MISSING
+    return say(template, reason, leader=CaptionSubject(leader), index=log.last_index)
 
 
 def _describe_rest(span: Span) -> Caption:

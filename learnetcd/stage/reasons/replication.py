@@ -51,6 +51,12 @@ HELD_BACK = Reason(
     "commits it only indirectly, by committing a later entry from its own term.",
     "Raft §5.4.2, Figure 8",
 )
+NO_OP_MISSING = Reason(
+    "no-op-missing",
+    "A leader commits entries from earlier terms only together with one from its own. In etcd, a "
+    "new leader therefore appends a no-op, which this run leaves out.",
+    "Raft §5.4.2, §8",
+)
 INDIRECT_COMMIT = Reason(
     "indirect-commit",
     "Committing an entry also commits all entries before it.",

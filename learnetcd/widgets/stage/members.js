@@ -101,18 +101,21 @@ const tag = (words, y, look) =>
     text(0, 0, words),
   ]);
 
-/** The election timer: it drains while the member waits, and a message from the leader refills it.
- * @type {(moment: Moment, member: Member) => Shape | undefined} */
-function timer({ beat, layout, schedule, time, longestTimeout }, member) {
-  if (member.timer == null) return undefined; // JupyterLite sends None as undefined
+/** What is left of an election timer, as a share of the longest timeout. @type {(moment: Moment, member: Member) => number} */
+export function timerLeft({ beat, schedule, time, longestTimeout }, member) {
   const [before, ready, after] = [beat.before, beat.ready, beat.after].map(
     (frame) => (find(frame, member.id)?.timer_ms ?? member.timer_ms ?? 0) / longestTimeout,
   );
-  const left =
-    time < schedule.drained
-      ? mix(before, ready, (time - schedule.begins) / (schedule.drained - schedule.begins))
-      : mix(ready, after, progress(time, schedule.changes, CHANGE_MS));
-  const r = layout.radius + 7;
+  if (time >= schedule.drained) return mix(ready, after, progress(time, schedule.changes, CHANGE_MS));
+  return mix(before, ready, (time - schedule.begins) / (schedule.drained - schedule.begins));
+}
+
+/** The election timer: it drains while the member waits, and a message from the leader refills it.
+ * @type {(moment: Moment, member: Member) => Shape | undefined} */
+function timer(moment, member) {
+  if (member.timer == null) return undefined; // JupyterLite sends None as undefined
+  const left = timerLeft(moment, member);
+  const r = moment.layout.radius + 7;
   return shape("g", { key: "timer", class: left < 0.2 ? "timer low" : "timer" }, [
     shape("circle", { class: "track", r }),
     left > 0.002 && shape("circle", { class: "arc", r, ...arc(left.toFixed(4)) }),

@@ -4,6 +4,9 @@ import { containsFocus } from "./focus.js";
 import { allowOnlySave, consume, isSave, isShortcut } from "./keys.js";
 import { button, div, html, span } from "./shapes.js";
 
+/** The keys whose picker begins with the controls of `what_if.js`. */
+const WHAT_IF_KEYS = ["/", "C"];
+
 export class Picker {
   /** The key that opened it; empty while it is closed. */
   #key = "";
@@ -23,6 +26,7 @@ export class Picker {
   });
   #submit = button("OK", () => this.#choose(this.#field.value, 0));
   #list = html("div", { id: this.#id, role: "listbox", ariaLabel: "Choices", tabIndex: -1 });
+  #whatIf = html("section");
   #nothing = html("p", {}, "Nothing matches.");
   element = html(
     "div",
@@ -33,11 +37,12 @@ export class Picker {
       html("button", { className: "plain", ariaLabel: "Close", onclick: () => this.close() }, "✕"),
     ),
     div("", this.#field, this.#submit),
+    this.#whatIf,
     this.#list,
     this.#nothing,
   );
 
-  /** @param {{send: (command: Command) => void, leave: () => void}} host */
+  /** @param {{send: (command: Command) => void, leave: () => void, onClose: () => void, whatIf: () => HTMLElement}} host */
   constructor(host) {
     this.#host = host;
     this.#field.setAttribute("aria-controls", this.#id);
@@ -60,11 +65,17 @@ export class Picker {
     if (state.key === this.#key) this.#draw(state);
   }
 
+  get isOpen() {
+    return !this.element.hidden;
+  }
+
   close() {
+    const wasOpen = this.isOpen;
     if (containsFocus(this.element)) this.#host.leave();
     this.element.hidden = true;
     this.#hasChosen = false;
     this.#key = "";
+    if (wasOpen) this.#host.onClose();
   }
 
   /** @param {string} key */
@@ -73,6 +84,7 @@ export class Picker {
     this.#hasChosen = false;
     this.#index = 0;
     this.#field.value = "";
+    this.#whatIf.replaceChildren(WHAT_IF_KEYS.includes(key) ? this.#host.whatIf() : "");
     this.element.hidden = false;
     this.#field.focus();
   }
@@ -93,6 +105,7 @@ export class Picker {
   /** @param {PickerState} state */
   #draw({ title, typed, choices, takes_text }) {
     this.#listed = typed;
+    this.#whatIf.hidden = Boolean(typed);
     this.#title.textContent = this.element.ariaLabel = title;
     this.#field.placeholder = takes_text ? "" : "Type to search";
     this.#field.ariaExpanded = String(choices.length > 0);
@@ -134,6 +147,7 @@ export class Picker {
     if (isShortcut(event) || event.isComposing) return;
     const { value } = this.#field;
     if (event.key === "Escape") this.close();
+    else if (event.target instanceof HTMLSelectElement) return;
     else if (event.key === "ArrowDown") this.#highlight(this.#index + 1);
     else if (event.key === "ArrowUp") this.#highlight(this.#index - 1);
     else if (event.key === "Enter" && event.target === this.#field)

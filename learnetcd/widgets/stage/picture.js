@@ -12,6 +12,7 @@ import { meters } from "./meters.js";
 import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
 import { CHARACTER, clickable, div, html, patch, shape } from "./shapes.js";
+import { timerRace } from "./timer_race.js";
 import { useFonts, useForms, widthOf } from "./typesetting.js";
 import { values } from "./values.js";
 
@@ -205,6 +206,7 @@ export class Picture {
       layout.hasLogs ? logs(moment) : [],
       this.layers.includes("values") ? values(moment) : [],
       layout.hasPanel ? meters(moment) : [],
+      this.#steadyWidth && !layout.hasLogs && !this.layers.includes("votes") ? timerRace(moment) : [],
     ];
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };
     const groups = parts.map((shapes) => shape("g", {}, shapes));

@@ -30,8 +30,8 @@ function menuItem({ id, text, question, default: value }, send) {
 
 /** @param {{model: Model, el: HTMLElement}} context */
 function render({ model, el }) {
-  /** @type {typeof import("./popups.js").menu} */
-  const menu = (target, frame, send) => {
+  /** @type {typeof import("./menus.js").menu} */
+  const menu = (target, { frame, send }) => {
     /** @type {Offer[]} */
     const offers = model.get("shown").actions.filter((/** @type {Offer} */ one) => isAbout(one, target));
     const message = frame.messages.find(({ id }) => target === `message ${id}`);

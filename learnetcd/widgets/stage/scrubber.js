@@ -6,7 +6,8 @@ export class Scrubber {
   #slider = html("input", { type: "range", min: "0", ariaLabel: "Position in the run" });
   #labels = html("div", { className: "labels", ariaHidden: "true" });
   #count = span("position");
-  element = div("scrubber", html("div", {}, this.#labels, this.#slider), this.#count);
+  #time = html("span", { className: "time", title: "Simulated time" });
+  element = div("scrubber", html("div", {}, this.#labels, this.#slider), this.#count, this.#time);
   #observer = new ResizeObserver(() => this.#thin());
 
   /** @param {(number: number) => void} seek */
@@ -40,6 +41,11 @@ export class Scrubber {
     });
     this.#labels.replaceChildren(...marks);
     this.#thin();
+  }
+
+  /** @param {string} time */
+  showTime(time) {
+    this.#time.textContent = time;
   }
 
   /** Hide the words that would overlap; those nearest to the current beat stay. */

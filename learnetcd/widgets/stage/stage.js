@@ -12,17 +12,19 @@ import { clamp } from "./geometry.js";
 import { Goals } from "./goals.js";
 import { consume, isShortcut, suppressShortcuts } from "./keys.js";
 import { NARROW } from "./layout.js";
+import { menu } from "./menus.js";
 import { carriesCode, Pane } from "./pane.js";
 import { Picker } from "./picker.js";
 import { Picture, prefersStillness } from "./picture.js";
-import { menu, Popup, prediction } from "./popups.js";
+import { pauseMs, SpeedControl, timeOf, withoutAdvice } from "./playback.js";
+import { Popup, prediction } from "./popups.js";
 import { Prompt } from "./prompt.js";
 import { Scrubber } from "./scrubber.js";
 import { button, div, html, span } from "./shapes.js";
+import { WhatIf } from "./what_if.js";
 
-/** While playing, the time to read a caption. */
-const READING_MS = 700;
-const READING_MS_PER_WORD = 90;
+/** The keys that change the cluster, or offer to. Play goes on after them. */
+const ACTION_KEYS = [..."/PGTKUCHV"];
 /** The beats of a typed command follow each other faster. */
 const COMMAND_READING_MS = 350;
 /** After a longer jump, only the last beat is played. */
@@ -52,7 +54,10 @@ export class Stage {
   #switchedAt;
   /** Shown until the first action, while Python is still at the start of the run. @type {Poster | undefined} */
   #poster;
+  /** Play waits for the effect of an action. */
+  #awaitsEffect = false;
   #timer = 0;
+  #onMenu;
   #send;
   #onRest;
   #following;
@@ -66,9 +71,16 @@ export class Stage {
   });
   #badge = new Badge(() => this.#press(() => this.#switchPicture()));
   #pane;
-  #picker = new Picker({ send: (command) => this.#send?.(command), leave: () => this.#focus() });
+  #picker = new Picker({
+    send: (command) => (command.do === "choose" ? this.#act(command) : this.#send?.(command)),
+    leave: () => this.#focus(),
+    onClose: () => this.#followMenu(),
+    whatIf: () => this.whatIfControls(),
+  });
+  #whatIf = new WhatIf({ send: (command) => this.#choose(command), onChange: () => this.#pointAt(null) });
+  #speed = new SpeedControl((factor) => this.#changeSpeed(factor));
   #goals = new Goals();
-  #popup = new Popup();
+  #popup = new Popup(() => this.#followMenu());
   #prompt = new Prompt({
     send: (command) => {
       if (command.do === "run") this.#press(() => this.#catchUp());
@@ -115,6 +127,7 @@ export class Stage {
     this.#title,
     this.#rules,
     this.#hint,
+    this.#speed.element,
     this.#promptOffer,
     this.#undo,
     this.#startOver,
@@ -149,14 +162,24 @@ export class Stage {
   );
 
   /** @param {{send?: (command: Command) => void, shareLink?: HTMLElement, onRest?: () => void, following?: string,
-   *   hostStartsOver?: boolean, printed?: string, menu?: typeof menu}} host
+   *   hostStartsOver?: boolean, printed?: string, onMenu?: () => void, menu?: typeof menu}} host
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
-  constructor({ send, shareLink, onRest, following, hostStartsOver, printed = "", menu: ownMenu } = {}) {
+  constructor({
+    send,
+    shareLink,
+    onRest,
+    onMenu,
+    following,
+    hostStartsOver,
+    printed = "",
+    menu: ownMenu,
+  } = {}) {
     this.#menu = ownMenu ?? menu;
     this.#prompt.printed = printed;
     this.#hostStartsOver = hostStartsOver;
     this.#following = following;
     this.#onRest = onRest;
+    this.#onMenu = onMenu;
     this.#send = send;
     this.#undo.hidden = this.#startOver.hidden = this.#promptOffer.hidden = true;
     this.#actions.hidden = this.#single.hidden = true;
@@ -195,6 +218,9 @@ export class Stage {
     const isSame = JSON.stringify(beat) === JSON.stringify(this.#beatAt(this.number + this.#behind));
     const isSameRun = old !== undefined && old.title === script.title;
     this.script = script;
+    this.#awaitsEffect = false;
+    if (script.play_speed !== undefined) this.#picture.speed = script.play_speed || 1;
+    if (!isSame && !this.#isRunning) this.closeMenu(); // it is about the last picture
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
     this.#title.classList.toggle("long", script.title.length > 45);
     this.#rules.textContent = script.rules ? `Rules: ${script.rules}` : "";
@@ -244,7 +270,7 @@ export class Stage {
     const isBusy = this.#behind > 0 || this.#picture.isMoving;
     if (!isBusy) this.#goals.show(script.goals ?? []); // otherwise, once the picture has got there
     this.#prompt.show(script.prompt ?? {}, isBusy);
-    if (script.notice && script.interactive) this.pause();
+    if (script.notice && script.interactive && !script.keeps_playing) this.pause();
     const hasJustLeft = script.has_left_scene && script.can_undo && !old?.has_left_scene;
     this.notify(
       hasJustLeft ? "This run has left the scene's story. Undo returns to it." : (script.notice ?? ""),
@@ -276,6 +302,34 @@ export class Stage {
   showVerdicts(areShown) {
     this.#picture.showsVerdicts = areShown;
     if (this.beat?.verdicts) this.#picture.draw();
+  }
+
+  /** The controls of `what_if.js` for the current beat. While they are shown, a click on a member goes to them. */
+  whatIfControls() {
+    const beat = this.#beatAt(this.number + this.#behind);
+    if (beat && this.script) this.#whatIf.reset(beat.after, this.script);
+    return this.#whatIf.element;
+  }
+
+  get hasMenu() {
+    return this.#popup.isMenu || this.#picker.isOpen;
+  }
+
+  closeMenu() {
+    if (this.#popup.isMenu) this.#popup.close();
+    this.#pointAt(null);
+  }
+
+  /** Whether every beat that the stage has received has been played. */
+  get isAtRest() {
+    return !this.#picture.isMoving && !this.#behind;
+  }
+
+  /** How long Play stays on the current beat, after its animation. */
+  get pauseMs() {
+    if (!this.beat) return 0;
+    const isRecorded = this.#stopsAtEnd && !this.script?.play_speed;
+    return pauseMs(this.beat, this.#reason.textContent ?? "", isRecorded) / this.#picture.speed;
   }
 
   next() {
@@ -310,6 +364,7 @@ export class Stage {
     if (this.isPlaying) return this.pause();
     if (this.script?.choices) return;
     this.#popup.close();
+    this.#picker.close();
     this.isPlaying = true;
     const restarts = Boolean(this.#poster) || (this.#isAtEnd && !this.script?.interactive);
     this.#stopsAtEnd = restarts || !this.#isAtEnd || Boolean(this.script?.has_script);
@@ -336,6 +391,11 @@ export class Stage {
     clearTimeout(this.#timer);
     for (const part of [this.#picture, this.#scrubber, this.#prompt, this.#pane]) part.close();
     this.#observer.disconnect();
+  }
+
+  /** Whether Play is on, here or in the lecture. */
+  get #isRunning() {
+    return this.isPlaying || Boolean(this.script?.play_speed);
   }
 
   get #isAtEnd() {
@@ -386,7 +446,7 @@ export class Stage {
     this.#seen = Math.max(this.#seen, number);
     this.#hasEnded = false;
     this.#reason.textContent = this.script?.is_guided ? beat.why : "";
-    this.#caption.show(beat);
+    this.#caption.show(this.#isRunning ? withoutAdvice(beat) : beat);
     this.#pointAt(null);
     this.#caption.element.className = "past";
     const onEffect = () => {
@@ -403,7 +463,9 @@ export class Stage {
 
   /** @param {EventTarget | null} target */
   #pointAt(target) {
-    this.#picture.highlight(this.#caption.pointAt(target instanceof Element ? target : undefined));
+    const pointed = this.#caption.pointAt(target instanceof Element ? target : undefined);
+    const chosen = this.#whatIf.isShown ? this.#whatIf.chosen : [];
+    this.#picture.highlight([...pointed, ...chosen.map(({ id }) => `member-${id}`)]);
   }
 
   /** Skip what remains to be played of the last command. */
@@ -414,8 +476,7 @@ export class Stage {
   /** The picture has come to rest: decide what follows. */
   #settle() {
     clearTimeout(this.#timer);
-    const words = `${this.beat?.caption} ${this.#reason.textContent}`.trim().split(" ");
-    const reading = (READING_MS + READING_MS_PER_WORD * words.length) / this.#picture.speed;
+    const reading = this.pauseMs;
     if (this.#behind) {
       const delay = this.#prompt.hasFocus ? COMMAND_READING_MS : reading;
       this.#timer = setTimeout(() => this.#enter(this.number + 1, true, this.#behind - 1), delay);
@@ -424,12 +485,13 @@ export class Stage {
     this.#prompt.release();
     this.#goals.show(this.script?.goals ?? []);
     const question = this.script?.question;
-    this.#hasEnded ||= this.isPlaying && this.#isAtEnd && this.#stopsAtEnd;
+    const playsOn = this.isPlaying && !this.hasMenu && !this.#awaitsEffect;
+    this.#hasEnded ||= playsOn && this.#isAtEnd && this.#stopsAtEnd;
     if (question || this.#hasEnded) this.pause();
     if (this.#hasEnded && !question) this.#timer = setTimeout(() => this.#offerMore(), reading);
     if (question && this.#picker.element.hidden)
       this.#popup.open("Question", prediction(question, this.#predict.bind(this)));
-    if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
+    if (playsOn && this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
     this.#onRest?.();
   }
 
@@ -485,6 +547,8 @@ export class Stage {
     this.#single.textContent = step_label;
     const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
+    this.#speed.show(this.#picture.speed, this.isPlaying && Boolean(interactive));
+    this.#scrubber.showTime(interactive && this.beat && !this.script.is_live ? timeOf(this.beat.after) : "");
     const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
     this.#scrubber.show(this.script, this.number, this.#seen - Number(isPending));
   }
@@ -497,6 +561,36 @@ export class Stage {
     this.#picker.close();
     if (this.#poster) this.seek(this.number); // the action applies to what the reader sees
     action();
+  }
+
+  /** Like `#press`, but Play only waits: for a menu to close, or for an action's effect. @param {() => void} action */
+  #interrupt(action) {
+    const wasPlaying = this.isPlaying;
+    this.#press(() => this.#behind && this.#catchUp());
+    this.isPlaying = wasPlaying;
+    action();
+    this.#update();
+  }
+
+  /** Change the cluster. A playing run then goes on beyond its end, to show the effect. @param {Command} command */
+  #act(command) {
+    if (!this.#behind) clearTimeout(this.#timer);
+    this.#awaitsEffect = true;
+    if (this.isPlaying) this.#stopsAtEnd = false;
+    this.#send?.(command);
+  }
+
+  /** Perform an item of a menu. @param {Command} command */
+  #choose(command) {
+    if (command.do === "why") this.#request(command);
+    else this.#interrupt(() => this.#act(command));
+  }
+
+  /** A menu has opened or closed. */
+  #followMenu() {
+    this.#pointAt(null);
+    if (this.isPlaying && this.isAtRest) this.#settle();
+    this.#onMenu?.();
   }
 
   #openPrompt() {
@@ -555,17 +649,18 @@ export class Stage {
   /** Send a command about what the reader sees. A key that needs text opens its field first. @param {Command} command */
   #request(command) {
     const key = command.do === "key" ? (command.words ?? "") : "";
-    this.#press(() => {
-      if (this.#behind) this.#catchUp();
+    if (!ACTION_KEYS.includes(key)) this.pause();
+    this.#interrupt(() => {
       if (key === "/" || this.script?.picker_keys?.includes(key)) this.#picker.open(key);
-      else this.#send?.(command);
+      else this.#act(command);
     });
   }
 
   /** @param {number} factor */
   #changeSpeed(factor) {
     this.#picture.speed = clamp(this.#picture.speed * factor, SLOWEST, FASTEST);
-    this.notify(`Speed: ${this.#picture.speed}x.`);
+    this.#update();
+    if (!this.#speed.element.offsetParent) this.notify(`Speed: ${this.#picture.speed}x.`);
   }
 
   /** As in the TUI, ↑ and ↓ choose what the next key acts on. @param {KeyboardEvent} event */
@@ -589,19 +684,26 @@ export class Stage {
     const target = thing?.getAttribute("data-target");
     if (!thing || !target || !this.beat) return this.#popup.close();
     if (this.script?.choices) return this.#send?.({ do: "predict", target });
-    const wasRunning = this.isPlaying && !this.#stopsAtEnd;
-    this.#press(() => this.#behind && this.#enter(this.number + this.#behind, false));
+    if (this.#whatIf.takeClick(target)) return;
+    this.#interrupt(() => this.#openMenu(thing, target));
+  }
+
+  /** A thing that has no menu is explained. @type {(thing: Element, target: string) => void} */
+  #openMenu(thing, target) {
+    if (!this.beat) return;
     const { question } = this.script ?? {};
     const name = this.beat.after.members.find(({ id }) => target === `member ${id}`)?.name ?? "";
     if (question && !question.verdict && question.options.includes(name)) {
       return this.#predict(question.options.indexOf(name));
     }
-    const items = this.#menu(target, this.beat.after, (command) => {
-      this.#press(() => this.#send?.(command));
-      this.isPlaying = wasRunning && command.do !== "why"; // a running cluster goes on to show the effect
+    const items = this.#menu(target, {
+      frame: this.beat.after,
+      isTiny: Boolean(this.script?.is_tiny),
+      send: (command) => this.#choose(command),
     });
     if (items.length) this.#popup.open(thing.ariaLabel ?? "", items, thing);
-    else if (!target.startsWith("message")) this.#send?.({ do: "why", target });
+    else if (target.startsWith("message")) this.pause();
+    else this.#request({ do: "why", target });
     if (this.#pane.name && target.startsWith("member")) this.#send?.({ do: "select", target });
   }
 

@@ -75,6 +75,7 @@ interface StageClient {
 
 interface Frame {
   step: number;
+  now_ms: number;
   members: Member[];
   links: Link[];
   groups: number[][];
@@ -110,6 +111,7 @@ interface Beat {
   first: number;
   last: number;
   kind: string;
+  topic?: string;
   caption: string;
   sentence?: (string | { text: string; look: string; elements: string[] })[];
   subjects?: string[];
@@ -284,7 +286,13 @@ interface Script {
   other?: Script;
   /** The number that the scrubber gives the opening beat; 1 by default. */
   counts_from?: number;
-  /** The user has changed the past, and can return to the earlier run. */
+  /** The tiny edition has a fixed size, and can neither cut a single link nor delay a message. */
+  is_tiny?: boolean;
+  /** In a lecture: the speed of Play, which the server drives, or 0 while it is paused. */
+  play_speed?: number;
+  /** Play goes on in spite of the notice. */
+  keeps_playing?: boolean;
+  /** The user has changed the run, and can take that back. */
   can_undo?: boolean;
   /** The run has departed from the scene's script, so the rest of its story will not be told. */
   has_left_scene?: boolean;

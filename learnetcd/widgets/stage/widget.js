@@ -27,7 +27,7 @@ function initialize({ model }) {
   return () => timers.forEach(clearInterval);
 }
 
-/** @param {{model: Model, el: HTMLElement, menu?: typeof import("./popups.js").menu, patienceMs?: number}} context */
+/** @param {{model: Model, el: HTMLElement, menu?: typeof import("./menus.js").menu, patienceMs?: number}} context */
 function render({ model, el, menu, patienceMs = PATIENCE_MS }) {
   /** The id of the last command, until Python has responded to it. Earlier responses are out of date. */
   let awaited = "";

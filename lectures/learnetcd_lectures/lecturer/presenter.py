@@ -9,9 +9,12 @@ While the class votes, only "next" reveals the answer, so that a stray key canno
 
 from __future__ import annotations
 
+from typing import get_args
+
 from learnetcd.controller.controller import NEW_BRANCH
 from learnetcd.errors import UserError
 from learnetcd.session.explain.subjects import Explanation
+from learnetcd.simulator.decisions import Note
 from learnetcd.text import count
 from learnetcd.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
@@ -21,12 +24,13 @@ from learnetcd_lectures.lecturer.projector import (
     explain_rejected_logs,
 )
 from learnetcd_lectures.lecturer.publisher import Publisher
-from learnetcd_lectures.page_commands import Action, PageCommand
+from learnetcd_lectures.page_commands import Action, PageCommand, PlayAction
 from learnetcd_lectures.presentation import Presentation
 
 VOTING_NOTICE = "The vote is open. Press → to close it."
+LEFT_RUNNING = Note("From here on, the cluster runs by itself.")
 
-REVEALING = ("advance", "why", "outlook", "show_loss")
+REVEALING = ("advance", "play", "why", "outlook", "show_loss")
 """The actions and commands that wait until the vote has closed."""
 
 MAX_COUNT_DIGITS = 9
@@ -39,6 +43,7 @@ class Presenter:
         """Begin with `address`, the URL of the students' pages, unless they cannot connect."""
         self.presentation = presentation
         self.controller = presentation.controller
+        self.playback = presentation.playback
         self.address = address
         self.cover: Cover = "address" if address else ""
         self.shows_why = False
@@ -52,15 +57,57 @@ class Presenter:
     def act(self, action: Action) -> None:
         """Perform an action. If the lecture is covered, any other action only uncovers it."""
         self._page_notice = ""
+        is_about_play = action in get_args(PlayAction)
+        if not is_about_play and action != "switch":
+            self.playback.pause()
         if action in ("blank", "address"):
             self.cover = "" if self.cover == action else action
         elif self.cover:
             self.cover = ""
         elif action in REVEALING and self.presentation.is_voting:
             self._remind_of_vote()
+        elif is_about_play:
+            self._act_on_playback(action)
         else:
             self._act_on_lecture(action)
         self.publish()
+
+    def _act_on_playback(self, action: Action) -> None:
+        match action:
+            case "play":
+                self._close_explanation()
+                self.playback.play()
+                if self.presentation.is_on_script:  # its next steps may be the lecture's own
+                    self.controller.session.full().execute([LEFT_RUNNING])
+                    self.presentation.follow_manual_steps()
+                else:
+                    self._play_beat()
+            case "pause":
+                self.playback.pause()
+            case "faster":
+                self.playback.change_speed(2)
+            case "slower":
+                self.playback.change_speed(0.5)
+            case "hold" | "release":
+                self.playback.is_held = action == "hold"
+
+    def _play_beat(self) -> None:
+        self.playback.beats_left -= 1
+        self._go_forward()
+        if self.controller.was_rejected:
+            self.playback.pause()
+
+    def _go_forward(self) -> None:
+        """Advance, or say why a detour cannot."""
+        self.presentation.go_forward()
+        self._page_notice = self.controller.notice if self.controller.is_showing_rejection else ""
+
+    def _follow_page(self, played_step: str) -> None:
+        """Play the next beat, unless another page has already reported this step."""
+        is_current = played_step == str(self.controller.session.view().step)
+        if is_current and self.playback.is_playing and not self.playback.is_held:
+            self._play_beat()
+            self.publish()
 
     def _act_on_lecture(self, action: Action) -> None:
         presentation = self.presentation
@@ -71,7 +118,7 @@ class Presenter:
         self._close_explanation()
         match action:
             case "next" | "advance":
-                presentation.go_forward()
+                self._go_forward()
             case "back":
                 presentation.go_back()
             case "return" if not presentation.is_on_script:
@@ -82,6 +129,9 @@ class Presenter:
     def execute(self, command: PageCommand) -> None:
         """Execute a click or some text from one of the lecturer's pages."""
         controller = self.controller
+        if command.action == "played":
+            self._follow_page(command.words)
+            return
         if command.action == "counts":
             self._record_counts_from_page(command.words)
         elif command.action in REVEALING and self.presentation.is_voting:
@@ -90,6 +140,8 @@ class Presenter:
             self.cover = ""
             self._close_explanation()
             self._act_on_cluster(command)
+            if controller.is_showing_rejection:  # the next beat would remove the notice
+                self.playback.pause()
             self.shows_why = controller.explanation is not None
         self._page_notice = "" if controller.notice == NEW_BRANCH else controller.notice
         self.presentation.follow_manual_steps()
@@ -97,12 +149,15 @@ class Presenter:
 
     def _act_on_cluster(self, command: PageCommand) -> None:
         controller = self.controller
-        if command.target:
+        if command.action == "deliver":
+            self.presentation.prepare_step()
+        if command.target or command.action == "undo":
             self._bridge.execute(
                 {"do": command.action, "target": command.target, "words": command.words}
             )
         else:
-            controller.do(command.action, command.words)
+            with self._bridge.undo.recording():
+                controller.do(command.action, command.words)
         if command.action == "logs":
             if controller.was_rejected:  # why these logs cannot happen is the lesson
                 controller.explanation = explain_rejected_logs(command.words, controller.notice)
@@ -152,7 +207,14 @@ class Presenter:
 
     def publish(self) -> None:
         """Save the class, and update all pages."""
-        self.publisher.publish(Overlays(self.cover, self.explanation, self._page_notice))
+        undo = self._bridge.undo
+        if self.presentation.is_on_script:
+            undo.clear()
+            self.playback.pause()
+        elif self.shows_why:
+            self.playback.pause()
+        overlays = Overlays(self.cover, self.explanation, self._page_notice, undo.is_enabled)
+        self.publisher.publish(overlays)
 
     def poll(self) -> bool:
         """Take in new votes and update the clock; return whether anything else has changed."""

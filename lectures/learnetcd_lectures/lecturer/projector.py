@@ -47,7 +47,7 @@ from learnetcd_lectures.spoilers import LectureStage
 Cover = Literal["", "blank", "address"]
 """A slide that is not part of the lecture, and hides it."""
 
-DETOUR_ADVICE = ("Next and Back step through it.", "Backspace returns to the lecture.")
+DETOUR_ADVICE = ("Next, Back and Play now move the cluster.", "Backspace returns to the lecture.")
 SIGNS = {"+": "✓ ", "-": "✕ "}
 """The marks of an explanation's met and unmet conditions."""
 
@@ -58,6 +58,7 @@ class Overlays(NamedTuple):
     cover: Cover = ""
     explanation: Explanation | None = None
     notice: str = ""
+    can_undo: bool = False
 
 
 def build_screen(presentation: Presentation, address: str, overlays: Overlays) -> dict[str, Any]:
@@ -69,7 +70,10 @@ def build_screen(presentation: Presentation, address: str, overlays: Overlays) -
         "notice": overlays.notice,
         "is_start": presentation.position == 0,
         "is_detour": not presentation.is_on_script,
-        "members": [member.id for member in controller.session.view().members],
+        "can_undo": overlays.can_undo,
+        "is_playing": presentation.playback.is_playing,
+        "is_held": presentation.playback.is_held,
+        "speed": presentation.playback.speed,
         "pre_vote": uses_pre_vote(controller.session.full().history.timeline.world),
         "switch": switch.label if switch else "",
     }

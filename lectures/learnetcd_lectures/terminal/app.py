@@ -135,6 +135,8 @@ class LectureApp(Application):
 
     def press(self, name: str) -> None:
         """Handle the terminal's own keys, and look up all others."""
+        if self.presenter.playback.is_playing and name in ("q", "f1"):
+            self.presenter.act("pause")  # the next beat would remove the response
         was_warned = self.controller.notice == QUIT_NOTICE
         if self.view.shown != "picture" or was_warned:
             self.controller.notice = ""
@@ -162,6 +164,8 @@ class LectureApp(Application):
     def _press_lecture_key(self, name: str) -> None:
         meaning = keys.meaning(name, self.presentation, self.view.shown)
         if meaning == "tui":
+            if name in keys.STEP_KEYS and not self.player.is_playing:
+                self.presentation.prepare_step()
             super().press(name)
         elif meaning != "counts" and meaning != "stray":
             self.act(meaning)
@@ -250,7 +254,9 @@ class LectureApp(Application):
         self._follow_presenter()
 
     def execute(self, command: PageCommand) -> None:
-        """Execute a command from a page."""
+        """Execute a command from a page. Play waits while the lecturer is typing here."""
+        if command.action == "played" and (self.is_typing or self.screen is not self.main_screen):
+            return
         self._close_dialogs()
         self._stop_exploring()
         self.presenter.execute(command)

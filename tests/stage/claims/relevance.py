@@ -36,6 +36,7 @@ CONCERNS = [
     Concern("takes the same path", "append|commit|acknowledge"),
     Concern("Members act only when", "clock|deadline|gives up|quorum"),
     Concern("from outside Raft", "request|client|snapshot|connection|now|type|database|node"),
+    Concern("which this run leaves out", "A no-op or a new write"),
     # Elections
     Concern("there are no heartbeats", "Time passes"),
     Concern("sends heartbeats much more often", "Heartbeat", "HeartbeatHeard"),

@@ -1,0 +1,63 @@
+// Playback: the pause between two beats, the speeds, and the simulated time.
+
+import { prefersStillness } from "./picture.js";
+import { button, span } from "./shapes.js";
+
+/** While playing, the time to read a caption. */
+const READING_MS = 700;
+const READING_MS_PER_WORD = 90;
+
+/** The captions of a cluster at rest. Their second sentence suggests what to try. @param {Beat} beat */
+const isAtRest = ({ kind, topic }) => kind === "idle" || topic === "idle" || topic === "stalled";
+
+/** How long Play waits after a beat, at normal speed. In a recorded run, heartbeats may have a caption of their own.
+ * @type {(beat: Beat, reason: string, isRecorded: boolean) => number} */
+export function pauseMs(beat, reason, isRecorded) {
+  const isIdle = ["heartbeat", "idle"].includes(beat.kind) && (!isRecorded || isAtRest(beat));
+  if (isIdle) {
+    const isAnimated = beat.flights.length > 0 && !beat.board && !prefersStillness();
+    return isAnimated ? 0 : READING_MS;
+  }
+  const words = `${beat.caption} ${reason}`.trim().split(" ");
+  return READING_MS + READING_MS_PER_WORD * words.length;
+}
+
+/** The suggestions take turns, so they would flicker in a running cluster. @type {(beat: Beat) => Beat} */
+export function withoutAdvice(beat) {
+  if (!isAtRest(beat)) return beat;
+  const sentence = [];
+  for (const part of beat.sentence ?? [beat.caption]) {
+    const end = typeof part === "string" ? /^.*?\.(?= |$)/.exec(part) : null;
+    if (end) {
+      sentence.push(end[0]);
+      break;
+    }
+    sentence.push(part);
+  }
+  return { ...beat, sentence };
+}
+
+/** The simulated time, as in `1.250 s`. @param {Frame} frame */
+export const timeOf = ({ now_ms }) => `${(now_ms / 1000).toFixed(3)} s`;
+
+/** The speed, between the buttons that halve it and double it. */
+export class SpeedControl {
+  #value = span("");
+
+  /** @param {(factor: number) => void} change */
+  constructor(change) {
+    const slower = button("−", () => change(0.5), "plain");
+    const faster = button("+", () => change(2), "plain");
+    slower.ariaLabel = slower.title = "Slower";
+    faster.ariaLabel = faster.title = "Faster";
+    this.element = span("speed", slower, this.#value, faster);
+    this.element.hidden = true;
+    this.element.onmousedown = (event) => event.preventDefault(); // it must not disappear with the focus
+  }
+
+  /** @type {(speed: number, isPlaying: boolean) => void} */
+  show(speed, isPlaying) {
+    this.#value.textContent = `${speed}×`;
+    this.element.hidden = !isPlaying;
+  }
+}
