@@ -208,17 +208,24 @@ class TinyRun(Run):
         name = member.name
         if not member.up:
             yield self._action(f"Restart {name}", Command("restart", name))
+            yield from self._isolation(name)
             return
         yield self._action(f"Crash {name}", Command("crash", name))
         if member.role != "leader" and name not in self.moment.busy:
             yield self._action(f"Time out {name}", Command("time_out", name))
-        if (member.id,) not in self.moment.beat.after.groups:
-            yield self._action(f"Isolate {name}", Command("partition", name, groups=((name,),)))
+        yield from self._isolation(name)
         put = partial(self._put, name)
         yield Action("put", f"Write to {name}", put, member.id, question="key=value", default="x=1")
         for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):
             get = partial(self._get, name, is_local)
             yield Action("get", text, get, member.id, question="key", default="x")
+
+    def _isolation(self, name: str) -> Iterator[Action]:
+        """Cut off a member that still has a link. An earlier partition stays."""
+        side = self.moment.side_of(name)
+        if peers := tuple(other for other in side if other != name):
+            command = Command("partition", name, groups=((name,), peers))
+            yield self._action(f"Isolate {name}", command)
 
     def _action(self, text: str, command: Command) -> Action:
         assert command.verb not in ("start", "next")

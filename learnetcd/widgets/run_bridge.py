@@ -1,8 +1,6 @@
 """The commands and the script of a run without a session, such as a `TinyCluster`'s.
 
-It has the commands of `stage_bridge` that move, select, undo or press a key, and one more:
-
-    {"do": "act", "target": "Write to S1", "words": "x=1"}
+It has the commands of `stage_bridge` that move, select, undo, press a key or come from a menu.
 """
 
 from __future__ import annotations
@@ -21,6 +19,7 @@ from learnetcd.stage.run import Action, Run, Topic
 from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS
 from learnetcd.widgets.controls.pane import DIAGRAM, Pane
 from learnetcd.widgets.controls.picker import Choice, Picker
+from learnetcd.widgets.controls.run_clicks import perform_click
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS, parse_click_target
 
 IMPOSSIBLE = "That is not possible at this step."
@@ -44,8 +43,9 @@ class RunBridge:
                 controller.move(self._run.next)
             case {"do": "seek", "step": int(number)}:
                 controller.move(partial(self._run.seek, number))
-            case {"do": "act", "target": str(target), "words": str(answer)}:
-                controller.perform(self._action_with_id(target), answer)
+            case {"do": "why", "target": str(target)}:
+                self.execute({"do": "select", "target": target})
+                self._pane.open("why")
             case {"do": "undo"}:
                 controller.undo_action()
             case {"do": "tab", "words": str(name)}:
@@ -66,6 +66,8 @@ class RunBridge:
                 self._picker = self._search(key, typed)
             case {"do": "choose", "target": str(key), "words": str(typed), "index": int(index)}:
                 self._search(key, typed).choose(index)
+            case _:
+                perform_click(controller, command)
 
     def _press(self, key: Key) -> None:
         if key.action == "space_time":
@@ -132,6 +134,7 @@ class RunBridge:
             "counts_from": 0,
             "beats": to_json(run.beats(first, view.number + PRELOADED_BEATS)),
             "is_live": False,
+            "is_tiny": True,
             "interactive": True,
             "pane": self._pane.state(subject) if self._pane.name else None,
             "keys": list(BROWSER_KEYS),
@@ -141,14 +144,6 @@ class RunBridge:
             "can_undo": self.controller.history.has_action,
             "step_label": "One step",
         }
-
-    def offers(self) -> list[dict[str, object]]:
-        """The actions without their functions; `Offer` in `stage/run_widget.js`."""
-        names = ("verb", "text", "member", "message", "question", "default")
-        return [
-            {"id": _id_of(action)} | {name: getattr(action, name) for name in names}
-            for action in self._run.actions()
-        ]
 
 
 def _id_of(action: Action) -> str:

@@ -95,6 +95,5 @@ class RunStage(HasStill, Widget):
         self._beat = self._run.view().beat
         return run_summary(self._run) | {
             "stage": self._bridge.script() | {"notice": notice},
-            "actions": self._bridge.offers(),
             "responds_to": self._responds_to,
         }

@@ -98,6 +98,7 @@ class StageBridge:
                 self._dispatch(command)
         except UserError as error:
             controller.notice = str(error)
+        self.undo.follow_key()
         self._ends_play = bool(self._notice())
         if before and (after := self.stage.view().beat).last != before.last:
             key_defaults.follow_move(controller, before.after, after.after)

@@ -27,7 +27,8 @@ def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
     if reach is None:
         reach = len(view.stops)
     first = max(0, view.number - reach)
-    beats = list(stage.beats(first, view.number + reach))
+    last = view.number if view.at_end else view.number + reach  # undone steps may lie ahead
+    beats = list(stage.beats(first, last))
     beats[view.number - first] = view.beat  # the session may be in the middle of this beat
     layers = set(view.layers)
     if any(beat.after.last_index for beat in beats):

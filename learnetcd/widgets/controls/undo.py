@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.controller.controller import Controller
@@ -62,6 +63,13 @@ class UndoButton:
                 cursor.branch_here("undo")
         self._controller.set_session(session)  # the selection may no longer exist
         self._controller.notice = ""
+
+    def follow_key(self) -> None:
+        """Forget the last action if `z` has returned to where it was taken."""
+        if self.is_enabled:
+            cursor, start, _ = self._actions[-1]
+            if cursor.position == replace(start, follows=False):
+                self._actions.pop()
 
     def clear(self) -> None:
         """Forget the actions, because taking one back would also take back someone else's."""

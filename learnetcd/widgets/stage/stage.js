@@ -62,7 +62,6 @@ export class Stage {
   #onRest;
   #following;
   #hostStartsOver;
-  #menu;
 
   #picture = new Picture((height) => {
     // The parent gets it too, for a page that gives the stage its height.
@@ -162,19 +161,9 @@ export class Stage {
   );
 
   /** @param {{send?: (command: Command) => void, shareLink?: HTMLElement, onRest?: () => void, following?: string,
-   *   hostStartsOver?: boolean, printed?: string, onMenu?: () => void, menu?: typeof menu}} host
+   *   hostStartsOver?: boolean, printed?: string, onMenu?: () => void}} host
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
-  constructor({
-    send,
-    shareLink,
-    onRest,
-    onMenu,
-    following,
-    hostStartsOver,
-    printed = "",
-    menu: ownMenu,
-  } = {}) {
-    this.#menu = ownMenu ?? menu;
+  constructor({ send, shareLink, onRest, onMenu, following, hostStartsOver, printed = "" } = {}) {
     this.#prompt.printed = printed;
     this.#hostStartsOver = hostStartsOver;
     this.#following = following;
@@ -696,7 +685,7 @@ export class Stage {
     if (question && !question.verdict && question.options.includes(name)) {
       return this.#predict(question.options.indexOf(name));
     }
-    const items = this.#menu(target, {
+    const items = menu(target, {
       frame: this.beat.after,
       isTiny: Boolean(this.script?.is_tiny),
       send: (command) => this.#choose(command),

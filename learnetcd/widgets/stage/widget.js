@@ -27,8 +27,8 @@ function initialize({ model }) {
   return () => timers.forEach(clearInterval);
 }
 
-/** @param {{model: Model, el: HTMLElement, menu?: typeof import("./menus.js").menu, patienceMs?: number}} context */
-function render({ model, el, menu, patienceMs = PATIENCE_MS }) {
+/** @param {{model: Model, el: HTMLElement, patienceMs?: number}} context */
+function render({ model, el, patienceMs = PATIENCE_MS }) {
   /** The id of the last command, until Python has responded to it. Earlier responses are out of date. */
   let awaited = "";
   let alarm = 0;
@@ -46,7 +46,6 @@ function render({ model, el, menu, patienceMs = PATIENCE_MS }) {
   const { following, printed } = el.dataset;
   const stage = new Stage({
     send: (command) => send({ stage: command }),
-    menu,
     shareLink: model.shareLink,
     following,
     printed,
