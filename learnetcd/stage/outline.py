@@ -21,7 +21,7 @@ from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
 from learnetcd.session.table_runs import table_of
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import PassTime, Submit, TypeLine
+from learnetcd.simulator.decisions import ChangeSettings, PassTime, Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -144,6 +144,8 @@ class Outline:
             return False
         if only_closes_connections(span, hides_watchers=self.hides_watchers):
             return True
+        if self._only_changes_settings(self.parts[-1].span):  # as a lecture does before a step
+            return True
         return self._is_rest_of_command(span) or _is_brief_wait_of_program(span)
 
     @property
@@ -227,6 +229,11 @@ class Outline:
         if after and step in self._typed_lines[after - 1]:
             return self._typed_lines[after - 1]
         return None
+
+    def _only_changes_settings(self, span: Span) -> bool:
+        """Whether a span changes settings that neither the script nor a typed line has named."""
+        are_settings = all(isinstance(step.decision, ChangeSettings) for step in span.steps)
+        return are_settings and self._is_free_play(span.after.step)
 
     def _is_rest_of_command(self, span: Span) -> bool:
         """Whether a span only finishes a typed line, whose effect should stay in the picture."""

@@ -179,6 +179,7 @@ export function clickableStage(box, onRest) {
   const show = (script) => {
     if (!script.play_speed) whatIf.close(); // it is about the last picture
     stage.show({ ...script, interactive: true });
+    toolbar?.followStage();
   };
   return { stage, buttons: toolbar.buttons, show };
 }

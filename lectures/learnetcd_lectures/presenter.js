@@ -10,7 +10,7 @@ import { element, find, lead, press, shrinkToFit } from "./lecturer.js";
 /** @typedef {Progress & {say: string, later: string, is_voting: boolean, question?: Question}} Notes */
 
 const now = clickableStage(find("now"));
-find("return").after(now.buttons);
+find("blank").before(now.buttons);
 const next = new Stage();
 next.element.classList.add("bare");
 next.element.tabIndex = -1;

@@ -63,7 +63,7 @@ export class Toolbar {
   /** Show the stage's time, and report a beat once it has been played. */
   followStage() {
     const { beat, isAtRest, pauseMs } = this.#stage;
-    if (beat && isAtRest) this.#time.textContent = timeOf(beat.after);
+    if (beat) this.#time.textContent = timeOf(isAtRest ? beat.after : beat.before);
     const { is_playing, is_held } = this.#screen;
     const step = is_playing && !is_held && isAtRest ? beat?.last : undefined;
     if (step === this.#playedStep) return;

@@ -297,6 +297,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     assert PAGE_ERRORS == []
 
 
+@pytest.mark.parametrize("lecture", ["election"], indirect=True)
 def test_a_lecturer_leaves_the_cluster_running_with_the_mouse(lecture: LectureApp, page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1280, "height": 720})

@@ -49,7 +49,8 @@ def test_members_that_time_out_together_vote_for_themselves(bridge):
 
 
 def test_a_local_read_needs_no_leader(bridge):
-    (client,) = frame_after(bridge, on(2, "get", "x serializable"))["clients"]
+    frames = [frame_after(bridge, on(2, "get", "x serializable")), frame_after(bridge, NEXT)]
+    client = [client for frame in frames for client in frame["clients"]][-1]
     assert client["member"] == 2
     assert client["state"] != "waiting"
 

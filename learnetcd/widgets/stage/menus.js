@@ -27,7 +27,8 @@ function memberMenu(member, target, context) {
   /** @type {(label: string, action: string) => HTMLElement} */
   const item = (label, action) => button(label, () => context.send({ do: action, target }));
   if (member.membership === "not started") return [html("code", {}, `${name} has never run.`)];
-  const why = item(`Why is it ${member.up ? `a ${member.role}` : "down"}?`, "why");
+  const state = member.up ? `a ${member.role}` : "down";
+  const why = item(context.isTiny ? `Look inside ${name}` : `Why is it ${state}?`, "why");
   const network = isolateOrHeal(member.id, context);
   if (!member.up) return [item(`Restart ${name}`, "restart"), ...network, why];
   const timeOut = member.timer == null ? [] : [item("Time out now", "time_out")];

@@ -27,7 +27,7 @@ export function timerRace(moment) {
   return [group({ x: left, y: top }, "timer-race", [heading, ...rows])];
 }
 
-/** @type {(moment: Moment, member: Member, width: number) => Shape[]} */
+/** @type {(moment: Moment, member: Member, width: number) => (Shape | false)[]} */
 function bar(moment, member, width) {
   const name = text(NAME / 2, 0, member.name, "strong");
   if (member.timer == null) return [name, text(width / 2, 0, `${member.status}: no timer`, "dim")];
@@ -40,5 +40,6 @@ function bar(moment, member, width) {
     shape("rect", { ...box, width: length, class: "spent" }),
     shape("rect", { ...box, width: (length * left).toFixed(1), class: left < 0.2 ? "left low" : "left" }),
     text(width - 8, 0, `${milliseconds} ms`, "remaining"),
+    member.role === "candidate" && text(NAME, BAR, "ran out, and started again", "restarted"),
   ];
 }
