@@ -38,17 +38,23 @@ def test_a_browser_runs_none_of_them():
     assert {cell.runs_in_browser for cell in cells if "mine." in cell.code} == {False}
 
 
-def test_the_collision_has_one_winner_and_the_loser_can_win_later(run_cells):
+def test_the_collision_has_one_winner_whom_one_lost_message_changes(run_cells):
     mine = run_cells(3)
     assert leaders(mine) == ["S1"]
-    mine["S3"].campaign()
+    while mine["S2"].term:
+        mine.back()
+    link = mine["S1"], mine["S2"]
+    (request,) = [each for each in mine.messages if (each.sender, each.receiver) == link]
+    request.drop()
     mine.run(ms=50)
-    assert leaders(mine) == ["S3"]
+    assert (leaders(mine), mine.leader.term) == (["S3"], 1)
 
 
 def test_the_collision_breaks_the_naive_voter(run_cells, lesson_folder):
     my_etcd.add(lesson_folder, "3.6", folder.code_stub(*exercise_by_id("3.6")))
-    assert run_cells(3).violations
+    mine = run_cells(3)
+    mine.run(ms=50)
+    assert mine.violations
 
 
 @pytest.mark.parametrize("names", [("S1", "S2"), ("S1", "S3"), ("S2", "S3")])
@@ -62,6 +68,7 @@ def test_any_two_members_bring_a_write_back(run_cells, names):
 def test_a_healed_leader_drops_its_uncommitted_entry(run_cells):
     mine = run_cells(7)
     assert commands(mine["S1"]) == commands(mine.leader)
+    mine.run(ms=200)
     assert mine["S1"].store == {"x": "3"}
 
 

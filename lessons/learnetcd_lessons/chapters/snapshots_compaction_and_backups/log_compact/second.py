@@ -1,9 +1,9 @@
 """This version searches for the snapshot's last entry, so it needs no positions."""
 
-from learnetcd.tiny.raft import Snapshot
+from learnetcd.tiny.raft import Log, Snapshot
 
 
-def compact(self, snapshot: Snapshot) -> None:
+def compact(self: "Log", snapshot: Snapshot) -> None:
     """Make the log start from a snapshot."""
     self.snapshot = snapshot
     while self.entries:
