@@ -49,6 +49,12 @@ class StallError(UserError):
     """The cluster has stopped making progress."""
 
 
+class _Interrupt(KeyboardInterrupt):
+    def _render_traceback_(self) -> list[str]:
+        """Have IPython show only the message."""
+        return [str(self)]
+
+
 def run_cluster(program: str | Path, main: Callable[[ProcessCluster], Awaitable[Result]]) -> Result:
     """Call `main` with a cluster whose members have yet to be started, and return its result."""
     folder = program_folder(program)
@@ -69,7 +75,7 @@ def run_cluster(program: str | Path, main: Callable[[ProcessCluster], Awaitable[
             while isinstance(error, BaseExceptionGroup):  # each nursery adds a layer
                 error = error.exceptions[0]
     if isinstance(error, KeyboardInterrupt):
-        raise KeyboardInterrupt("The members have been stopped.")
+        raise _Interrupt("Interrupted. The members have been stopped.")
     raise error
 
 

@@ -145,8 +145,10 @@ def _draw_member(axes: Axes, report: Report, member: str) -> None:
         text = next((label for label in labels if len(label) < room), "")
         middle = change.time + seconds / 2
         axes.text(middle, lane, text, ha="center", va="center", color=bar.text_color, size=9)
-    for change, _ in _periods(report, member, ("snapshot", "isolated", "killed")):
-        if change.kind == "snapshot":
+    # A follower that is only one entry behind may be sent a snapshot too, which would distract.
+    periods = _periods(report, member, ("healed", "snapshot", "killed"))
+    for before, change in pairwise(change for change, _ in periods):
+        if before.kind == "healed" and change.kind == "snapshot":
             axes.plot(change.time, lane, "D", color=GREEN, mec="white", label="snapshot arrives")
 
 
