@@ -35,6 +35,7 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content import editor, lesson, unnumbered, v2_appendix, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
+from learnetcd_lessons.content.markup import heading_html, hints_html, inline_html
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
 from learnetcd_lessons.grading.folder import open_scene_command
@@ -137,8 +138,8 @@ def _listing_block(chapter: Chapter, symbol: str) -> str:
     exercise = chapter.exercise_solved_by(symbol)
     if exercise is None:
         return listing
-    advice = f"Solve exercise {chapter.label_of(exercise)} first."
-    return spoiler(f"The reference implementation. {advice}", listing)
+    advice = f"Solve “{html.escape(exercise.title)}” first."
+    return spoiler(f"How learnetcd does it. {advice}", listing)
 
 
 def spoiler(summary: str, markdown: str) -> str:
@@ -211,16 +212,11 @@ def answer_html(text: str, feedback: str, run: str = "", *, is_right: bool) -> s
     return f'<details class="{css_class}">{summary}<p>{explanation}</p>{run}</details>'
 
 
-def inline_html(text: str) -> str:
-    """Convert a sentence to HTML, turning backticks into code elements."""
-    return re.sub("`([^`]+)`", r"<code>\1</code>", html.escape(text))
-
-
 def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     """Return an exercise's task, the command that checks it, its work area and its hints."""
     id_ = chapter.id_of(exercise)
     work = work_area_block(id_, exercise)
-    heading = f"Exercise {label_of(id_)}: {title_with_note(exercise)}"
+    heading = heading_html(title_with_note(exercise), label_of(id_))
     css_class = "in-terminal" if work else ""
     instructions = f"To check your answer, run <code>learnetcd lesson check {label_of(id_)}</code>."
     blocks = [
@@ -228,18 +224,9 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
         f"````{{admonition}} {heading}\n:class: exercise",
         exercise.task.strip(),
         raw_html(f'<p class="{css_class}">{instructions}</p>') + "\n````",
-        raw_html(work + hints_block(chapter, exercise) + "</div>"),
+        raw_html(work + hints_html(chapter.hints(exercise)) + "</div>"),
     ]
     return "\n\n".join(blocks)
-
-
-def hints_block(chapter: Chapter, exercise: Exercise) -> str:
-    """Return the three hints, each of which unfolds inside the previous one."""
-    hints = [
-        f'<details class="hint"><summary>Hint {number}</summary><p>{inline_html(hint)}</p>'
-        for number, hint in enumerate(chapter.hints(exercise), 1)
-    ]
-    return "".join(hints) + "</details>" * len(hints)
 
 
 def work_area_block(id_: str, exercise: Exercise) -> str:

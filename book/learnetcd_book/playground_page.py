@@ -16,10 +16,10 @@ from learnetcd.playground.sandbox import Sandbox
 from learnetcd.simulator.language import scene_commands
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 from learnetcd_book import frames
-from learnetcd_book.chapter_page import hints_block, inline_html
 from learnetcd_lessons.checks.exercise import BreakIt
 from learnetcd_lessons.content import lesson, v2_appendix
 from learnetcd_lessons.content.chapter import chapters, exercise_names_in_text
+from learnetcd_lessons.content.markup import hints_html, inline_html
 
 EASIEST_FIRST = ("21.2", "3.4", "6.2", "9.3", "7.4", "14.1", "8.4", "16.3")
 """The order of the levels, by the IDs of their exercises."""
@@ -52,7 +52,7 @@ def levels() -> Iterator[dict[str, str]]:
                     "id": chapter.id_of(exercise),
                     "title": exercise.title,
                     "task": task_html(exercise.task),
-                    "hints": hints_block(chapter, exercise),
+                    "hints": hints_html(chapter.hints(exercise)),
                     "chapter": f"Chapter {chapter.number}: {chapter.title}",
                     "address": f"{slug}.html",
                 }
@@ -65,7 +65,8 @@ def task_html(task: str) -> str:
         if paragraph.startswith("    "):
             markup += commands_html(dedent(paragraph))
         else:
-            markup += f"<p>{inline_html(paragraph)}</p>"
+            line = paragraph.replace("\n", " ")
+            markup += f"<p>{inline_html(line)}</p>"
     with_buttons = re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
     if with_buttons == markup:  # the task mentions no command
         return markup

@@ -22,8 +22,9 @@ from learnetcd.simulator.language.scene_file import CAPTION, Scene
 from learnetcd.simulator.language.scene_header import Incident
 from learnetcd.stage.scripts import next_scene, title
 from learnetcd_book import frames, indexes
-from learnetcd_book.chapter_page import inline_html, raw_html
+from learnetcd_book.chapter_page import raw_html
 from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.markup import inline_html
 
 SHARED_RUN_STEPPER = '<details class="frames" open><summary>The shared run</summary></details>'
 """The stepper for the run in the page's own address."""

@@ -51,10 +51,10 @@ GRANT_VOTE = (
     f"{_VOTE}, rule 2: grant the vote if you have not voted in this term, and the candidate's log "
     "is at least as up to date as yours. Each new term brings a new vote."
 )
+EMPTY_LOG = " A log without entries ends with its snapshot."
 UP_TO_DATE = (
     f"{_VOTE}, rule 2, and §5.4.1: vote only for a log that is at least as up to date as yours. "
-    "Compare the last terms first, then the last indexes. A log without entries ends with its "
-    "snapshot."
+    f"Compare the last terms first, then the last indexes.{EMPTY_LOG}"
 )
 COUNT_VOTES = (
     f"{_ALL}, Candidates: win only with the votes of a majority of all members, each counted "

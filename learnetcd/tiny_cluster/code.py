@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from learnetcd.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stage.code import NO_CODE
+from learnetcd.tiny_cluster.folds import apply_folds
 from learnetcd.tiny_cluster.machine import Machine
 from learnetcd.tiny_cluster.sources import file_name
 from learnetcd.tiny_cluster.step import Effect, Step
@@ -27,6 +28,8 @@ ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
 def code_of(step: Step, machine: Machine) -> CodeView:
     """Show a call of the member that a step is about."""
     view = _choose_call(step, machine)
+    if machine.name not in step.failures:
+        view = apply_folds(view, machine.world.sources.folds)
     callers = []
     for caller in view.callers:
         path, _, function = caller.rpartition(": ")

@@ -17,6 +17,7 @@ from types import CodeType, FunctionType
 from learnetcd.code_view.tracer import parse_source
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
+from learnetcd.tiny_cluster.folds import Fold, read_folds
 from learnetcd.verification.tiny.editions import FOLDER
 
 
@@ -32,6 +33,7 @@ class Sources:
     member: type | None = None
     snapshot_count: int | None = None
     """What replaces the modules' `SNAPSHOT_COUNT`."""
+    folds: tuple[Fold, ...] = ()
 
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
@@ -73,7 +75,8 @@ def read_sources(
     if snapshot_count and not any("SNAPSHOT_COUNT" in text for text in texts.values()):
         raise UserError(f"{folder} has no SNAPSHOT_COUNT to change. Define it in member.py.")
     paths = {name: str(file) for name, file in files.items()}
-    return Sources(paths, texts, raft, member, snapshot_count)
+    folds = () if folder is None else read_folds(Path(folder), texts)
+    return Sources(paths, texts, raft, member, snapshot_count, folds)
 
 
 def file_name(path: str) -> str:

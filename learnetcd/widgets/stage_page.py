@@ -33,6 +33,7 @@ PAGE = """\
 <script>
 const stage = new ({stage}).Stage();
 stage.element.classList.add("fills");
+if (location.href === "about:srcdoc") stage.element.classList.add("in-cell");
 document.body.append(stage.element);
 stage.show({script});
 stage.element.focus({{ focusVisible: false }});

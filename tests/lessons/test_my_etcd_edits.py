@@ -13,7 +13,8 @@ import pytest
 
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.content.definitions import module_text
-from learnetcd_lessons.grading import folder, my_etcd
+from learnetcd_lessons.content.syntax import code_of
+from learnetcd_lessons.grading import folder, my_etcd, own_module
 
 VOTE = "3.6"
 APPEND = "7.5"
@@ -226,6 +227,21 @@ def test_a_folder_of_version_0_7_gets_the_answer_that_it_left_out(raft, tmp_path
     assert result_of(raft, VOTE) == 1
     assert b"# My inputs" in raft.read_bytes()
     assert raft.with_name("store.py").read_text("utf-8") == module_text("store")
+
+
+def test_our_methods_are_still_those_in_the_folders_of_released_versions():
+    """If one changes, `my_etcd` must also know the old one, or it takes that for an edit."""
+    released = {
+        "3.6": "35a6307f",
+        "6.5": "5ddbc822",
+        "7.5": "882a0488",
+        "8.6": "bd0cb476",
+        "8.7": "8b933732",
+        "12.6": "36892298",
+    }
+    for id_, checksum in released.items():
+        method = own_module.our_answer(my_etcd.methods()[id_]).method
+        assert folder.checksum(code_of(method.node)) == checksum
 
 
 def test_a_damaged_state_is_kept(raft, tmp_path):

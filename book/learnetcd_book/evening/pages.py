@@ -11,11 +11,12 @@ from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.stage import Stage
 from learnetcd.transcript_format import COMMAND
 from learnetcd_book import frames
-from learnetcd_book.chapter_page import answer_html, inline_html, raw_html, spoiler
+from learnetcd_book.chapter_page import answer_html, raw_html, spoiler
 from learnetcd_book.evening.story import Block, Handover, Part, Question, Run, Task, parts
 from learnetcd_book.scene_pages import ORPHAN
 from learnetcd_book.workspace import Texts
 from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.markup import inline_html
 from learnetcd_lessons.terminal.pages import played
 
 LAST_PAGE = "morning.html"

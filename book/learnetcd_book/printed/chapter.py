@@ -199,7 +199,7 @@ class ChapterPrinter:
         title = f"Exercise {self.chapter.label_of(exercise)}"
         link = self.add_answer(f"{title}, reference implementation", code)
         _, _, name = symbol.partition(":")
-        note = f"`{name}` solves {title.lower()}, so it is printed on "
+        note = f"`{name}` gives {title.lower()} away, so it is printed on "
         return call("aside", _end_with_link(note, link))
 
     def worked_version(self, stage: str) -> str:

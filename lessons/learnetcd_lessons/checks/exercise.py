@@ -95,7 +95,7 @@ class Code(Exercise):
     (`learnetcd.student_code.cases:EXCLUDABLE_CASES`).
     """
     reference_symbols: tuple[str, ...] = field(default=(), kw_only=True)
-    """The symbols of the reference implementation, whose listings are folded."""
+    """The symbols of our own code for the same job, whose listings are folded."""
     check: Callable[[ModuleType], str] | None = None
     """For code without a part: takes the learner's module and describes its first mistake, or
     returns "". The message gives the input, the result and what was expected (`mismatch`).
@@ -121,6 +121,11 @@ class Method(Code):
     def module(self) -> str:
         """The module of the tiny edition that has the method."""
         return "raft" if self.class_name == "Log" else self.class_name.lower()
+
+    @property
+    def qualified_name(self) -> str:
+        """The method with its class: `Wal.recover`."""
+        return f"{self.class_name}.{self.function}"
 
     @property
     def is_final(self) -> bool:

@@ -1,6 +1,7 @@
 """The content of the course: chapters, their text, and the learning paths.
 
 Modules, in reading order: `glossary`, `merge_sources`, `first_edition`, `chapter`, `lesson`,
-`definitions`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
-`splice`, `worked`, `walk`, `editor`, `course`, `shipped_scenes`, `unnumbered`, `v2_appendix`.
+`definitions`, `markup`, `tables`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`,
+`answer`, `splice`, `worked`, `walk`, `editor`, `course`, `shipped_scenes`, `unnumbered`,
+`v2_appendix`.
 """

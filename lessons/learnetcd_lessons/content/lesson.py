@@ -342,11 +342,11 @@ def _parse_listing(kind: str, arguments: str, body: list[str], number: int) -> P
     return Prose(text.rstrip(), fold=f"{SOLUTION_LABEL}: {names[0]}")
 
 
-def folded_solution(symbol: str) -> Prose:
-    """Return the listing of code that solves an exercise."""
+def folded_reference(symbol: str) -> Prose:
+    """Return the listing of our code for an exercise's job. It is not an answer to the task."""
     _, _, name = symbol.partition(":")
     text = f"`{symbol}`\n\n```python\n{source_text(symbol)}\n```"
-    return Prose(text, fold=f"{SOLUTION_LABEL}: {name}")
+    return Prose(text, fold=f"How learnetcd does it (a spoiler): {name}")
 
 
 def _parse_suggestion(name: str, body: list[str], number: int) -> Suggestion:

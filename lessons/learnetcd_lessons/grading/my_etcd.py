@@ -16,10 +16,11 @@ from typing import Literal
 from learnetcd.errors import UserError
 from learnetcd.platforms import lock_folder
 from learnetcd.text import join_with_and, read_text
-from learnetcd_lessons.checks.exercise import Method
+from learnetcd.tiny_cluster.folds import FOLDS_FILE
+from learnetcd_lessons.checks.exercise import Method, can_run_here
 from learnetcd_lessons.content.answer import Answer
-from learnetcd_lessons.content.chapter import chapters, label_of, tiny_edition_files
-from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.content.chapter import label_of, tiny_edition_files
+from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, fold_notes, method_exercises
 from learnetcd_lessons.content.source_file import SourceFile
 from learnetcd_lessons.grading import folder, own_module
 from learnetcd_lessons.grading.grader import grade
@@ -72,9 +73,8 @@ def methods() -> dict[str, Method]:
     """Return the exercises whose answers become a part of the program, by ID."""
     return {
         chapter.id_of(exercise): exercise
-        for chapter in chapters()
-        for exercise in chapter.exercises
-        if isinstance(exercise, Method) and exercise.is_final
+        for exercise, chapter in method_exercises().items()
+        if exercise.is_final
     }
 
 
@@ -118,6 +118,9 @@ def build(parent: Path, new_answers: dict[str, str]) -> dict[str, str]:
             state.pending = list(reasons)
         finally:
             folder.write(directory / STATE_FILE, json.dumps(asdict(state), indent=1))
+        unsolved = [each for id_, each in methods().items() if id_ not in state.answers]
+        notes = fold_notes(filter(can_run_here, unsolved))
+        folder.write(directory / FOLDS_FILE, json.dumps(notes, indent=1))
     return {
         id_: f"But {OWN_FOLDER}/{methods()[id_].module}.py was left as it is. {reason} "
         "Then check again."
@@ -237,7 +240,7 @@ def summarize(parent: Path) -> str:
 def _row(id_: str, status: Status) -> str:
     exercise = methods()[id_]
     whose = STATUS_TEXTS[status].format(exercise=f"“{exercise.title}” ({label_of(id_)})")
-    return f"{exercise.class_name + '.' + exercise.function:26}{whose}"
+    return f"{exercise.qualified_name:26}{whose}"
 
 
 def _warnings(directory: Path) -> list[str]:

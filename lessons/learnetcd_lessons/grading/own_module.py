@@ -70,8 +70,7 @@ def answer_to(exercise: Method, text: str) -> Answer:
 
 def our_answer(exercise: Method) -> Answer:
     """Return the method that the tiny edition has."""
-    name = f"{exercise.class_name}.{exercise.function}"
-    return answer_to(exercise, source_text(exercise.module, name))
+    return answer_to(exercise, source_text(exercise.module, exercise.qualified_name))
 
 
 def has_answer(file: SourceFile, answer: Answer) -> bool:

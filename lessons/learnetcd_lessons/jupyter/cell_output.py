@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import html
-import re
 from dataclasses import dataclass, field
 
 from learnetcd.figures.figure import Figure
 from learnetcd.session.session import Session
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.markup import VERBATIM, hints_html, inline_html
 from learnetcd_lessons.jupyter.pictures import show_cluster
 from learnetcd_lessons.terminal import messages
+
+WINDOW_STYLE = "display: flex; flex-direction: column; min-height: min(760px, 100vh - 130px)"
+"""The text and the page share what Jupyter's bars leave of the window, so Next stays in view."""
+FRAME_STYLE = "flex: 1 0 430px; width: 100%; border: 0; margin: 0"
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,6 +26,8 @@ class CellOutput:
     figure: Figure | None = None
     page: str = field(default="", kw_only=True)
     """A web page to embed below the text."""
+    hints: tuple[str, ...] = field(default=(), kw_only=True)
+    """They are offered below the text, folded."""
 
     def __repr__(self) -> str:
         """Return the text, followed by the text version of the picture."""
@@ -29,15 +35,13 @@ class CellOutput:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
-        # Without these classes, Jupyter typesets the text between two prompts' `$` as mathematics.
-        attributes = 'class="tex2jax_ignore mathjax_ignore" style="white-space: pre-wrap"'
-        text = re.sub("`([^`\n]+)`", r"<code>\1</code>", html.escape(self.text))
-        paragraph = f"<p {attributes}>{text}</p>"
-        picture = self.figure.svg if self.figure else ""
+        markup = f"<p {VERBATIM}>{inline_html(self.text)}</p>{hints_html(self.hints)}"
+        if self.figure:
+            markup += self.figure.svg
         if self.page:
-            style = "width: 100%; height: 620px; border: 0"
-            picture += f'<iframe style="{style}" srcdoc="{html.escape(self.page)}"></iframe>'
-        return {"text/html": paragraph + picture, "text/plain": repr(self)}
+            frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{html.escape(self.page)}"></iframe>'
+            markup = f'<div style="{WINDOW_STYLE}">{markup}{frame}</div>'
+        return {"text/html": markup, "text/plain": repr(self)}
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -53,7 +57,7 @@ class FailureOutput(CellOutput):
         from IPython.display import display
 
         assert self.run is not None
-        explanation = CellOutput(self.text.partition("\nWatch it:")[0])
+        explanation = CellOutput(self.text.partition("\nWatch it:")[0], hints=self.hints)
         display(explanation, show_cluster(self.run, self.contrast))  # type: ignore[no-untyped-call]
 
 

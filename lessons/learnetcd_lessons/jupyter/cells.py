@@ -182,7 +182,7 @@ class Lesson(Checker):
         directory = self._complete_program()
         print(my_etcd.summarize(directory.parent))
         cluster = learnetcd.TinyCluster(directory, snapshot_count=snapshot_count)
-        cluster.step()  # the opening shows the loop, which answers an exercise
+        cluster.step()  # in the opening, the members only wait
         return cluster
 
     def worked(self, name: str) -> WorkedVersion | CellOutput:

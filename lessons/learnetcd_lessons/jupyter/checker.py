@@ -154,17 +154,23 @@ class Checker:
 
     def _report(self, exercise: Exercise, verdict: ExerciseResult, note: str = "") -> CellOutput:
         """Mark the exercise as solved if it is, and return the output, with any `failing_run`."""
+        hints = self._hints_after(exercise, verdict)
         if isinstance(exercise, Code) and self.failing_run is not None:
             explanation, label, command = verdict.sentence.partition("\nWatch it:")
             text = f"Not yet: {with_note(explanation, note)}{label}{command}"
-            return FailureOutput(text, run=self.failing_run, contrast=verdict.contrast)
+            return FailureOutput(text, run=self.failing_run, contrast=verdict.contrast, hints=hints)
         if verdict.film:
             explanation, _, _ = verdict.sentence.partition("\nWatch it:")
             text = result_text(verdict, with_note(explanation, note))
-            return CellOutput(text, page=render_page(verdict.film, light=False))
+            return CellOutput(text, page=render_page(verdict.film, light=False), hints=hints)
         if verdict.passed:
             self.solved.add(exercise.name)
-        return CellOutput(result_text(verdict, with_note(verdict.sentence, note)))
+        return CellOutput(result_text(verdict, with_note(verdict.sentence, note)), hints=hints)
+
+    def _hints_after(self, exercise: Exercise, verdict: ExerciseResult) -> tuple[str, ...]:
+        if verdict.passed or verdict.timed_out:
+            return ()
+        return self.chapter.owner_of(exercise.name).hints(exercise)
 
     def check_code(self, exercise: Code | Commands, text: str) -> ExerciseResult:
         """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""
@@ -210,11 +216,12 @@ class Checker:
         path = folder.path_of(self.lessons_dir, id_)
         explanation, has_film, _ = verdict.sentence.partition("\nWatch it:")
         text = result_text(verdict, f"{path}\n{explanation}")
+        hints = self._hints_after(exercise, verdict)
         if verdict.passed:
             self.solved.add(exercise.name)
         elif has_film and (page := path.with_name(FILM_PAGE)).is_file():
-            return CellOutput(text, page=page.read_text(encoding="utf-8"))
-        return CellOutput(text)
+            return CellOutput(text, page=page.read_text(encoding="utf-8"), hints=hints)
+        return CellOutput(text, hints=hints)
 
     def check_member(self, exercise: Code) -> ExerciseResult:
         """Assemble the learner's solved parts into a member, and grade it."""

@@ -169,7 +169,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
 def _name_of(id_: str) -> str:
     if exercise_or_none(id_) is None:
         return "The quiz"
-    return f"Exercise {label_of(id_)}: {title_of(id_)}"
+    return f"{title_of(id_)} ({label_of(id_)})"
 
 
 def _open_questions(id_: str, lessons_dir: Path | None) -> str:

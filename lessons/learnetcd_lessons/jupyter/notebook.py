@@ -36,6 +36,7 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content import editor, lesson, unnumbered, v2_appendix, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.markup import heading_html, hints_html
 from learnetcd_lessons.content.transcripts import (
     terminal_blocks,
     transcript_number,
@@ -49,6 +50,7 @@ from learnetcd_lessons.jupyter import cells, contents, prediction, prose
 from learnetcd_lessons.jupyter.contents import file_name as file_name
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.terminal import pages
+from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, outputs
 from learnetcd_lessons.terminal.recorded_blocks import recorded_output
 
@@ -321,11 +323,12 @@ def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str,
 
 
 def _task_cell(chapter: Chapter, exercise: Exercise) -> dict[str, Any]:
-    """Return the cell with an exercise's heading and task."""
-    heading = prose.exercise_heading(chapter, exercise)
-    task = prose.for_notebook(exercise.task.strip())
-    hint = f'For a hint, run `lesson.hint("{exercise.name}")` in a new cell.'
-    return markdown_cell(f"### {heading}\n\n{task}\n\n*{hint}*")
+    """Return the cell with an exercise's heading and task, and hints if no check offers them."""
+    heading = heading_html(title_with_note(exercise), chapter.label_of(exercise))
+    blocks = [f"### {heading}", prose.for_notebook(exercise.task.strip())]
+    if isinstance(exercise, Predict | MakeIt | BreakIt):
+        blocks.append(hints_html(chapter.hints(exercise)))
+    return markdown_cell("\n\n".join(blocks))
 
 
 def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, Any]]:

@@ -34,8 +34,8 @@ def for_notebook(text: str) -> str:
 
 
 def exercise_heading(chapter: Chapter, exercise: Exercise) -> str:
-    """Return the heading above an exercise's task."""
-    return f"Exercise {chapter.label_of(exercise)}: {messages.title_with_note(exercise)}"
+    """Return the text of the heading above an exercise's task, from which its anchor is made."""
+    return f"{messages.title_with_note(exercise)} Exercise {chapter.label_of(exercise)}"
 
 
 def section_link(text: str, heading: str) -> str:

@@ -429,7 +429,7 @@ def exercise_text(chapter: Chapter, exercise: Exercise, lessons_dir: Path | None
     title = exercise.title + optional_note(chapter.id_of(exercise), lessons_dir)
     task = lesson.format_for_terminal(exercise.task.strip(), WIDTH - 4)
     instructions = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
-    return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{instructions}")
+    return format_aside(f"{title} · Exercise {label}\n\n{task}\n\n{instructions}")
 
 
 def relative_path(lessons_dir: Path | None, chapter: Chapter, exercise: Exercise) -> str:

@@ -171,7 +171,7 @@ def pages(
     progress = None if notebook.lessons_dir is None else Progress.read(notebook.lessons_dir)
     for part in parts or chapter.parts():
         if solution := chapter.solution_in(part):
-            yield from text_page(title, [*texts, "The next page shows our solution."])
+            yield from text_page(title, [*texts, "The next page gives an exercise away."])
             yield Page(solution.fold, prose_markdown(solution.text))
             texts = []
             continue

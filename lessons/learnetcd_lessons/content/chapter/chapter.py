@@ -306,7 +306,7 @@ class Chapter:
     def solution_in(self, part: lesson.Part) -> lesson.Prose | None:
         """Return a part of the text as folded prose, if it gives an exercise away."""
         if isinstance(part, lesson.Source) and self.exercise_solved_by(part.symbol):
-            return lesson.folded_solution(part.symbol)
+            return lesson.folded_reference(part.symbol)
         return part if isinstance(part, lesson.Prose) and part.is_solution else None
 
     def attempt(self, exercise: Exercise, path: str) -> str:
@@ -319,8 +319,7 @@ class Chapter:
         if edits_raft(exercise) and path == SOLUTION:
             return tiny_edition_files()[LAB_FILE]
         if isinstance(exercise, Method) and exercise.is_final and path == SOLUTION:
-            name = f"{exercise.class_name}.{exercise.function}"
-            return definitions.source_text(exercise.module, name) + "\n"
+            return definitions.source_text(exercise.module, exercise.qualified_name) + "\n"
         text = self.text(f"{exercise.name}/{path}")
         return self.stub_header(exercise) + text if is_scene_exercise(exercise) else text
 

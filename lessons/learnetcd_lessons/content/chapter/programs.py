@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import cache
 from importlib.resources import files
 from typing import TYPE_CHECKING
 
-from learnetcd_lessons.checks.exercise import Code
+from learnetcd_lessons.checks.exercise import Code, Method
 from learnetcd_lessons.content.chapter.catalog import chapters
 from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
 
@@ -34,6 +35,26 @@ def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:
             if isinstance(exercise, Code) and exercise.part:
                 by_part.setdefault(exercise.part, []).insert(0, (chapter, exercise))
     return by_part
+
+
+def method_exercises() -> dict[Method, Chapter]:
+    """Map each exercise that asks for a method of the tiny edition to its chapter."""
+    return {
+        exercise: chapter
+        for chapter in chapters()
+        for exercise in chapter.exercises
+        if isinstance(exercise, Method)
+    }
+
+
+def fold_notes(exercises: Iterable[Method]) -> dict[str, dict[str, str]]:
+    """Return what Code shows in place of these methods, by file and name."""
+    notes: dict[str, dict[str, str]] = {}
+    for exercise in exercises:
+        label = method_exercises()[exercise].label_of(exercise)
+        note = f"This method is folded, because you write it in “{exercise.title}” ({label})."
+        notes.setdefault(f"{exercise.module}.py", {})[exercise.qualified_name] = note
+    return notes
 
 
 @cache

@@ -15,13 +15,15 @@ from learnetcd.errors import UserError
 from learnetcd.raft_lab.film import MISTAKE
 from learnetcd.stage import Beat
 from learnetcd.text import read_text
+from learnetcd.tiny_cluster.folds import apply_folds, folds_in
 from learnetcd.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import tiny_edition_files
+from learnetcd_lessons.content.chapter.programs import fold_notes, method_exercises
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.splice import Spliced, splice
-from learnetcd_lessons.grading.methods.mistake import Mistake
+from learnetcd_lessons.grading.methods.mistake import SAFETY_CHAPTER, Mistake
 
 
 def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
@@ -58,6 +60,7 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
             mistake = _run_tests(exercise, copy, spliced.answer_lines)
     if mistake is None:
         return None
+    mistake = _without_later_chapters(mistake, exercise, spliced)
     numbering = _Numbering(spliced, module_file, path.name)
     beats = [numbering.in_beat(beat) for beat in mistake.beats]
     own_warnings = {
@@ -67,6 +70,22 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     }
     text = "\n".join([*sorted(own_warnings), mistake.text])
     return Mistake(numbering.in_text(text), mistake.title, beats)
+
+
+def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced) -> Mistake:
+    """Fold the methods that the student writes later, and avoid the terms that they learn later."""
+    numbers = {each: chapter.number for each, chapter in method_exercises().items()}
+    if exercise not in numbers:  # its chapter is not a part of the course
+        return mistake
+    if numbers[exercise] < SAFETY_CHAPTER:
+        mistake = mistake.in_plain_words()
+    later = [each for each in numbers if each.is_final and numbers[each] > numbers[exercise]]
+    module_file = f"{exercise.module}.py"
+    folds = list(folds_in(module_file, spliced.text, fold_notes(later).get(module_file, {})))
+    beats = [
+        replace(beat, code=beat.code and apply_folds(beat.code, folds)) for beat in mistake.beats
+    ]
+    return replace(mistake, beats=beats)
 
 
 def _run_tests(exercise: Method, copy: Path, own_lines: Container[int]) -> Mistake | None:
@@ -116,7 +135,9 @@ class _Numbering:
     def in_beat(self, beat: Beat) -> Beat:
         code = beat.code
         if code and code.path.endswith(self.module_file) and code.lines[0].number in self.lines:
-            lines = tuple(replace(line, number=self.lines[line.number]) for line in code.lines)
+            lines = tuple(
+                replace(line, number=self.lines.get(line.number, 0)) for line in code.lines
+            )
             code = replace(code, path=self.answer_file, lines=lines)
         caption = self.in_text(beat.caption)
         return replace(beat, caption=caption, why=self.in_text(beat.why), code=code)

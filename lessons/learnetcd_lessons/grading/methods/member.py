@@ -1,11 +1,15 @@
-"""Test `Member.run`: in two filmed outages, alone with a watcher, and under random faults."""
+"""Test `Member.run`: in two filmed outages, alone, with a full disk, and under random faults."""
 
 from __future__ import annotations
 
+import errno
 import io
 from contextlib import redirect_stdout, suppress
+from functools import partial
 from pathlib import Path
 from random import Random
+from typing import Any
+from unittest.mock import Mock, patch
 
 import trio
 
@@ -22,8 +26,13 @@ from learnetcd_lessons.grading.methods.mistake import Mistake
 
 SEEDS = 8
 PATIENCE_S = 5
+FAILED_WRITE_S = 0.01
 INSTANT_S = 0.0001
 """Less than any fsync takes, so a task that needs longer was waiting for the next input."""
+FULL_DISK = (
+    "The disk is full, so `save_records` raises `OSError`. Yet {problem}, and a restart would lose "
+    "that write. A member that cannot save must stop: let the exception end `run`."
+)
 
 
 def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
@@ -36,6 +45,9 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
             return mistake
         if problem := simulate(edition, 1, _check_single_member):
             return Mistake(f"In a cluster of one member, {problem}")
+        for peers in [], ["m2", "m3"]:
+            if problem := simulate(edition, 1, partial(_check_full_disk, peers)):
+                return Mistake(FULL_DISK.format(problem=problem))
         failure = harness.first_failure(edition, [*range(SEEDS), *personal_seeds()])
     return Mistake(failure.summary()) if failure else None
 
@@ -99,4 +111,40 @@ async def _check_single_member(cluster: Cluster) -> str:
             return f"x={number} is applied, but its watcher is not woken."
     if not disk.log.snapshot.index:
         return f"the log has grown to {disk.log.last.index} entries without a snapshot."
+    return ""
+
+
+async def _check_full_disk(peers: list[str], cluster: Cluster) -> str:
+    """Give a write that cannot be saved to a lone leader or, if it has peers, to a follower."""
+    raft = cluster.edition.raft
+    disk = cluster.disks["m1"]
+    sent: list[Any] = []
+    member = cluster.edition.member.Member(
+        "m1", peers, disk, sent.append, lambda *_: None, Random(1)
+    )
+    cluster.members["m1"] = member
+
+    async def run_until_it_stops() -> None:
+        stop = Mock(side_effect=SystemExit)  # in place of what would end the check's own process
+        try:
+            with patch.multiple("os", _exit=stop, abort=stop):
+                await member.run()
+        except* (Exception, SystemExit):
+            pass
+
+    async def fail(_records: object) -> None:
+        await trio.sleep(FAILED_WRITE_S)
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    cluster.nursery.start_soon(run_until_it_stops)
+    await trio.sleep(INSTANT_S if peers else PATIENCE_S)
+    with patch.object(disk, "save", fail), suppress(trio.BrokenResourceError):
+        if not peers:
+            response = await cluster.request("m1", "PUT", "/x", "1")
+            return "the client gets its OK for x=1" if response else ""
+        request = raft.AppendEntries(0, 0, [raft.Entry(1, 1, "x=1")], 0)
+        await member.inbox.send(raft.Message("m2", "m1", 1, request))
+        await trio.sleep(PATIENCE_S)
+    if any(message.body == raft.AppendEntriesReply(True, 1) for message in sent):
+        return "a follower acknowledges x=1"
     return ""

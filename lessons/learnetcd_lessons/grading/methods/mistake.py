@@ -1,9 +1,21 @@
 """What is wrong with a method, and the run that shows it."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from learnetcd.stage import Beat
+
+SAFETY_CHAPTER = 8
+"""The chapter that names Raft's safety properties."""
+HARMS = {
+    "Election Safety is violated": "One term has two leaders",
+    "Leader Completeness is violated": "A committed write is lost",
+    "Leader Append-Only is violated": "A leader loses an entry",
+    "State Machine Safety is violated": "A member commits the wrong entries",
+    "Durability is violated": "A member loses what it had promised to keep",
+    "Monotonic terms is violated": "A term goes backward",
+    "Progress is violated": "The cluster is stuck",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -14,3 +26,13 @@ class Mistake:
     title: str = ""
     beats: Sequence[Beat] = ()
     """Empty if the text describes a single call."""
+
+    def in_plain_words(self) -> "Mistake":
+        """Name the harm instead of the violated property."""
+        if self.title not in HARMS:
+            return self
+        harm = HARMS[self.title]
+        *beats, last = self.beats
+        caption = last.caption.replace(self.title, harm)
+        last = replace(last, caption=caption, after=replace(last.after, violation=harm))
+        return Mistake(self.text.replace(self.title, harm), harm, [*beats, last])

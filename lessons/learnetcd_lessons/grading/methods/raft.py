@@ -10,13 +10,16 @@ from pathlib import Path
 
 from learnetcd.raft_lab.film import MISTAKE, record, verdict
 from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.raft_lab.progress import PROGRESS
+from learnetcd.raft_lab.rules import EMPTY_LOG, PropertyError
 from learnetcd.raft_lab.runner import Failure, first_failure
 from learnetcd.raft_lab.stages import STAGES
 from learnetcd.raft_lab.stages.lab_test import LabTest
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.grading.edited_raft import TESTS, with_walk_names
+from learnetcd_lessons.grading.methods.arguments import find_wrong_argument
+from learnetcd_lessons.grading.methods.examples import follower_example
 from learnetcd_lessons.grading.methods.mistake import Mistake
 
 NO_OP = 'self.propose("")  # §8: committing this no-op also commits all earlier entries'
@@ -33,27 +36,41 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     program = Program.load(path, limits_loops=True)
     with redirect_stdout(io.StringIO()):
         failure = first_failure(program, tests, personal_seeds())
-        if failure is None:
-            return _check_single_calls(exercise, program)
-        # The student may not know snapshots yet, so prefer a simpler way to show the mistake.
+        if failure and (text := find_wrong_argument(program, with_walk_names(program, failure))):
+            return Mistake(text)
+        wrong_call = _check_single_calls(exercise, program)
+        is_wrong = failure.error.is_violation if failure else wrong_call is not None
         is_compaction = exercise.class_name == "Log"
-        has_snapshots = failure.test in STAGES["snapshots"] and not is_compaction
-        if has_snapshots and (mistake := _check_single_calls(exercise, program)):
-            return mistake
-        program, failure = _without_no_op(program, tests) or (program, failure)
-        # A stall shows up far from its cause, often in one of our methods.
-        is_stall = failure.error.headline.startswith("Progress")
-        wrong_call = _check_single_calls(exercise, program) if is_stall or is_compaction else None
+        has_snapshots = False
+        if is_wrong and (example := _example(exercise, program)):
+            program, failure = example
+        elif failure is None:
+            return wrong_call
+        else:
+            # The student may not know snapshots yet, so prefer a simpler way to show the mistake.
+            has_snapshots = failure.test in STAGES["snapshots"] and not is_compaction
+            if has_snapshots and wrong_call:
+                return wrong_call
+            program, failure = _without_no_op(program, tests) or (program, failure)
         failure = with_walk_names(program, _with_writes_in_order(failure))
     film = record(program, failure, method=exercise.function)
     beats = [beat if beat.label == MISTAKE else replace(beat, why="") for beat in film.beats[1:]]
     advice = film.advice.replace("Reread ", "See the Raft paper, ")
-    if wrong_call:
+    if failure.test not in STAGES["snapshots"]:
+        advice = advice.removesuffix(EMPTY_LOG)
+    # A stall shows up far from its cause, often in one of our methods.
+    if wrong_call and (failure.error.title == PROGRESS or is_compaction):
         advice = f"Here is one call that goes wrong. {wrong_call.text}"
     text = f"{verdict(failure)}\n{advice}".strip()
     if has_snapshots:
         text += f"\n{SNAPSHOTS}"
     return Mistake(text, failure.error.headline, [film.beats[0], *beats])
+
+
+def _example(exercise: Method, program: Program) -> tuple[Program, Failure] | None:
+    if exercise.function != "handle_append":
+        return None
+    return follower_example(program.source.replace(NO_OP, HEARTBEAT), program.path)
 
 
 def _without_no_op(program: Program, tests: list[LabTest]) -> tuple[Program, Failure] | None:
@@ -77,7 +94,8 @@ def _with_writes_in_order(failure: Failure) -> Failure:
 def _check_single_calls(exercise: Method, program: Program) -> Mistake | None:
     assert exercise.check, f"{exercise.name} has no check"
     try:
-        text = program.call(exercise.check, program.module)
+        with program.watchdog():
+            text = program.call(exercise.check, program.module)
     except PropertyError as error:
         text = error.detail
     return Mistake(text) if text else None

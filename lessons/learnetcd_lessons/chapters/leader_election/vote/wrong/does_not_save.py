@@ -1,4 +1,4 @@
-# gets: Election Safety
+# gets: One term has two leaders
 def handle_vote_request(self, candidate: str, request: RequestVote) -> None:
     can_vote = self.voted_for in ("", candidate)
     last = self.log.last

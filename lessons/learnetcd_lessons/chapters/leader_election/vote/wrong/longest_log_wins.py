@@ -1,4 +1,4 @@
-# gets: Leader Completeness
+# gets: A committed write is lost
 def handle_vote_request(self, candidate: str, request: RequestVote) -> None:
     can_vote = self.voted_for in ("", candidate)
     last = self.log.last

@@ -1,4 +1,4 @@
-# gets: Leader Completeness
+# gets: S2 removed entry 2 (x=2, term 1), which S1 had committed
 def handle_append(self, request: AppendEntries) -> None:
     index = request.previous_index
     if index < self.commit_index:

@@ -1,4 +1,4 @@
-# gets: Expected commit index 2
+# gets: S1 applied entry 1 (x=1, term 1), but S2 applied
 def handle_append(self, request: AppendEntries) -> None:
     index = request.previous_index
     if index < self.commit_index:

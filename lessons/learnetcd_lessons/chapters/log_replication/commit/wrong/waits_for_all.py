@@ -1,4 +1,4 @@
-# gets: Progress
+# gets: The cluster is stuck
 def advance_commit(self: "Raft") -> None:
     stored = sorted([self.log.last.index, *self.match_index.values()], reverse=True)
     index = stored[-1]

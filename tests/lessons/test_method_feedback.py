@@ -1,0 +1,68 @@
+"""What a student sees around an exercise: its hints, our solution, and no later answer."""
+
+import pytest
+
+from learnetcd.tiny_cluster import failover
+from learnetcd.tiny_cluster.sources import read_sources
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.markup import hints_html
+from learnetcd_lessons.content.unnumbered import PAGES
+from learnetcd_lessons.grading import my_etcd
+from learnetcd_lessons.jupyter import notebook
+from learnetcd_lessons.jupyter.cells import Lesson
+from tests.lessons.test_my_etcd import answer, check
+
+
+def shown_solutions():
+    """Map each exercise's ID to the code that is folded below it as "Our solution"."""
+    parts = [(each, part) for each in chapters() for part in (*each.body(), *each.appendix())]
+    parts += [pair for page in PAGES.values() for pair in page.parts()]
+    solutions = {}
+    for chapter, part in parts:
+        if isinstance(part, lesson.ExercisePart):
+            owner = chapter.owner_of(part.exercise)
+            id_ = owner.id_of(owner.exercise(part.exercise))
+        elif (fold := chapter.solution_in(part)) and fold.is_solution:
+            solutions[id_] = lesson.CODE.search(fold.text)[1]
+    return solutions
+
+
+@pytest.mark.parametrize("id_", sorted({*shown_solutions(), *my_etcd.methods()}))
+def test_our_solution_passes_the_exercise_above_it(id_, lesson_folder):
+    assert check(lesson_folder, id_, shown_solutions()[id_]).passed
+
+
+def test_a_failed_check_offers_the_hints(lesson_folder):
+    opened = Lesson(3, lesson_folder, hooks=True)
+    output = opened.check("split_vote", opened.open("split_vote"))
+    hints = opened.chapter.hints(opened.chapter.exercise("split_vote"))
+    assert hints_html(hints) in output._repr_mimebundle_()["text/html"]
+
+
+@pytest.mark.parametrize(("name", "has_hints"), [("vote", False), ("split_vote", True)])
+def test_only_a_task_without_a_check_cell_carries_its_hints(name, has_hints):
+    task = next(notebook.part_cells(chapter_by_number(3), lesson.ExercisePart(name)))
+    assert ("Hint 1" in "".join(task["source"])) == has_hints
+
+
+def test_the_naive_follower_drops_a_committed_write_and_reveals_no_later_answer(lesson_folder):
+    result = check(lesson_folder, "7.5")
+    assert "removed entry 2 (x=2, term 1), which S1 had committed" in result.sentence
+    assert "violated" not in f"{result.sentence} {result.film}"
+    views = [beat["code"] for beat in result.film["beats"] if beat.get("code")]
+    assert [len(view["lines"]) for view in views if view["function"] == "advance_commit"] == [1]
+
+
+def test_code_folds_a_method_until_it_is_solved_or_edited(tmp_path):
+    def folded():
+        beats = failover.record(read_sources(tmp_path / "my_etcd"), seed=1).beats()
+        views = [beat.code for beat in beats if beat.code]
+        return {view.function for view in views if len(view.lines) == 1}
+
+    my_etcd.build(tmp_path, {})
+    before = folded()
+    my_etcd.add(tmp_path, "3.6", answer("3.6"))
+    path = tmp_path / "my_etcd/raft.py"
+    path.write_bytes(path.read_bytes().replace(b"self.quorum - 1", b"-self.quorum"))
+    assert before - folded() == {"handle_vote_request", "advance_commit"}
