@@ -6,7 +6,7 @@ commands, so going back and acting differently replays them.
 
 Modules, in reading order: the simulation (`outside`, `system`, `sources`, `modules`, `guard`,
 `state`, `recovery`, `machine`, `inbox`, `client`, `safety`, `world`) and its thread (`host`); the
-beats (`step`, `frames`, `stepper`, `captions`, `code`, `details`, `events`, `moment`, `recorder`);
-`rewind`, `run`, `replay` and `watcher` for a view, and `api` for a program; the films `failover`
-and `walk`.
+beats (`step`, `frames`, `stepper`, `captions`, `folds`, `code`, `details`, `events`, `moment`,
+`recorder`); `rewind`, `run`, `replay` and `watcher` for a view, and `api` for a program; the films
+`failover` and `walk`.
 """

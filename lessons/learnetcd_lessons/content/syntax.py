@@ -96,7 +96,7 @@ def notes_in(source: str, node: ast.stmt) -> Iterator[str]:
 def code_of(statement: ast.stmt) -> str:
     """Return a form of a statement that no comment, docstring or formatter changes."""
     copy = ast.parse(ast.unparse(statement))
-    return ast.unparse(_Normalizer().visit(copy))
+    return ast.unparse(_Normalizer().generic_visit(copy))
 
 
 class _Normalizer(ast.NodeTransformer):

@@ -128,7 +128,7 @@ def test_a_naive_method_plays_its_failure_and_a_right_one_passes(site: str, page
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     check = page.get_by_role("button", name="Check", exact=True)
     check.click()
-    expect(verdict).to_contain_text("Election Safety", timeout=PYTHON_MS)
+    expect(verdict).to_contain_text("two leaders", timeout=PYTHON_MS)
     expect(page.locator("[data-writes] .le-stage")).to_contain_text("granted=True")
     save_screenshot(page, "failed method")
     chapter, exercise = exercise_by_id("3.6")

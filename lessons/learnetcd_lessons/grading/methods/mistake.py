@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from learnetcd.stage import Beat
+from learnetcd.stage.model import Waypoint
 
 SAFETY_CHAPTER = 8
 """The chapter that names Raft's safety properties."""
@@ -34,5 +35,6 @@ class Mistake:
         harm = HARMS[self.title]
         *beats, last = self.beats
         caption = last.caption.replace(self.title, harm)
-        last = replace(last, caption=caption, after=replace(last.after, violation=harm))
+        after = replace(last.after, violation=harm)
+        last = replace(last, caption=caption, after=after, waypoints=(Waypoint(after, after),))
         return Mistake(self.text.replace(self.title, harm), harm, [*beats, last])
