@@ -188,12 +188,18 @@ class Cursor:
         del self.undo_stack[:-MAX_UNDOS]
         self.redo_stack.clear()
 
-    def undo(self) -> None:
+    def undo(self, *, resumes: bool = False) -> None:
         """Undo the last move. Nothing is lost, and `redo` restores it."""
         if not self.undo_stack:
             raise UserError("There is nothing to undo.")
-        self.redo_stack.append(self.position)
-        self.go_to(self.undo_stack.pop())
+        undone = self.position
+        self.redo_stack.append(undone)
+        start = self.undo_stack.pop()
+        self.go_to(start)
+        is_same_branch = (undone.history, undone.branch) == (start.history, start.branch)
+        is_ahead = is_same_branch and undone.step > start.step
+        if resumes and not is_ahead:
+            return
         # Going forward must not repeat the undone move; only `redo` does that.
         self.follows = False
 

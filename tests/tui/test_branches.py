@@ -1,7 +1,7 @@
 """Two branches: what was different, and what a recording leaves out."""
 
-from tests.tui.screen_helpers import ELECTION, SMALL, new_app
-from tests.tui.terminal_user import use
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
+from tests.tui.terminal_user import screen_after, use
 
 
 def test_one_screen_shows_the_fork_the_logs_and_what_the_client_was_told():
@@ -24,3 +24,13 @@ def test_one_screen_shows_the_fork_the_logs_and_what_the_client_was_told():
             await user.type("escape")
 
     use(new_app(), scenario, SMALL)
+
+
+def test_a_scene_goes_on_after_an_action_is_undone():
+    def end_after(*keys):
+        app = scene_app("cut-leader")
+        beats = len(app.controller.stage.view().stops) - 1
+        screen_after(app, *keys, *["right"] * beats)
+        return app.controller.session.digest()
+
+    assert end_after("K", "z") == end_after()

@@ -114,7 +114,7 @@ def until(controller: Controller, text: str) -> None:
 def undo(controller: Controller, text: str) -> None:
     """Undo the last action of any kind."""
     controller.pause()
-    controller.session.full().undo()
+    controller.session.full().undo(resumes=True)
 
 
 def redo(controller: Controller, text: str) -> None:

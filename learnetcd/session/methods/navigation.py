@@ -118,9 +118,12 @@ class NavigationMethods(SessionState):
             self._cursor.go_to(Position(self._cursor.history_index, timeline.branch, step))
 
     @locked
-    def undo(self) -> None:
-        """Undo the last move. Nothing is lost, and `redo` restores it."""
-        self._cursor.undo()
+    def undo(self, *, resumes: bool = False) -> None:
+        """Undo the last move. Nothing is lost, and `redo` restores it.
+
+        With `resumes`, going forward follows the recorded steps that the move had left.
+        """
+        self._cursor.undo(resumes=resumes)
 
     @locked
     def redo(self) -> None:
