@@ -20,11 +20,11 @@ from learnetcd.stage.beats import (
 )
 from learnetcd.stage.board import Board
 from learnetcd.stage.captions import BeatText, beat_text, opening_text
+from learnetcd.stage.captions.deferred_endings import are_endings_deferred
 from learnetcd.stage.captions.endings import ending_caption, is_uneventful
 from learnetcd.stage.captions.single_step import step_text, with_arrival
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.captions.written import named_event
-from learnetcd.stage.deferred_endings import are_endings_deferred
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Client, Frame, map_frames

@@ -40,6 +40,11 @@ class Action:
     default: str = ""
 
     @property
+    def id(self) -> str:
+        """What tells it from the other actions that are possible now."""
+        return f"{self.message} {self.text}".strip()
+
+    @property
     def prompt(self) -> str:
         """The question as a view asks it."""
         return f"{self.text}: type {self.question}, or just Enter for {self.default}"

@@ -82,7 +82,7 @@ class RunBridge:
 
     def _show(self, result: Action | Topic | None) -> None:
         if isinstance(result, Action):
-            self._picker = self._search(_id_of(result), "")
+            self._picker = self._search(result.id, "")
         elif result:
             self._pane.toggle(result)
 
@@ -115,7 +115,7 @@ class RunBridge:
 
     def _action_with_id(self, action_id: str) -> Action:
         for action in self.controller.actions():
-            if _id_of(action) == action_id:
+            if action.id == action_id:
                 return action
         raise UserError(IMPOSSIBLE)
 
@@ -144,7 +144,3 @@ class RunBridge:
             "can_undo": self.controller.history.has_action,
             "step_label": "One step",
         }
-
-
-def _id_of(action: Action) -> str:
-    return f"{action.message} {action.text}".strip()

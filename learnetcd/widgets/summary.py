@@ -26,10 +26,15 @@ def session_summary(controller: Controller, script: dict[str, Any]) -> dict[str,
 
 
 def run_summary(run: Run) -> dict[str, object]:
-    """The lines about each member's store, disk and tasks."""
+    """The possible actions, and the lines about each member's store, disk and tasks."""
     members = run.view().beat.after.members
     details = {
         topic: [list(run.details(topic, member.id)) for member in members]
         for topic in get_args(Topic)
     }
-    return {"details": details}
+    fields = ("verb", "text", "member", "message", "question", "default")
+    actions = [
+        {"id": action.id} | {name: getattr(action, name) for name in fields}
+        for action in run.actions()
+    ]
+    return {"actions": actions, "details": details}

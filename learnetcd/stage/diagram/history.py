@@ -6,7 +6,7 @@ from bisect import bisect_left
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 
-from learnetcd.stage.deferred_endings import defer_endings
+from learnetcd.stage.captions.deferred_endings import defer_endings
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.causes import condense
 from learnetcd.stage.diagram.rows import Diagram, Section, build_diagram

@@ -67,8 +67,9 @@ class UndoButton:
     def follow_key(self) -> None:
         """Forget the last action if `z` has returned to where it was taken."""
         if self.is_enabled:
-            cursor, start, _ = self._actions[-1]
-            if cursor.position == replace(start, follows=False):
+            cursor, start, was_at_end = self._actions[-1]
+            is_only_rewound = was_at_end and cursor.steps_ahead > 0
+            if cursor.position in (start, replace(start, follows=False)) and not is_only_rewound:
                 self._actions.pop()
 
     def clear(self) -> None:

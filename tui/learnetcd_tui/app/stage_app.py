@@ -21,7 +21,7 @@ from textual.widget import Widget
 
 from learnetcd import garbage_collection
 from learnetcd.controller.keys import KEYS_BY_NAME
-from learnetcd.stage.deferred_endings import defer_endings
+from learnetcd.stage.captions.deferred_endings import defer_endings
 from learnetcd_tui.app.screen import STEP_KEYS, WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
