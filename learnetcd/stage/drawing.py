@@ -109,12 +109,14 @@ class Animation:
         meters: Iterable[model.Meter] = (),
         now_ms: int = 0,
     ) -> model.Frame:
-        """Draw the cluster, with only the end of the logs."""
+        """Draw the cluster, with only the end of the logs and the place where they diverge."""
         last = max(member.last_index for member in members)
         first = max(1, last - MAX_TILES + 1)
+        diverges_at = _first_conflict(members)
+        shown = {diverges_at - 1, diverges_at, *range(first, last + 1)}
         trimmed = []
         for member in members:
-            tail = tuple(tile for tile in member.log if tile.index >= first)
+            tail = tuple(tile for tile in member.log if tile.index in shown)
             trimmed.append(replace(member, log=tail))
         pairs = combinations(self.ids.values(), 2)
         return model.Frame(
@@ -129,6 +131,7 @@ class Animation:
             first_index=first,
             last_index=last,
             violation="",
+            diverges_at=diverges_at,
         )
 
     def member(
@@ -235,6 +238,13 @@ def _summarize(command: str) -> str:
         case [_, _, key, value, *_] | {"key": key, "value": value}:
             return pair_label(str(key).removeprefix("/"), str(value))
     return command
+
+
+def _first_conflict(members: Sequence[model.Member]) -> int:
+    """The first index at which two logs have different entries; 0 if there is none."""
+    tiles = [tile for member in members for tile in member.log]
+    terms = {tile.index: tile.term for tile in tiles}
+    return min((tile.index for tile in tiles if tile.term != terms[tile.index]), default=0)
 
 
 def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:

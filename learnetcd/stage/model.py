@@ -288,17 +288,6 @@ class Frame:
         texts |= {message.label for message in self.drawn_messages}
         return texts.union(*((client.request, client.response) for client in self.clients))
 
-    def columns(self, count: int) -> list[int]:
-        """The log indexes to draw: the last ones, after those where the logs diverge."""
-        first = max(1, self.first_index, self.last_index - count + 1)
-        indexes = list(range(first, first + count))
-        if not 0 < self.diverges_at < first:
-            return indexes
-        start = [self.diverges_at]
-        if count > 2 and self.diverges_at > 1:
-            start.insert(0, self.diverges_at - 1)  # the last entry that the logs have in common
-        return start + indexes[len(start) :]
-
     def name(self, member: int) -> str:
         """The name of a member, or `client`."""
         for other in self.members:

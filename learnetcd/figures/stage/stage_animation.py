@@ -10,12 +10,13 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 from learnetcd.errors import UserError
 from learnetcd.figures.stage.board_animation import BoardAnimationBuilder
 from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.colors import DARK
+from learnetcd.figures.stage.entry_sprites import entry_sprites
 from learnetcd.figures.stage.film import (
     CAPTION_SIZE,
     FADE_MS,
@@ -145,6 +146,8 @@ class AnimationBuilder(KeyframeAnimation):
         """The keyframes of each member's timer: a time, and the fraction that is left then."""
         self.visible: set[Sprite] = set()
         """The sprites that are on the screen, without the messages."""
+        self.last_indexes: dict[int, int] = {}
+        """Where each member's log ends on the screen."""
         self.messages: dict[str, Sprite] = {}
         """The messages that rest on their links."""
         resting = layout.resting_positions(opening.after)
@@ -153,7 +156,7 @@ class AnimationBuilder(KeyframeAnimation):
                 sprite = self._make_unique(draw_message(message, layout))
                 self.messages[message.id] = sprite
                 self._fade_in(sprite, 0, resting[message.id])
-        self._change_to(opening.after, opening.subjects, ms=0)
+        self._change_to(opening.after, opening, ms=0)
         self._end_beat(opening, layout, ends=0)
 
     def play(self, beat: Beat) -> None:
@@ -167,7 +170,7 @@ class AnimationBuilder(KeyframeAnimation):
                 is_drawn = {flight.message.sender, flight.message.receiver} <= drawn
                 if is_drawn and number in flight.moves_in(len(hops)):
                     ends.append(self._move_message(beat, flight, number, ms))
-            ms = self._change_to(hop.after, beat.subjects, max(ends))
+            ms = self._change_to(hop.after, beat, max(ends))
         self._end_beat(beat, self.layout, ms)
 
     def _drain_timers(self, hop: Hop, begins: float, speed: float) -> float:
@@ -222,22 +225,23 @@ class AnimationBuilder(KeyframeAnimation):
             self._fade_out(self.messages.pop(message.id), arrives, goal)
         return arrives
 
-    def _change_to(self, frame: Frame, subjects: Collection[str], ms: float) -> float:
+    def _change_to(self, frame: Frame, beat: Beat, ms: float) -> float:
         """Replace the sprites that differ in a frame, and return when all are in place."""
-        sprites = list(build_sprites(frame, self.layout, subjects))
-        tiles = {sprite.at for sprite in self.visible if sprite.depth is Layer.TILE}
+        sprites = list(build_sprites(frame, self.layout, beat.subjects))
+        sprites += entry_sprites(frame, self.layout, beat.subjects, beat.after)
         ends = ms + 2 * FADE_MS
         self._move_timers(frame, ms, ends)
         for sprite in sorted(self.visible - set(sprites)):
             self._fade_out(sprite, ms, sprite.at)
         for sprite in sprites:
-            if sprite.depth is Layer.TILE and self.visible and sprite.at not in tiles:
+            if self.visible and sprite.log_index > self.last_indexes.get(sprite.owner, 0):
                 ends = ms + FADE_MS + LAND_MS
                 self._fade_in(sprite, ms, self.layout.positions[sprite.owner])  # from its member
                 self.tracks[sprite].append(Keyframe(ends, sprite.at, opacity=1))
             elif sprite not in self.visible:
                 self._fade_in(sprite, ms, sprite.at)
         self.visible = set(sprites)
+        self.last_indexes = {member.id: member.last_index for member in frame.members}
         return ends
 
     def _move_timers(self, frame: Frame, begins: float, ends: float) -> None:

@@ -32,6 +32,9 @@ DOT = 10
 """The size of a message that has no label."""
 MESSAGE_CELLS = 14
 LONG_ENTRY_CELLS = 24
+LONG_LOG = 5
+MIN_CLUSTER_WIDTH = 380
+"""Logs with more entries than `LONG_LOG` leave three members only this much."""
 MIN_WIDE_WIDTH = 600
 NARROW_CLUSTER_HEIGHT = 270
 NOTE_COLUMNS = (30, 18, 12)
@@ -73,17 +76,16 @@ class Layout:
     radius: float
     positions: dict[int, Box]
     """The members in the order of their rows, then the client if there is one."""
-    first_tile: Box
-    columns: int
-    """0 if there are no logs."""
+    first_log: Box | None
+    """The room for the first member's entries; None if there are no logs."""
     meters: Box
     labels: Collection[str]
 
-    def tile(self, member: int, column: int) -> Box:
-        """The place of an entry; column -1 is for the member's name."""
-        x, y, width, height = self.first_tile
+    def log_row(self, member: int) -> Box:
+        """The room for a member's entries."""
+        assert self.first_log is not None
         row = list(self.positions).index(member)
-        return Box(x + column * (width + 6), y + row * (height + 5), width, height)
+        return self.first_log._replace(y=self.first_log.y + row * self.first_log.height)
 
     def notes(self, frame: Frame) -> dict[int, tuple[Box, list[str]]]:
         """The place and the rows of each member's notes: next to it, where they cover nothing."""
@@ -182,19 +184,24 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
     members = [member for frame in frames for member in frame.members]
     ids = sorted({member.id for member in members})
     texts = [tile.text for member in members for tile in member.log]
+    length = max(frame.last_index for frame in frames)
     is_narrow = width < MIN_WIDE_WIDTH
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
-        cluster, panel = _narrow_areas(width, len(ids), has_logs=bool(texts))
+        cluster, panel = _narrow_areas(width, len(ids), has_logs=length > 0)
     else:
         radius = 44 if len(ids) <= 5 else 36
         has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
-        cluster, panel = _wide_areas(width, len(ids), 0.43 if has_long_entries else 0.4)
+        share = 0.43 if has_long_entries else 0.4
+        if length > LONG_LOG and len(ids) <= 3:
+            share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
+        cluster, panel = _wide_areas(width, len(ids), share)
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
     if any(frame.clients for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
-    first_tile, columns = _log_grid(panel, texts)
-    if texts:
+    first_log = None
+    if length:
+        first_log = _first_log(panel)
         meters_top = panel.top + INDEX_HEIGHT + panel.row_height * len(ids)
     elif is_narrow:
         meters_top = panel.top
@@ -206,7 +213,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
     if not is_narrow and any(member.notes for member in members):
         height += 20
     labels = {label for frame in frames for label in frame.labels}
-    return Layout(width, height, radius, positions, first_tile, columns, meters, labels)
+    return Layout(width, height, radius, positions, first_log, meters, labels)
 
 
 def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[Box, _Panel]:
@@ -230,16 +237,11 @@ def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[Bo
     return cluster, panel
 
 
-def _log_grid(panel: _Panel, texts: Sequence[str]) -> tuple[Box, int]:
-    """Return the place of the first entry, and how many columns of such entries are shown."""
+def _first_log(panel: _Panel) -> Box:
     room = panel.width - NAME_WIDTH
-    longest = max(map(width_in_cells, texts), default=0)
-    wanted_width = max(72, longest * CHARACTER_WIDTH + 28)
-    columns = max(2, min(4, int(room // wanted_width))) if texts else 0
-    column_width = room / max(1, columns)
-    x = panel.left + NAME_WIDTH + column_width / 2
+    x = panel.left + NAME_WIDTH + room / 2
     y = panel.top + INDEX_HEIGHT + panel.row_height / 2
-    return Box(x, y, column_width - 6, panel.row_height - 5), columns
+    return Box(x, y, room, panel.row_height)
 
 
 def _client_position(cluster: Box, members: Sequence[Box]) -> Box:

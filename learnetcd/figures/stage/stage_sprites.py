@@ -7,7 +7,7 @@ animation compares the sprites of two frames, and moves or fades those that diff
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from enum import IntEnum
 from typing import NamedTuple
 
@@ -16,7 +16,7 @@ from learnetcd.figures.stage.colors import DIM, FAULT, GROUND, INK, RULE, WHITE,
 from learnetcd.figures.stage.stage_layout import Box, Layout, cells_in, prose_width
 from learnetcd.figures.svg import Markup, Point, element
 from learnetcd.labels import fit_label, width_in_cells, wrap_label
-from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
+from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter
 
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
 SANS = "Arial, Helvetica, sans-serif"
@@ -45,14 +45,6 @@ SUBJECT_RING_WIDTH = 4.5
 LINK_CLEARANCE = 13
 """From the edge of a member to the end of a link."""
 
-TILE_PADDING = 2
-TERM_BAND = 16
-"""The thickness of the band that shows an entry's term."""
-TRACE_HEIGHT = 30
-"""The least height of a tile that also shows the value that it replaced."""
-TWO_LINE_HEIGHT = 38
-"""The least height of a tile that holds two full lines."""
-
 MAX_SLOT_PITCH = 48
 MAJORITY_GAP = 10
 """The extra space between a meter's slots, for the mark at the majority."""
@@ -80,6 +72,7 @@ class Sprite(NamedTuple):
     markup: Markup
     at: Box = Box(0, 0)
     owner: int = CLIENT
+    log_index: int = 0
 
 
 class _ClientRow(NamedTuple):
@@ -89,7 +82,7 @@ class _ClientRow(NamedTuple):
 
 
 def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
-    """Everything but the messages and the timers' arcs, which move continuously."""
+    """Everything but the logs, and the messages and timers' arcs, which move continuously."""
     for link in frame.links:
         markup = in_focus(draw_link(link, layout), f"link-{link.a}-{link.b}", subjects)
         yield Sprite(Layer.BACKDROP, markup)
@@ -103,8 +96,6 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
         request_id = latest.id if latest else None
         markup = in_focus(client(latest, layout), f"client-{request_id}", subjects)
         yield Sprite(Layer.CLIENT, markup, layout.positions[CLIENT])
-    if layout.columns:
-        yield from logs(frame, layout, subjects)
     yield from _meter_sprites(frame, layout, subjects)
 
 
@@ -302,114 +293,6 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
     label = text(0, 0, layout.message_text(message), ink, font_weight=BOLD)
     return Markup(arrow + body + label)
-
-
-def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
-    """Some entries of each log, in a grid below their indexes."""
-    indexes = frame.columns(layout.columns)
-    yield from _index_sprites(indexes, layout.first_tile)
-    for member in frame.members:
-        yield _empty_log_sprite(member, layout)
-        entries = {entry.index: entry for entry in member.log}
-        boxes = _slots_of(member, layout)
-        for index, box in zip(indexes, boxes, strict=True):
-            if entry := entries.get(index):
-                markup = tile(entry, layout, shows_term=frame.shows_terms)
-                markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
-                yield Sprite(Layer.TILE, markup, box, member.id)
-            elif index <= member.snapshot_index:
-                markup = text(0, 0, "snapshot", font_weight=BOLD)
-                markup = in_focus(markup, f"member-{member.id}", subjects)
-                yield Sprite(Layer.TILE, markup, box, member.id)
-
-
-def _index_sprites(indexes: Sequence[int], cell: Box) -> Iterator[Sprite]:
-    """The heading of each column, with an ellipsis wherever indexes are skipped."""
-    clearance = 12
-    y = cell.y - cell.height / 2 - clearance
-    for column, index in enumerate(indexes):
-        x = cell.x + column * (cell.width + SLOT_GAP)
-        yield Sprite(Layer.BACKDROP, text(0, 0, str(index), DIM), Box(x, y))
-        if column and index > indexes[column - 1] + 1:
-            gap_x = x - cell.width / 2 - SLOT_GAP / 2
-            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), Box(gap_x, y))
-
-
-def _empty_log_sprite(member: Member, layout: Layout) -> Sprite:
-    """A member's name, followed by the outlines of its slots."""
-    cell = layout.first_tile
-    name_width = 30
-    name_x = -cell.width / 2 - (name_width + SLOT_GAP) / 2
-    name = text(name_x, 0, fit_label(member.name, cells_in(name_width)), font_weight=BOLD)
-    parts = [name]
-    slots = _slots_of(member, layout)
-    for slot in slots:
-        parts.append(draw_rectangle(cell, CORNER_RADIUS, "none", RULE, at=Box(slot.x - cell.x, 0)))
-    return Sprite(Layer.BACKDROP, Markup("".join(parts)), slots[0])
-
-
-def _slots_of(member: Member, layout: Layout) -> list[Box]:
-    return [layout.tile(member.id, column) for column in range(layout.columns)]
-
-
-def tile(entry: Tile, layout: Layout, *, shows_term: bool) -> Markup:
-    """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
-    box = layout.first_tile
-    color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
-    fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
-    parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
-    room = Box(0, 0, box.width - 2 * TILE_PADDING)
-    if shows_term:
-        term_band, room = _draw_term_band(entry, box)
-        parts.append(term_band)
-    parts.append(_draw_entry_text(entry, room, layout, ink))
-    if entry.state == "committed":
-        parts.append(_draw_check_mark(box, color))
-    return Markup("".join(parts))
-
-
-def _draw_entry_text(entry: Tile, room: Box, layout: Layout, ink: str) -> Markup:
-    """Draw an entry's text, on two lines if it needs them and the tile has them."""
-    height = layout.first_tile.height
-    cells = cells_in(room.width)
-    was = fit_label(entry.was, cells, layout.labels) if height >= TRACE_HEIGHT else ""
-    max_lines = 2 if height >= TWO_LINE_HEIGHT and not was else 1
-    rows = wrap_label(entry.text, cells, max_lines, layout.labels)
-    if len(rows) < 2:
-        return value(room, "".join(rows), was, ink)
-    upper = value(Box(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
-    lower = value(Box(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
-    return Markup(upper + lower)
-
-
-def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
-    """Draw the term at the bottom or the left of a tile, and also return the room that remains."""
-    inner_width = box.width - 2 * TILE_PADDING
-    inner_height = box.height - 2 * TILE_PADDING
-    is_one_line = not entry.was and width_in_cells(entry.text) <= cells_in(inner_width)
-    if box.height >= TWO_LINE_HEIGHT and is_one_line:
-        band = Box(0, (inner_height - TERM_BAND) / 2, inner_width, TERM_BAND)
-        label = f"term {entry.term}"
-        room = Box(0, -TERM_BAND / 2, inner_width)
-    else:
-        band = Box((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
-        label = str(entry.term)
-        room = Box(TERM_BAND / 2, 0, inner_width - TERM_BAND)
-    fill = colors.TERMS[entry.term % len(colors.TERMS)]
-    background = draw_rectangle(band, rx=4, fill=fill, at=band)
-    return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
-
-
-def _draw_check_mark(box: Box, color: str) -> Markup:
-    """Draw a check mark on the top right corner of a tile."""
-    inset = 4
-    radius = 7
-    x = box.width / 2 - inset
-    y = inset - box.height / 2
-    disc = element("circle", cx=x, cy=y, r=radius, fill=WHITE, stroke=color)
-    left = x - radius / 2
-    path = f"M{left:.1f},{y:.1f}l2.5,3l4.5,-6"
-    return Markup(disc + element("path", d=path, fill="none", stroke=color, stroke_width=2))
 
 
 def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:

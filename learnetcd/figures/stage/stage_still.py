@@ -15,6 +15,7 @@ from learnetcd.figures.stage.board_layout import BoardLayout, lay_out_boards
 from learnetcd.figures.stage.board_sprites import board_sprites
 from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.colors import GROUND, RULE, in_focus
+from learnetcd.figures.stage.entry_sprites import entry_sprites
 from learnetcd.figures.stage.log_sprites import LogLayout, lay_out_logs, log_sprites
 from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
@@ -158,6 +159,7 @@ def kind_rank(kind: str) -> int:
 def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
+    shapes += entry_sprites(frame, layout, subjects)
     resting = layout.resting_positions(frame)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
     cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}

@@ -19,6 +19,8 @@ const MARGIN = 14;
 const HEADER = 22;
 const METER = 82;
 const VALUE = 40;
+/** The room for logs with one wide column and four narrow ones. */
+const FIVE_ENTRIES = 246;
 /** The corner that a client with a long request can fill. */
 const LARGEST_CLIENT = { x: 72, y: 53, width: 124, height: 88 };
 
@@ -27,10 +29,10 @@ const LARGEST_CLIENT = { x: 72, y: 53, width: 124, height: 88 };
  * @param {number} height
  * @param {number[]} ids The members.
  * @param {string[]} layers
- * @param {number} longestEntry The length of the longest text on a tile.
+ * @param {number} logsWidth The width in which every entry would have its text.
  * @param {number} [steadyWidth] The cluster keeps this width, whatever appears beside it.
  */
-export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
+export function layOut(width, height, ids, layers, logsWidth, steadyWidth) {
   const hasLogs = layers.includes("logs");
   const hasPanel = hasLogs || layers.includes("votes") || Boolean(steadyWidth);
   const isNarrow = !steadyWidth && isStacked(width, height);
@@ -38,8 +40,7 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
   const row = isNarrow ? tallest : Math.min(tallest, (height - HEADER - METER - MARGIN - 8) / ids.length);
   const logsHeight = hasLogs ? HEADER + row * ids.length + 6 : 0;
 
-  const leastSide = longestEntry > 14 && width > 570 ? 246 : 220; // for two lines of nine characters
-  const side = steadyWidth ? width - steadyWidth : clamp(width * 0.38, leastSide, hasLogs ? 420 : 340);
+  const side = steadyWidth ? width - steadyWidth : sideWidth(width, hasLogs, logsWidth);
   const below = logsHeight + (layers.includes("votes") ? METER : 0) + (hasLogs ? 0 : 20);
   const cluster = {
     width: hasPanel && !isNarrow ? width - side : width,
@@ -48,10 +49,6 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
   const panel = isNarrow
     ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
-  // Long entries get fewer and wider columns. A tall tile can also break its text into two lines.
-  const twoLines = clamp(longestEntry * 4 + 36, 116, 150);
-  const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, twoLines) : longestEntry * 8 + 28);
-  const columns = clamp(Math.floor((panel.width - 32) / wanted), 2, 5);
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;
@@ -82,9 +79,18 @@ export function layOut(width, height, ids, layers, longestEntry, steadyWidth) {
     isLarge: ids.length > 5,
     /** The center of a member or of the client. @type {(id: number) => Point} */
     at: (id) => points.get(id) ?? client,
-    logs: { ...panel, top: panel.top + HEADER, row, columns, column: (panel.width - 32) / columns },
+    logs: { ...panel, top: panel.top + HEADER, row },
     meters: { ...panel, top: panel.top + logsHeight, height: height - panel.top - logsHeight - 4 },
   };
+}
+
+/** The room beside the cluster. It has only two sizes, so that the ring does not move with each new entry.
+ * @type {(width: number, hasLogs: boolean, logsWidth: number) => number} */
+function sideWidth(width, hasLogs, logsWidth) {
+  const usual = clamp(width * 0.38, 220, hasLogs ? 420 : 340);
+  if (!hasLogs || logsWidth <= usual - MARGIN - 4 || width < 570) return usual;
+  const cluster = clamp(width / 2, 440, 560);
+  return Math.max(usual, FIVE_ENTRIES, width - cluster);
 }
 
 /** Move a narrow ring down, if there is room, to keep it out of the client's corner.

@@ -2,6 +2,7 @@
 // and one with a check mark is committed. A new tile flies in from its member.
 
 import { between, mix } from "./geometry.js";
+import { MIN_TEXT_COLUMN, NAMES } from "./log_columns.js";
 import { roleOf } from "./members.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
 import { cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
@@ -9,13 +10,14 @@ import { fitLines, widthOf } from "./typesetting.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
-/** @type {(moment: Moment) => Shape[]} */
-export function logs(moment) {
-  const { beat, layout } = moment;
-  const { left, top, row, columns, column } = layout.logs;
-  const indexes = columnsOf(beat.after, columns);
-  /** @param {number} index */
-  const x = (index) => left + 32 + (indexes.indexOf(index) + 0.5) * column;
+/** @typedef {import("./log_columns.js").Column} Column */
+
+const TWO_LINE_HEIGHT = 38;
+
+/** @type {(moment: Moment, columns: Column[]) => Shape[]} */
+export function logs(moment, columns) {
+  const { layout } = moment;
+  const { left, top, row } = layout.logs;
   const rows = layout.ids.map((id, number) => {
     const y = top + (number + 0.5) * row;
     const member = find(frameOf(moment), id);
@@ -25,37 +27,62 @@ export function logs(moment) {
         rectangle(30, 22, 11),
         text(0, 0, fitted(member?.name ?? "", 30), "strong"),
       ]),
-      ...indexes.flatMap((index) =>
-        cell(moment, id, index, { x: x(index), y, width: column - 6, height: row - 6 }),
-      ),
+      ...entries(moment, id, columns, y),
     ]);
   });
   return [
     text(left + 14, top - 11, "log", "dim"),
-    ...indexes.map((index) => text(x(index), top - 11, String(index), "dim")),
-    ...indexes
-      .filter((index, place) => index > indexes[place - 1] + 1)
-      .map((index) => x(index) - column / 2)
+    ...columns.map(({ index, x }) => text(x, top - 11, String(index), "dim")),
+    ...columns
+      .filter(({ index }, place) => index > columns[place - 1]?.index + 1)
+      .map(({ x, width }) => x - width / 2)
       .map((at) =>
         shape("g", { class: "gap" }, [
-          text(at, top - 14, "…", "strong"),
-          line({ x: at, y: top }, { x: at, y: top + row * layout.ids.length }),
+          text(at, top - 27, "…", "strong"),
+          line({ x: at, y: top - 16 }, { x: at, y: top + row * layout.ids.length }),
         ]),
       ),
     ...rows,
   ];
 }
 
-/**
- * The last indexes, after those where the logs diverge, as in `Frame.columns`.
- * @type {(frame: Frame, count: number) => number[]}
- */
-function columnsOf({ first_index, last_index, diverges_at }, count) {
-  const first = Math.max(1, first_index, last_index - count + 1);
-  const indexes = Array.from({ length: count }, (_, offset) => first + offset);
-  if (!diverges_at || diverges_at >= first) return indexes;
-  const start = count > 2 && diverges_at > 1 ? [diverges_at - 1, diverges_at] : [diverges_at];
-  return [...start, ...indexes.slice(start.length)];
+/** One member's log. @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
+function entries(moment, id, columns, y) {
+  const { left, row } = moment.layout.logs;
+  const { log = [], last_index = 0, snapshot_index = 0 } = find(frameOf(moment), id) ?? {};
+  if (last_index > 0 && last_index < columns[0].index) {
+    const words = `◂ ends at ${last_index}`; // empty slots would mean an empty log
+    return [text(left + NAMES + 4 + widthOf(words) / 2, y, words, "dim")];
+  }
+  const boxes = columns.map(({ index, x, width }) => {
+    const gap = width < MIN_TEXT_COLUMN ? 4 : 6;
+    return { index, x, y, width: width - gap, height: row - 6 };
+  });
+  const compacted = boxes.filter(
+    ({ index }) => index <= snapshot_index && !log.some((entry) => entry.index === index),
+  );
+  const cells = boxes.flatMap((box) => cell(moment, id, box.index, box));
+  return compacted.length ? [snapshot(moment, id, compacted), ...cells] : cells;
+}
+
+/** One tile across the entries that a snapshot replaces.
+ * @type {(moment: Moment, id: number, boxes: (Box & {index: number})[]) => Shape} */
+function snapshot({ beat }, id, boxes) {
+  const [first, last] = [boxes[0], boxes[boxes.length - 1]];
+  const left = first.x - first.width / 2;
+  const width = last.x + last.width / 2 - left;
+  const elements = boxes.map(({ index }) => `entry-${id}-${index}`);
+  const attributes = {
+    key: "snapshot",
+    class: "slot",
+    transform: place({ x: left + width / 2, y: first.y }),
+    "data-element": elements.find((element) => beat.subjects?.includes(element)) ?? elements.at(-1),
+  };
+  return shape("g", attributes, [
+    shape("title", {}, "snapshot"),
+    rectangle(width, first.height, 6, "compacted"),
+    text(0, 0, ["snapshot", "snap"].find((word) => widthOf(word) < width) ?? "…", "dim"),
+  ]);
 }
 
 /** One index of one log. @type {(moment: Moment, id: number, index: number, box: Box) => Shape[]} */
@@ -68,14 +95,13 @@ function cell(moment, id, index, box) {
   const element = after ? undefined : `entry-${id}-${index}`;
   const key = element ?? index; // a slot that is filled must not keep its highlight
   const slot = shape("g", { key, class: "slot", transform: place(box), "data-element": element }, [
-    rectangle(box.width, box.height, 6, isCompacted ? "compacted" : undefined),
-    isCompacted && !after && text(0, 0, "snapshot", "dim"),
+    rectangle(box.width, box.height, 6),
   ]);
   if (before && before.term === after?.term) {
     return [slot, tile(moment, id, time >= schedule.changes ? after : before, box, 1, 1)];
   }
   const landed = progress(time, schedule.changes, LAND_MS);
-  const shapes = [slot];
+  const shapes = isCompacted ? [] : [slot];
   if (before && landed < 1) {
     const dropped = { ...before, conflicts: before.conflicts || (landed > 0 && !isCompacted) };
     shapes.push(tile(moment, id, dropped, { ...box, y: box.y + 16 * landed }, 1, 1 - landed));
@@ -101,9 +127,26 @@ function tile(moment, id, entry, box, scale, opacity) {
     "data-element": `entry-${id}-${entry.index}`,
     ...button(`entry ${id} ${entry.index}`, label),
   };
+  const isNarrow = width < MIN_TEXT_COLUMN - 6;
+  return shape("g", attributes, [
+    shape("title", {}, label),
+    rectangle(width, height, isNarrow ? 4 : 6, "face"),
+    ...(isNarrow ? narrowFace(entry, box, beat) : wideFace(entry, box, beat)),
+  ]);
+}
+
+/** Only the state, above the term. @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
+function narrowFace(entry, { width, height }, beat) {
+  if (beat.after.shows_terms === false) return [badge(entry, { x: 0, y: 0 }, "inset")];
+  const band = { x: 0, y: height / 2 - 9, width: width - 2, height: 16 };
+  return [termBand(entry, band, String(entry.term)), badge(entry, { x: 0, y: -8 }, "inset")];
+}
+
+/** @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
+function wideFace(entry, { width, height }, beat) {
   // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
   // A tall tile needs both of its lines for a long entry, or for an entry and the one that it replaced.
-  const hasTwoLines = height >= 38;
+  const hasTwoLines = height >= TWO_LINE_HEIGHT;
   const isLong = widthOf(entry.text, "code bold") > width - 4;
   const showsLoss = entry.was && (hasTwoLines || beat.after.violation);
   const lineHeight = hasTwoLines ? 16 : 12;
@@ -118,23 +161,25 @@ function tile(moment, id, entry, box, scale, opacity) {
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
   const x = hasBand && !isBandBelow ? 8 : 0;
   const corner = { x: width / 2 - 4, y: 4 - height / 2 };
-  return shape("g", attributes, [
-    shape("title", {}, label),
-    rectangle(width, height, 6, "face"),
+  return [
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
       const y = lineHeight * (row - (rows.length - Number(!isBandBelow)) / 2);
       return text(x, y, words, look);
     }),
-    hasBand &&
-      group(band, `band band-${entry.term % 4}`, [
-        rectangle(band.width, band.height, 4),
-        text(0, 0, isBandBelow ? `term ${entry.term}` : String(entry.term)),
-      ]),
-    (entry.state === "committed" || entry.conflicts) &&
-      group(corner, "badge", [
-        shape("circle", { r: 8 }),
-        entry.conflicts ? cross({ x: 0, y: 0 }, 3) : shape("path", { class: "check", d: "M-4,0L-1,3L4,-3" }),
-      ]),
-  ]);
+    hasBand && termBand(entry, band, isBandBelow ? `term ${entry.term}` : String(entry.term)),
+    badge(entry, corner),
+  ];
+}
+
+/** @type {(entry: Tile, box: Box, words: string) => Shape} */
+const termBand = ({ term }, box, words) =>
+  group(box, `band band-${term % 4}`, [rectangle(box.width, box.height, 4), text(0, 0, words)]);
+
+/** @type {(entry: Tile, at: Point, look?: string) => Shape | false} */
+function badge({ state, conflicts }, at, look = "") {
+  const disc = shape("circle", { r: 8 });
+  if (conflicts) return group(at, "badge", [disc, cross({ x: 0, y: 0 }, 3)]);
+  const check = shape("path", { class: "check", d: "M-4,0L-1,3L4,-3" });
+  return state === "committed" && group(at, `badge ${look}`, [disc, check]);
 }

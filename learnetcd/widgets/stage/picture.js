@@ -4,6 +4,7 @@ import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { FocusGroup } from "./focus.js";
 import { isStacked, layOut, NARROW } from "./layout.js";
+import { columnsOf, wholeWidth } from "./log_columns.js";
 import { gridSchedule, logGrid } from "./log_grid.js";
 import { logs } from "./logs.js";
 import { client, links, members, sides } from "./members.js";
@@ -11,9 +12,9 @@ import { messages } from "./messages.js";
 import { meters } from "./meters.js";
 import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
-import { CHARACTER, clickable, div, html, patch, shape } from "./shapes.js";
+import { clickable, div, html, patch, shape } from "./shapes.js";
 import { timerRace } from "./timer_race.js";
-import { useFonts, useForms, widthOf } from "./typesetting.js";
+import { useFonts, useForms } from "./typesetting.js";
 import { values } from "./values.js";
 
 /** The font size at which one unit of the picture is one pixel. A larger font enlarges the picture. */
@@ -80,8 +81,8 @@ export class Picture {
   choices = [];
   /** The longest election timeout that has been seen in this run. */
   longestTimeout = 1;
-  /** The length of the longest entry that has been seen in this run. */
-  longestEntry = 0;
+  /** The most room that the logs have wanted in this run. */
+  logsWidth = 0;
   /** The known boards of this run. @type {Board[]} */
   boards = [];
   title = "";
@@ -174,15 +175,12 @@ export class Picture {
     const { width, height } = this.#clusterSize(ids.length);
     const timeouts = everyState.map(({ timer, timer_ms }) => (timer && timer_ms ? timer_ms / timer : 0));
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
-    const lengths = after.members.flatMap(({ log }) =>
-      log.map(({ text }) => Math.ceil(widthOf(text, "code") / CHARACTER)),
-    );
-    this.longestEntry = Math.max(this.longestEntry, ...lengths);
-    const key = JSON.stringify([width, height, ids, this.layers, this.longestEntry]);
+    this.logsWidth = Math.max(this.logsWidth, wholeWidth(after));
+    const key = JSON.stringify([width, height, ids, this.layers, this.logsWidth]);
     if (this.#laidOut?.key !== key) {
       this.#laidOut = {
         key,
-        layout: layOut(width, height, ids, this.layers, this.longestEntry, this.#steadyWidth),
+        layout: layOut(width, height, ids, this.layers, this.logsWidth, this.#steadyWidth),
       };
     }
     const { layout } = this.#laidOut;
@@ -203,7 +201,7 @@ export class Picture {
       notes(moment),
       messages({ ...moment, beat }, planned),
       members(moment),
-      layout.hasLogs ? logs(moment) : [],
+      layout.hasLogs ? logs(moment, columnsOf(beat, layout.logs)) : [],
       this.layers.includes("values") ? values(moment) : [],
       layout.hasPanel ? meters(moment) : [],
       this.#steadyWidth && !layout.hasLogs && !this.layers.includes("votes") ? timerRace(moment) : [],

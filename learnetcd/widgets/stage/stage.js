@@ -229,7 +229,7 @@ export class Stage {
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
     this.element.classList.toggle("answers", Boolean(script.question));
-    if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
+    if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, logsWidth: 0 });
     this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
     this.element.classList.toggle("has-logs", Boolean(beat.after.log_grid));

@@ -4,8 +4,8 @@
  S1    t1 no-op ✓    x=1 ✓   t2 (y=2)           2      2     4
  S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
-A tag shows where the term changes. In a narrow space, the indexes on the right go first. A cell
-then gives up its command, and finally everything but the digits of its term.
+A tag shows where the term changes. Where room is short, old entries have only their term and their
+mark, as in `t1✓` (see `learnetcd.stage.log_columns`).
 """
 
 from __future__ import annotations
@@ -14,23 +14,21 @@ from collections.abc import Collection, Sequence
 
 from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
+from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, subject_index
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
+from learnetcd_tui.stage.state import StageState
 
-MIN_CELLS = 3
-READABLE_WIDTH = 20
-MIN_COMMAND_WIDTH = 3
+READABLE_WIDTH = 30
+MAX_COMMAND_WIDTH = 40
+MIN_COMMAND_ROOM = len(" x=1 ✓")
 MIN_LOSS_WIDTH = len(" entry 1 was x")
-MIN_SPACED_WIDTH = 12
 MAX_EVEN_LENGTH = 8
 """Commands up to this length get cells of one width."""
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
 WIDTH_WITH_INDEXES = 104
-AMPLE_WIDTH = 130
-WANTED_CELLS = 8
-"""Below the ample width, these cells matter more than the indexes."""
 
 STYLES = {"memory": "durable", "disk": "durable", "committed": "good", "doomed": "cut"}
 FILLS = {"memory": "on-disk", "disk": "on-disk", "committed": "is-committed", "doomed": "conflict"}
@@ -42,19 +40,28 @@ EXPLAINED_ENTRIES = 2
 """The check mark is explained only at the start of a run."""
 
 
-def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
+def draw_logs(state: StageState, width: int) -> list[Line]:
     """The logs, and if there is room, each commit index and what the latest leader tracks."""
-    room = width - len(INDEX_NAMES) * INDEX_WIDTH - 1
-    shown = _lay_out(frame, room - _name_width(frame))
-    is_crowded = width < AMPLE_WIDTH and len(shown) < min(frame.last_index, WANTED_CELLS)
-    if width < WIDTH_WITH_INDEXES or is_crowded:
-        return draw_entries(frame, subjects, width)
+    beat = state.view.beat
+    frame = state.frame
+    room = width
+    if width >= WIDTH_WITH_INDEXES:
+        room -= len(INDEX_NAMES) * INDEX_WIDTH + 1
+    subject = subject_index(beat.after, beat.subjects)
+    selected = state.selected
+    if selected and selected.kind == "entry" and selected.index in known_indexes(beat.after):
+        subject = selected.index
+    # The columns are those of the beat's end, so that nothing moves during its animation.
+    cell_widths = _lay_out(beat.after, subject, room)
+    subjects = beat.subjects if state.hops_played is None else ()
+    lines = _draw_rows(frame, subjects, cell_widths, room)
+    if room == width:
+        return lines
     leader = max(frame.members, key=lambda member: (bool(member.progress), member.term))
     tracked = {peer.member: (peer.match_index, peer.next_index) for peer in leader.progress}
     rows: list[Sequence[object]] = [INDEX_NAMES if tracked else INDEX_NAMES[:1]]
     for member in frame.members:
         rows.append((member.commit_index if member.up else "", *tracked.get(member.id, ())))
-    lines = draw_entries(frame, subjects, room)
     for line, row in zip(lines, rows, strict=True):
         line.fit(room).add("".join(str(cell).rjust(INDEX_WIDTH) for cell in row), "dim")
     return lines
@@ -62,9 +69,15 @@ def draw_logs(frame: Frame, subjects: Collection[str], width: int) -> list[Line]
 
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The log indexes, and below them each member's entries."""
+    cell_widths = _lay_out(frame, subject_index(frame, subjects), width)
+    return _draw_rows(frame, subjects, cell_widths, width)
+
+
+def _draw_rows(
+    frame: Frame, subjects: Collection[str], cell_widths: dict[int, int], width: int
+) -> list[Line]:
     name_width = _name_width(frame)
     room = width - name_width
-    cell_widths = _lay_out(frame, room)
     indexes = list(cell_widths)
     lines = [_draw_header(frame, cell_widths, name_width, width)]
     for member in frame.members:
@@ -73,6 +86,7 @@ def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Li
             lines.append(line.add(clip_text(f"◂ ends at {member.last_index}", room), "dim"))
             continue
         tiles = {tile.index: tile for tile in member.log}
+        compacted = compacted_indexes(member, indexes)
         term = 0
         for index, cell_width in cell_widths.items():
             if tile := tiles.get(index):
@@ -80,15 +94,16 @@ def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Li
                 is_new = tile.term != term or index == frame.diverges_at
                 line.append(_draw_cell(tile, member, cell_width, frame, is_new, is_subject))
                 term = tile.term
-            elif index <= member.snapshot_index:
-                forms = (text for text in ("snapshot", "snap", "▒") if len(text) <= cell_width)
-                line.add(center_text(next(forms), cell_width), "dim")
+            elif index in compacted[:-1]:
+                continue
+            elif index in compacted:
+                span = sum(cell_widths[covered] + 1 for covered in compacted) - 1
+                is_subject = any(f"entry-{member.id}-{one}" in subjects for one in compacted)
+                line.add(_snapshot_text(span), "on-disk subject" if is_subject else "dim")
             else:
                 line.add(" " * cell_width)
             line.add("╎" if _is_before_gap(index, indexes) else " ", "dim")
-        replaced = [tile for tile in member.log if tile.was]
-        if replaced and width - line.width >= MIN_LOSS_WIDTH:
-            loss = Label(f" entry {replaced[0].index} was ", replaced[0].was)
+        if (loss := _loss_text(member)) and width - line.width >= MIN_LOSS_WIDTH:
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)
     return lines
@@ -98,45 +113,46 @@ def _name_width(frame: Frame) -> int:
     return min(8, max(width_of(member.name) for member in frame.members)) + len("  ★ ")
 
 
-def _lay_out(frame: Frame, room: int) -> dict[int, int]:
-    """The width of each index to show. Logs that diverge are shown from there."""
+def _snapshot_text(width: int) -> str:
+    inner = width - len("[]")
+    word = next(word for word in ("snapshot", "snap", "▒") if len(word) <= max(1, inner))
+    return f"[{center_text(word, inner)}]"
+
+
+def _loss_text(member: Member) -> str:
+    for tile in member.log:
+        if tile.was:
+            return Label(f" entry {tile.index} was ", tile.was)
+    return ""
+
+
+def _lay_out(frame: Frame, subject: int, width: int) -> dict[int, int]:
+    """The width of each index to show, without the space that follows it."""
     tiles = [tile for member in frame.members for tile in member.log]
-    if not tiles:
+    digits = len(str(max((tile.term for tile in tiles), default=0)))
+    narrow = max(len("t✓") + digits, len(str(frame.last_index))) + 1
+    wanted = dict.fromkeys(known_indexes(frame), narrow)
+    if not wanted:
         return {}
-    digits = len(str(max(tile.term for tile in tiles)))
-    full_widths = _full_widths(tiles, digits)
-    widest = max(full_widths.values())
-    # Long commands get fewer and wider cells.
-    count = max(1, room // (widest + 1), min(MIN_CELLS, room // (READABLE_WIDTH + 1)))
-    if frame.diverges_at:
-        count = max(count, frame.last_index - frame.diverges_at + 2)
-    narrowest = max(digits + 1, len(str(frame.last_index)))
-    count = min(count, room // (narrowest + 1))
-    indexes = [index for index in frame.columns(count) if index <= frame.last_index]
-    plain_width = min(full_widths.values())
-    return _share(room, {index: full_widths.get(index, plain_width) for index in indexes})
+    wanted[subject] = len("[snapshot] ")
+    wanted |= {index: full + 1 for index, full in _full_widths(tiles, digits).items()}
+    room = width - _name_width(frame)
+    # What was overwritten matters more than the commands of the other entries.
+    spare = max(0, room - wanted[subject] - narrow * (len(wanted) - 1))
+    room -= min(spare, max(width_of(_loss_text(member)) for member in frame.members))
+    columns = fit_columns(frame, wanted, subject, room, narrow, READABLE_WIDTH)
+    return {index: column - 1 for index, column in columns.items()}
 
 
 def _full_widths(tiles: Sequence[Tile], digits: int) -> dict[int, int]:
     """The width in which each index has its tag, its whole command and its mark."""
     lengths: dict[int, int] = {}
     for tile in tiles:
-        length = width_of(Label(tile.text).abbreviated)
+        length = min(MAX_COMMAND_WIDTH, width_of(Label(tile.text).abbreviated))
         lengths[tile.index] = max(length, lengths.get(tile.index, 0))
-    even_length = min(max(lengths.values()), MAX_EVEN_LENGTH)
+    even_length = max((one for one in lengths.values() if one <= MAX_EVEN_LENGTH), default=0)
     extra = len("t ") + digits + len("  ✓ ")
     return {index: max(length, even_length) + extra for index, length in lengths.items()}
-
-
-def _share(room: int, wanted: dict[int, int]) -> dict[int, int]:
-    """Give each cell an equal share. What a short command leaves goes to the longer ones."""
-    share = 0
-    for served, width in enumerate(sorted(wanted.values())):
-        share = room // (len(wanted) - served) - 1
-        if width > share:
-            break
-        room -= width + 1
-    return {index: min(width, share) for index, width in wanted.items()}
 
 
 def _is_before_gap(index: int, indexes: Sequence[int]) -> bool:
@@ -182,15 +198,15 @@ def _draw_cell(
     state = _state(tile)
     mark = MARKS.get(state, "")
     tag = f"t{tile.term}" if frame.shows_terms else ""
-    if len(tag) >= width:
-        tag = str(tile.term)
-    room = width - len(tag)
-    text = mark or ("?" if state == "memory" else "")
-    if room >= MIN_COMMAND_WIDTH + 2:
-        text = _command_text(tile, mark, room, frame.labels)
-        if not is_new:
-            tag = " " * len(tag)
     style = f"{FILLS[state]} subject" if is_subject else STYLES[state]
+    room = width - len(tag)
+    if room < MIN_COMMAND_ROOM:
+        if state == "memory":
+            mark = "?"
+        return Line(center_text(tag + mark or "·", width), style, target)
+    text = _command_text(tile, mark, room, frame.labels)
+    if not is_new:
+        tag = " " * len(tag)
     return Line(tag, "dim", target).add(fit(text, room), style, target)
 
 
@@ -199,9 +215,5 @@ def _command_text(tile: Tile, mark: str, room: int, neighbors: Collection[str]) 
     command = Label(tile.text).abbreviated
     if tile.state == "memory" and not mark:
         return f"({clip_text(command, room - 2, neighbors)})"
-    if width_of(command) + len("  ✓") > room:
-        if room > MIN_SPACED_WIDTH:  # with room for a mark, so that all copies read the same
-            return f" {clip_text(command, room - len('  ✓'), neighbors)} {mark}"
-        width = room - len(mark)
-        return fit(clip_text(command, width, neighbors), width) + mark
-    return f" {command} {mark}"
+    # There is always room for a mark, so that all copies read the same.
+    return f" {clip_text(command, room - len('  ✓'), neighbors)} {mark}"

@@ -96,9 +96,8 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     heights = _divide_height(state, height)
     lines = [*cards, *Viewport(state, heights.diagram).draw(lanes)]
     if heights.logs:
-        subjects = beat.subjects if state.hops_played is None else ()
         lines += fill([], heights.gap_above_logs)
-        lines += fill(draw_logs(frame, subjects, width), heights.logs)
+        lines += fill(draw_logs(state, width), heights.logs)
     lines += fill([], heights.gap_above_meters)
     lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
     return lines[:height]

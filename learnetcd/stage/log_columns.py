@@ -1,0 +1,66 @@
+"""The columns of the logs beside the cluster: which indexes are shown, and how wide each is.
+
+            1   2   3   4   5   6   7
+     S1 ★  [ snapshot ][1 ][2 ][2 ][ /config/db/host=db2 ]
+     S2    [1 ][1 ][1 ][1 ][1✗]
+
+The caption's entry is wide. The others shrink to their term and state, the oldest first, and are
+left out only after that. The unit of width is the view's own. `widgets/stage/log_columns.js` has
+the same rules for the browser, which measures its own text.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from learnetcd.stage.model import Frame, Member
+
+
+def known_indexes(frame: Frame) -> list[int]:
+    """The indexes for which a frame says what each log has."""
+    indexes = {tile.index for member in frame.members for tile in member.log}
+    return sorted(indexes.union(range(max(1, frame.first_index), frame.last_index + 1)))
+
+
+def subject_index(frame: Frame, subjects: Collection[str]) -> int:
+    """The index of the caption's entry, or else of the one that is counted, or else the last."""
+    named = [
+        tile.index
+        for member in frame.members
+        for tile in member.log
+        if f"entry-{member.id}-{tile.index}" in subjects
+    ]
+    if frame.diverges_at in named:
+        return frame.diverges_at
+    counted = [meter.index for meter in frame.meters if meter.index in known_indexes(frame)]
+    return max(named or counted or [frame.last_index])
+
+
+def fit_columns(
+    frame: Frame, wanted: Mapping[int, int], subject: int, room: int, narrow: int, readable: int
+) -> dict[int, int]:
+    """The width of each index to show, in order.
+
+    `wanted` has the width in which each index shows its text. The subject gives up some of that
+    for more columns, but keeps the width `readable`, or half of the room.
+    """
+    if not wanted:
+        return {}
+    least = min(wanted[subject], readable, room // 2)
+    difference = frame.diverges_at or min(member.last_index for member in frame.members) + 1
+    ranked = [difference, frame.last_index, difference - 1, *sorted(wanted, reverse=True)]
+    others = [index for index in dict.fromkeys(ranked) if index in wanted and index != subject]
+    others = others[: max(1, (room - least) // narrow)]
+    widths = dict.fromkeys(others, narrow)
+    widths[subject] = min(wanted[subject], room - narrow * len(others))
+    for index in sorted(others, reverse=True):
+        if sum(widths.values()) - narrow + wanted[index] > room:
+            break
+        widths[index] = wanted[index]
+    return dict(sorted(widths.items()))
+
+
+def compacted_indexes(member: Member, indexes: Collection[int]) -> list[int]:
+    """The indexes at which a member has only its snapshot."""
+    kept = {tile.index for tile in member.log}
+    return [index for index in indexes if index <= member.snapshot_index and index not in kept]
