@@ -14,9 +14,9 @@ Members are identified by their ids; `CLIENT` is the id of the client.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, fields, is_dataclass, replace
-from itertools import pairwise, zip_longest
+from itertools import groupby, pairwise, zip_longest
 from math import sqrt
 from typing import Any, Literal, NamedTuple
 
@@ -41,10 +41,11 @@ MIN_BOARD_LABEL_WIDTH = 14
 UNHURRIED_HOPS = 2
 """A beat with more hops plays each of them faster."""
 
-_DIAGRAM_FIELDS = ("occurrences", "single_steps")
+_DIAGRAM_FIELDS = ("occurrences", "single_steps", "partitions")
 """A browser gets the diagram's rows instead of these, and only when it shows them."""
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
+Sides = tuple[tuple[int, ...], ...]
 EntryState = Literal["memory", "disk", "committed"]
 ClientState = Literal["waiting", "ok", "stale", "failed", "unknown", "watching"]
 Fate = Literal["arrives", "lost", "travels"]
@@ -248,7 +249,7 @@ class Frame:
     now_ms: int
     members: tuple[Member, ...]
     links: tuple[Link, ...]
-    groups: tuple[tuple[int, ...], ...]
+    groups: Sides
     """The sides of a network partition; empty if the network is connected."""
     messages: tuple[Message, ...]
     clients: tuple[Client, ...]
@@ -438,6 +439,13 @@ class StageView:
     """Whose rules the members follow: `Raft paper` or `etcd 3.5`; empty if that is unknown."""
     single_steps: frozenset[int] = frozenset()
     """The steps that the user took one message at a time. The diagram never folds an arrival."""
+    partitions: tuple[Sides, ...] = ()
+    """The partitions before this beat, oldest first. They decide the order of the lanes."""
+
+
+def partitions_in(beats: Iterable[Beat]) -> tuple[Sides, ...]:
+    """The successive partitions with which some beats end."""
+    return tuple(sides for sides, _ in groupby(beat.after.groups for beat in beats) if sides)
 
 
 def map_frames(beat: Beat, change: Callable[[Frame], Frame]) -> Beat:

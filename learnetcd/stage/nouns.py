@@ -13,6 +13,7 @@ from typing import NamedTuple
 from learnetcd.core.tracing import member_name
 from learnetcd.labels import Label
 from learnetcd.stage.board import Board
+from learnetcd.stage.log_columns import compacted_indexes, known_indexes
 from learnetcd.stage.model import Frame, Meter
 from learnetcd.stage.sentence import Actor, Look, Noun, Sentence
 
@@ -135,6 +136,8 @@ def _member_elements(frame: Frame) -> Iterator[Element]:
     for member in frame.members:
         member_look = STATUS_LOOKS.get(member.status, "member")
         yield Element(f"member-{member.id}", member_look, [member.name])
+        if member.snapshot_index and compacted_indexes(member, known_indexes(frame)):
+            yield Element(f"snapshot-{member.id}", "entry", [])
         for tile in member.log:
             look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
             names = [tile.text, tile.was, f"{member.name}'s {tile.text}", f"{member.name}'s log"]

@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple, Protocol
 
 from learnetcd.code_view import CodeView
 from learnetcd.stage.code import NO_CODE
-from learnetcd.stage.model import Beat, Layer, StageView, Stop
+from learnetcd.stage.model import Beat, Layer, StageView, Stop, partitions_in
 
 Verb = Literal[
     "step", "deliver", "drop", "put", "get", "time_out", "crash", "restart", "partition", "heal"
@@ -126,6 +126,7 @@ class Film(Run):
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self._beats),
             can_go_back=self._number > 0,
             at_end=self._number == len(self._beats) - 1,
+            partitions=partitions_in(self._beats[: self._number]),
         )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -10,6 +10,7 @@ In the Raft picture, the IDs are:
 
     member-1    entry-1-2 (member, index)    link-1-2 (the lower ID first)
     client-7    message-ID                   meter-votes-1 (kind, owner)
+    snapshot-1
 """
 
 from __future__ import annotations

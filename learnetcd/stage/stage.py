@@ -42,6 +42,7 @@ from learnetcd.stage.frames import (
     latest_clients,
     message_id,
 )
+from learnetcd.stage.frames.cluster import partitions_of
 from learnetcd.stage.frames.marks import rules_of, without_rule_marks
 from learnetcd.stage.goals import GoalTracker
 from learnetcd.stage.incident import incident_view
@@ -145,6 +146,7 @@ class Stage:
                 has_left_scene=outline.has_left_scene(step),
                 rules=rules_of(outline.origin.setup),
                 single_steps=frozenset(single_steps),
+                partitions=partitions_of(one.situation.world for one in passages[:number]),
             )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -67,6 +67,8 @@ def evidence(span: Span) -> Iterator[str]:
             yield f"message-{message_id(*step.decision.key)}"
         for _, event in step.events:
             yield from _evidence_of_event(event, step.cause)
+        if step.cause.kind in ("compact", "snapshot-sent", "snapshot"):
+            yield f"snapshot-{step.cause.member}"
         if step.cause.kind in SENDING_KINDS:
             senders.add(step.cause.member)
     for link in sorted(links):

@@ -17,7 +17,7 @@ from learnetcd.code_view import CodeView
 from learnetcd.errors import UserError
 from learnetcd.simulator.network import describe_cut, parse_cut
 from learnetcd.stage.code import NO_CODE
-from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop
+from learnetcd.stage.model import Beat, Layer, Member, StageView, Stop, partitions_in
 from learnetcd.stage.run import Action, Bookmark, Run, Topic
 from learnetcd.tiny_cluster.guard import Place
 from learnetcd.tiny_cluster.host import THREAD_NAME, BlockedError, Host
@@ -138,6 +138,7 @@ class TinyRun(Run):
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats()),
             can_go_back=self.number > 0,
             at_end=self.number == len(self.moments) - 1,
+            partitions=partitions_in(self.beats(last=self.number - 1)),
         )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

@@ -132,7 +132,7 @@ def _snapshot_sprite(member: Member, first: Box, last: Box, subjects: Collection
     fitting = (word for word in ("snapshot", "snap") if prose_width(word, is_bold=True) < width)
     label = text(0, 0, next(fitting, "…"), font_weight=BOLD)
     markup = Markup(draw_rectangle(box, CORNER_RADIUS, colors.FOLLOWER, RULE) + label)
-    return Sprite(Layer.TILE, in_focus(markup, f"member-{member.id}", subjects), box, member.id)
+    return Sprite(Layer.TILE, in_focus(markup, f"snapshot-{member.id}", subjects), box, member.id)
 
 
 def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term: bool) -> Markup:

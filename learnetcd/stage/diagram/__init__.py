@@ -15,6 +15,6 @@ They are built from the beats' occurrences, by five rules:
 4. Only messages are arrows.
 5. On each lifeline, the rows are in the order of the run.
 
-Modules, in reading order: `model`, `causes`, `backdrop`, `notes`, `bends`, `rows`, `packing`,
-`history`.
+Modules, in reading order: `model`, `causes`, `backdrop`, `order`, `notes`, `bends`, `rows`,
+`packing`, `history`.
 """

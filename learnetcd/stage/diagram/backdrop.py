@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from itertools import combinations
+from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
-from learnetcd.stage.frames.cluster import connected_components
-from learnetcd.stage.model import Frame, Link
+from learnetcd.stage.frames.cluster import connected_components, links_between
+from learnetcd.stage.model import Frame, Sides
 from learnetcd.stage.occurrences import Change, NetworkChange, Party
 
 
@@ -42,7 +42,7 @@ class Backdrop(NamedTuple):
 
     lifelines: tuple[Lifeline, ...]
     cuts: frozenset[tuple[int, int]]
-    sides: tuple[tuple[int, ...], ...]
+    sides: Sides
     """The sides of a partition; empty if the network is connected."""
 
     @staticmethod
@@ -76,9 +76,7 @@ class Backdrop(NamedTuple):
             return self._replace(lifelines=tuple(line.after(change) for line in self.lifelines))
         cuts = change.cuts
         ids = sorted(lifeline.member for lifeline in self.lifelines)
-        links = [
-            Link(a, b, (a, b) not in cuts, (b, a) not in cuts) for a, b in combinations(ids, 2)
-        ]
+        links = links_between(ids, cuts)
         return self._replace(cuts=cuts, sides=connected_components(ids, links))
 
     @property
@@ -104,11 +102,12 @@ class Backdrop(NamedTuple):
         """A member's name."""
         return next((line.name for line in self.lifelines if line.member == member), f"S{member}")
 
-    def describe_network(self) -> str:
-        """`partition: S1 S3 | S2`, `cut: S1→S3`, or "" if every link works."""
+    def describe_network(self, order: Sequence[int] = ()) -> str:
+        """`partition: S2 | S1 S3` in the lanes' order, `cut: S1→S3`, or "" if every link works."""
         parts = []
         if self.sides:
-            sides = (" ".join(map(self.name, side)) for side in self.sides)
+            from_left = dict.fromkeys([*map(self.side_of, order), *self.sides])
+            sides = (" ".join(map(self.name, side)) for side in from_left if side)
             parts.append("partition: " + " | ".join(sides))
         links = []
         for a, b in sorted(self.cuts):

@@ -57,6 +57,24 @@ def bent_messages(occurrences: Iterable[Occurrence], cuts: frozenset[tuple[int, 
     return bent
 
 
+def blocked_messages(occurrences: Iterable[Occurrence]) -> set[str]:
+    """The IDs of the messages whose link was cut on their way, and that have not got through."""
+    blocked: set[str] = set()
+    in_flight: dict[str, Transit] = {}
+    for occurrence in occurrences:
+        match occurrence:
+            case Transit(phase="sent"):
+                in_flight[occurrence.id] = occurrence
+            case Transit() if occurrence.phase in ENDS:
+                in_flight.pop(occurrence.id, None)
+                if occurrence.phase == "arrived":
+                    blocked.discard(occurrence.id)
+            case NetworkChange():
+                blocked.difference_update(in_flight)
+                blocked.update(one.id for one in in_flight.values() if one.link in occurrence.cuts)
+    return blocked
+
+
 def _ahead_of(message: Transit, in_flight: Iterable[Transit]) -> list[str]:
     earlier = takewhile(lambda sent: sent.id != message.id, in_flight)
     return [sent.id for sent in earlier if sent.link == message.link]

@@ -9,6 +9,7 @@ from functools import cached_property, lru_cache
 from learnetcd.stage.captions.deferred_endings import defer_endings
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.causes import condense
+from learnetcd.stage.diagram.order import describe_move, lane_order
 from learnetcd.stage.diagram.rows import Diagram, Section, build_diagram
 from learnetcd.stage.model import Beat, Client, Frame, StageView
 from learnetcd.stage.occurrences import Occurrence, Transit
@@ -47,6 +48,12 @@ class History:
         return diagram
 
     @cached_property
+    def order(self) -> tuple[int, ...]:
+        """The members from left to right, for all rows and for the whole of the beat."""
+        beat = self._view.beat
+        return self._order_after(beat.before, beat.after)
+
+    @cached_property
     def evidence(self) -> tuple[tuple[str, Look | None], ...]:
         """What to fill, each with the color of the caption's noun for it, if that has one.
 
@@ -80,6 +87,12 @@ class History:
         sent -= {client.id for client in self._view.beat.before.clients}
         return [client for client in self.clients if client.id not in sent] + list(frame.clients)
 
+    def _order_after(self, *frames: Frame) -> tuple[int, ...]:
+        beat = self._view.beat
+        states = (beat.before, *(hop.after for hop in beat.hops))
+        members = {member.id for state in states for member in state.members}
+        return lane_order(members, [*self._view.partitions, *(frame.groups for frame in frames)])
+
     def _diagram_from(self, oldest: int) -> Diagram:
         self._fetch(oldest)
         if self._diagram is None:
@@ -87,7 +100,9 @@ class History:
             # A single step can begin in the middle of a beat.
             sections = [self._section(beat, current.first - 1) for beat in self._earlier]
             sections.append(self._section(current, current.last))
-            self._diagram = build_diagram(sections, current)
+            previous = self._order_after(current.before)
+            move = describe_move(previous, self.order, Backdrop.of(current.after))
+            self._diagram = build_diagram(sections, current, self.order, move)
         return self._diagram
 
     def _fetch(self, oldest: int) -> None:

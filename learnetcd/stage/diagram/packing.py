@@ -10,20 +10,21 @@ A mark never moves past another one on its own lifelines, nor past a fault or a 
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from operator import attrgetter
 
 from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
+from learnetcd.stage.diagram.order import lane_of
 from learnetcd.stage.occurrences import Party
 
 SAME_MOMENT_MS = 10
 
 
-def pack(rows: Iterable[Row]) -> list[Row]:
+def pack(rows: Iterable[Row], order: Sequence[int]) -> list[Row]:
     """Join the rows of one beat, each of which has at most one mark."""
     packed: list[Row] = []
     for row in rows:
-        position = _place_for(row, packed)
+        position = _place_for(row, packed, order)
         if position is None:
             packed.append(row)
         else:
@@ -33,7 +34,7 @@ def pack(rows: Iterable[Row]) -> list[Row]:
     return packed
 
 
-def _place_for(row: Row, earlier: list[Row]) -> int | None:
+def _place_for(row: Row, earlier: list[Row], order: Sequence[int]) -> int | None:
     """The position of the nearest earlier row that can take this one's mark."""
     if not row.marks:
         return None
@@ -42,7 +43,7 @@ def _place_for(row: Row, earlier: list[Row]) -> int | None:
         other = earlier[position]
         if not other.marks or other.backdrop != row.backdrop:
             break
-        if all(_can_share(mark, neighbor) for neighbor in other.marks):
+        if all(_can_share(mark, neighbor, order) for neighbor in other.marks):
             return position
         if not all(_are_independent(mark, passed) for passed in other.marks):
             break
@@ -59,7 +60,7 @@ def _parties(mark: Arrow | Note) -> set[Party]:
     return {mark.party} if isinstance(mark, Note) else {mark.sender, mark.receiver}
 
 
-def _can_share(a: Mark, b: Mark) -> bool:
+def _can_share(a: Mark, b: Mark, order: Sequence[int]) -> bool:
     if isinstance(a, Note) and isinstance(b, Note):
         return a.kind == b.kind and a.party != b.party
     if not (isinstance(a, Arrow) and isinstance(b, Arrow)) or a.kind != b.kind:
@@ -69,8 +70,8 @@ def _can_share(a: Mark, b: Mark) -> bool:
     are_apart = abs(a.sent_at_ms - b.sent_at_ms) > SAME_MOMENT_MS
     if a.sender == b.sender and are_apart and min(a.repeats, b.repeats) == 1:
         return False  # one dot would make them look like one broadcast
-    a_low, a_high = sorted(map(lane_order, _parties(a)))
-    b_low, b_high = sorted(map(lane_order, _parties(b)))
+    a_low, a_high = sorted(lane_of(party, order) for party in _parties(a))
+    b_low, b_high = sorted(lane_of(party, order) for party in _parties(b))
     return a_high <= b_low or b_high <= a_low or _are_one_round(a, b)
 
 
@@ -80,8 +81,3 @@ def _are_one_round(a: Arrow, b: Arrow) -> bool:
         return False
     looks = attrgetter("sender", "label", "ending", "origin", "repeats")
     return a.receiver != b.receiver and looks(a) == looks(b)
-
-
-def lane_order(party: Party) -> int:
-    """A sort key for lanes: clients are on the left, and members follow by ID."""
-    return party if isinstance(party, int) else 0

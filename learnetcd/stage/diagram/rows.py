@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.bends import bent_messages
+from learnetcd.stage.diagram.bends import bent_messages, blocked_messages
 from learnetcd.stage.diagram.causes import is_routine, with_causes
 from learnetcd.stage.diagram.model import Arrow, Divider, Ending, Mark, Origin, Row, Track
 from learnetcd.stage.diagram.notes import build_note, implied_changes
-from learnetcd.stage.diagram.packing import lane_order, pack
+from learnetcd.stage.diagram.order import lane_of
+from learnetcd.stage.diagram.packing import pack
 from learnetcd.stage.model import Beat, Frame, Message
 from learnetcd.stage.occurrences import PLAIN_LABELS, Change, NetworkChange, Occurrence, Transit
 
@@ -43,16 +44,23 @@ class Diagram(NamedTuple):
         return frozenset(with_causes(self.occurrences, [mark]))
 
 
-def build_diagram(sections: Sequence[Section], current: Beat) -> Diagram:
-    """The diagram of some sections, the last of which is the current beat's."""
+def build_diagram(
+    sections: Sequence[Section], current: Beat, order: Sequence[int], move: str
+) -> Diagram:
+    """The diagram of some sections, the last of which is the current beat's.
+
+    `order` has the members from left to right, and `move` says how this beat has changed that.
+    """
     occurrences = [occurrence for section in sections for occurrence in section.occurrences]
-    builder = _Builder(occurrences, sections[0])
+    builder = _Builder(occurrences, sections[0], order)
     for section in sections[:-1]:
         builder.add(section)
     builder.end_folding()
     builder.add(sections[-1], shows_replies=current.kind == "heartbeat")
-    past = [row for beat in builder.beats for row in pack(beat)]
-    rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after))]))
+    if move:
+        builder.announce(move)
+    past = [row for beat in builder.beats for row in pack(beat, order)]
+    rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after), order)]))
     return Diagram(rows[: len(past)], rows[len(past) :], occurrences)
 
 
@@ -72,15 +80,18 @@ def pending_messages(frame: Frame) -> list[Message]:
 class _Builder:
     """Goes through the occurrences in order, and gives each drawn one a row of its own."""
 
-    def __init__(self, occurrences: Sequence[Occurrence], first: Section) -> None:
+    def __init__(
+        self, occurrences: Sequence[Occurrence], first: Section, order: Sequence[int]
+    ) -> None:
         self.beats: list[list[Row]] = []
+        self._order = order
         self._backdrop = first.backdrop
         self._latest_ms = first.starts_at_ms
         effects = (item.id for item in occurrences if not is_routine(item))
         self._needed = with_causes(occurrences, effects)
         self._bent = bent_messages(occurrences, first.backdrop.cuts)
+        self._blocked = blocked_messages(occurrences)
         transits = [item for item in occurrences if isinstance(item, Transit)]
-        self._arrived = {item.id for item in transits if item.phase == "arrived"}
         self._held = {item.id for item in transits if item.phase == "held"}
         self._in_flight: dict[str, Arrow] = {}
         """How the arrow of each message continues."""
@@ -102,7 +113,18 @@ class _Builder:
                     self._draw(build_note(item), item.at_ms, self._backdrop.after(item))
                 case NetworkChange():
                     backdrop = self._backdrop.after(item)
-                    self._draw(_divider(item, self._backdrop, backdrop), item.at_ms, backdrop)
+                    divider = _divider(item, self._backdrop, backdrop, self._order)
+                    self._draw(divider, item.at_ms, backdrop)
+
+    def announce(self, move: str) -> None:
+        """Say on the latest divider how the lanes have moved."""
+        rows = self.beats[-1]
+        for position, row in reversed(list(enumerate(rows))):
+            match row.marks:
+                case (Divider() as divider,):
+                    announced = divider._replace(text=f"{divider.text} ({move})")
+                    rows[position] = row._replace(marks=(announced,))
+                    return
 
     def end_folding(self) -> None:
         """Give later heartbeats rows of their own."""
@@ -133,18 +155,17 @@ class _Builder:
         self._in_flight[sent.id] = arrow
 
     def _free_track(self, sent: Transit) -> Track | None:
-        """A column for a message to bend in. Heartbeats leave the further ones to others."""
-        if self._is_idle_reply(sent) and sent.id in self._arrived:
+        """A column for a message to bend in. An idle heartbeat or its reply gets none."""
+        if sent.id not in self._needed:
             return None
-        if sent.link in self._backdrop.cuts:  # its way to the column would lead through the wall
-            return None
+        if sent.link in self._backdrop.cuts or sent.id in self._blocked:
+            return None  # its way to the column would lead through the wall
         taken = {
             arrow.track.number
             for arrow in self._in_flight.values()
-            if arrow.track and _approach(arrow) == _approach(sent)
+            if arrow.track and _approach(arrow, self._order) == _approach(sent, self._order)
         }
-        count = MAX_TRACKS if sent.id in self._needed else 1
-        for number in range(count):
+        for number in range(MAX_TRACKS):
             if number not in taken:
                 return Track(sent.id, sent.sender, sent.receiver, number)
         return None
@@ -189,8 +210,10 @@ class _Builder:
         self.end_folding()
 
 
-def _divider(change: NetworkChange, before: Backdrop, after: Backdrop) -> Divider:
-    faults = after.describe_network()
+def _divider(
+    change: NetworkChange, before: Backdrop, after: Backdrop, order: Sequence[int]
+) -> Divider:
+    faults = after.describe_network(order)
     text = faults or "healed"
     if faults and before.cuts - after.cuts:
         text = f"some links healed; now {faults}"
@@ -224,9 +247,9 @@ def _arrow_from_earlier(message: Message) -> Arrow:
     )
 
 
-def _approach(message: Arrow | Transit) -> tuple[object, bool]:
+def _approach(message: Arrow | Transit, order: Sequence[int]) -> tuple[object, bool]:
     """A message's receiver, and whether it comes from the left."""
-    return message.receiver, lane_order(message.sender) < lane_order(message.receiver)
+    return message.receiver, lane_of(message.sender, order) < lane_of(message.receiver, order)
 
 
 def _with_tracks(rows: Iterable[Row]) -> Iterator[Row]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
-from itertools import combinations
+from itertools import combinations, groupby
 
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.session.views import ClusterView, MemberView
@@ -28,7 +28,7 @@ from learnetcd.stage.frames.members import (
 from learnetcd.stage.frames.messages import message_from_packet
 from learnetcd.stage.frames.violations import violation_text
 from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
-from learnetcd.stage.model import Frame, Link, Meter
+from learnetcd.stage.model import Frame, Link, Meter, Sides
 
 MAX_ENTRIES = 12
 """A frame contains this many log indexes, counted from the end of the longest log."""
@@ -88,10 +88,7 @@ def _build_frame(
     length = MAX_TABLE_ENTRIES if is_table else MAX_ENTRIES
     first = max(1, last - length + 1)
     ids = [member.id for member in members]
-    links = tuple(
-        Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
-        for a, b in combinations(sorted(ids), 2)
-    )
+    links = links_between(ids, cuts)
     drawn = [build_member(member, first, last, diverges_at) for member in members]
     placeholder = None
     if not last and all(member.role != "leader" for member in members):
@@ -128,7 +125,21 @@ def _first_conflict(a: MemberView, b: MemberView) -> int:
     return first + bisect_left(range(first, last), True, key=differ)
 
 
-def connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:
+def links_between(ids: Iterable[int], cuts: Collection[tuple[int, int]]) -> tuple[Link, ...]:
+    """A link for each pair of members."""
+    return tuple(
+        Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
+        for a, b in combinations(sorted(ids), 2)
+    )
+
+
+def partitions_of(worlds: Iterable[World]) -> tuple[Sides, ...]:
+    """The successive partitions of some worlds."""
+    networks = groupby((world.member_ids, world.cuts) for world in worlds if world.cuts)
+    return tuple(connected_components(ids, links_between(ids, cuts)) for (ids, cuts), _ in networks)
+
+
+def connected_components(ids: Sequence[int], links: Sequence[Link]) -> Sides:
     """The connected components of the network, if there is more than one."""
     group_of = {member: frozenset([member]) for member in ids}
     for link in links:

@@ -11,6 +11,7 @@ from learnetcd.pages import Subject
 from learnetcd.stage import to_json
 from learnetcd.stage.diagram.history import History
 from learnetcd.stage.diagram.model import Arrow, Divider, Mark, Note, Row
+from learnetcd.stage.diagram.order import walls
 from learnetcd.stage.occurrences import Party
 
 MIN_ROWS = 24
@@ -25,7 +26,8 @@ def diagram_to_json(subject: Subject) -> dict[str, Any]:
     rows = [*diagram.rows, *diagram.pending]
     texts = {_text_of(mark) for row in rows for mark in row.marks}
     return {
-        "rows": [_row_to_json(row) for row in rows],
+        "order": list(history.order),
+        "rows": [_row_to_json(row, history.order) for row in rows],
         "forms": forms_by_label(texts),
         "selected": selected,
         "chain": sorted(diagram.chain(selected)) if selected else [],
@@ -55,10 +57,11 @@ def _mark_id(selected: Target | None) -> str:
     return selected.mark if selected else ""
 
 
-def _row_to_json(row: Row) -> dict[str, Any]:
+def _row_to_json(row: Row, order: tuple[int, ...]) -> dict[str, Any]:
     return {
         "lifelines": [lifeline._asdict() for lifeline in row.backdrop.lifelines],
         "marks": [_mark_to_json(mark) | {"text": str(_text_of(mark))} for mark in row.marks],
+        "walls": [right for _, right in walls(order, row.backdrop)],
         "waited_ms": row.waited_ms,
     }
 

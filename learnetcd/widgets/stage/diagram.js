@@ -52,7 +52,7 @@ export class Diagram {
     const { diagram, beat } = this.shown;
     useForms(diagram.forms);
     const zoom = Number.parseFloat(getComputedStyle(area).fontSize) / BASE_FONT;
-    const names = partiesOf(diagram.rows, beat);
+    const names = partiesOf(diagram, beat);
     const parties = [...names.keys()];
     const lane = Math.max(MIN_LANE, area.clientWidth / zoom / parties.length);
     /** @type {Lanes} */
@@ -90,8 +90,8 @@ export class Diagram {
   }
 }
 
-/** The name of each lane: the clients, and then the members. @type {(rows: DiagramRow[], beat: Beat) => Map<Party, string>} */
-function partiesOf(rows, beat) {
+/** The name of each lane: the clients, and then the members. @type {(diagram: DiagramState, beat: Beat) => Map<Party, string>} */
+function partiesOf({ rows, order }, beat) {
   const mentioned = rows
     .flatMap((row) => row.marks)
     .flatMap((mark) => {
@@ -105,6 +105,7 @@ function partiesOf(rows, beat) {
     ...rows.flatMap(({ lifelines }) => lifelines),
     ...beat.after.members.map(({ id, name }) => ({ member: id, name })),
   ];
+  for (const member of order) names.set(member, `S${member}`);
   for (const { member, name } of members.sort((one, other) => one.member - other.member))
     names.set(member, name);
   return names;
@@ -119,9 +120,13 @@ function splitIfCrowded(row, lane) {
 /** @param {number} number */
 const rowCenter = (number) => ROW * (number + 0.6);
 
-/** What is behind the marks: a tint for the current beat, each member's state, and any wait.
+/** @type {(row: DiagramRow, lanes: Lanes) => number[]} */
+const wallsOf = ({ walls }, lanes) => walls.map((member) => lanes.x(member) - lanes.lane / 2);
+
+/** What is behind the marks: a tint for the current beat, each member's state, walls, and any wait.
  * @type {(row: DiagramRow, number: number, lanes: Lanes, beat: Beat) => Shape} */
-function backdrop({ lifelines, marks, waited_ms }, number, lanes, beat) {
+function backdrop(row, number, lanes, beat) {
+  const { lifelines, marks, waited_ms } = row;
   const middle = { x: lanes.width / 2, y: 0 };
   const states = lifelines.map(({ member, process, leads }) => {
     const x = lanes.x(member);
@@ -132,6 +137,7 @@ function backdrop({ lifelines, marks, waited_ms }, number, lanes, beat) {
     marks.some(({ step }) => step >= beat.first) &&
       group(middle, "current", [rectangle(lanes.width, ROW, 0)]),
     ...states.map((state) => state || undefined),
+    ...wallsOf(row, lanes).map((x) => line({ x, y: -ROW / 2 }, { x, y: ROW / 2 }, "wall")),
     waited_ms > 0 && text(middle.x, 0, `${(waited_ms / 1000).toFixed(1)} s later`, "dim"),
   ]);
 }
@@ -207,6 +213,10 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
   if (ending === "arrives") end = to - direction * 2;
   else if (ending === "bends") end = turn;
   else if (origin === "track") end = turn + direction * HEAD;
+  const crossed = wallsOf(row, lanes).filter((x) => (x - from) * (to - x) > 0);
+  const isBetweenMembers = typeof sender === "number" && typeof receiver === "number";
+  const isBlocked = isBetweenMembers && crossed.length > 0 && ["lost", "doomed"].includes(ending);
+  if (isBlocked) end = direction > 0 ? Math.min(...crossed) : Math.max(...crossed);
   const path = `M${origin === "track" ? turn : from},${y}H${end}${ending === "bends" ? `v${descent}` : ""}`;
   // The arrows of a broadcast lie on each other, so each label takes only the last stretch of its own.
   const stretches = row.marks
@@ -215,9 +225,11 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
   const stretch = Math.min(Math.abs(to - from), ...stretches);
   const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : stretch;
   const center = { x: (origin === "track" ? turn : to) - (direction * room) / 2, y: y - 7 };
+  if (isBlocked) center.x = (from + end) / 2;
   const isAlone = row.marks.length === 1 && origin !== "track";
   const shown = fitted(words, isAlone ? Math.max(room, 1.5 * lanes.lane) : room - 4, "");
-  const hasHead = ending !== "lost" && ending !== "bends";
+  const hasCross = ending === "lost" || isBlocked;
+  const hasHead = !hasCross && ending !== "bends";
   return {
     label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${words}`, FATES[ending]]
       .filter(Boolean)
@@ -228,7 +240,7 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
       shape("path", { class: "shaft", d: path }),
       origin === "dot" && shape("circle", { cx: from, cy: y, r: 3.5 }),
       hasHead && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
-      ending === "lost" && cross({ x: end, y }, 4),
+      hasCross && cross({ x: end, y }, 4),
       text(center.x, y - 10, shown),
     ],
   };

@@ -62,21 +62,20 @@ function entries(moment, id, columns, y) {
     ({ index }) => index <= snapshot_index && !log.some((entry) => entry.index === index),
   );
   const cells = boxes.flatMap((box) => cell(moment, id, box.index, box));
-  return compacted.length ? [snapshot(moment, id, compacted), ...cells] : cells;
+  return compacted.length ? [snapshot(id, compacted), ...cells] : cells;
 }
 
 /** One tile across the entries that a snapshot replaces.
- * @type {(moment: Moment, id: number, boxes: (Box & {index: number})[]) => Shape} */
-function snapshot({ beat }, id, boxes) {
+ * @type {(id: number, boxes: Box[]) => Shape} */
+function snapshot(id, boxes) {
   const [first, last] = [boxes[0], boxes[boxes.length - 1]];
   const left = first.x - first.width / 2;
   const width = last.x + last.width / 2 - left;
-  const elements = boxes.map(({ index }) => `entry-${id}-${index}`);
   const attributes = {
     key: "snapshot",
     class: "slot",
     transform: place({ x: left + width / 2, y: first.y }),
-    "data-element": elements.find((element) => beat.subjects?.includes(element)) ?? elements.at(-1),
+    "data-element": `snapshot-${id}`,
   };
   return shape("g", attributes, [
     shape("title", {}, "snapshot"),

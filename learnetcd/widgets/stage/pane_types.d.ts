@@ -71,6 +71,8 @@ interface PickerState {
 type Party = number | string;
 
 interface DiagramState {
+  /** The members from left to right. */
+  order: number[];
   rows: DiagramRow[];
   forms: Record<string, string[]>;
   selected: string;
@@ -80,6 +82,8 @@ interface DiagramState {
 interface DiagramRow {
   lifelines: { member: number; name: string; process: string; leads: boolean }[];
   marks: DiagramMark[];
+  /** The members that have the wall of a partition on their left. */
+  walls: number[];
   waited_ms: number;
 }
 

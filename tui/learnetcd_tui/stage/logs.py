@@ -11,9 +11,11 @@ mark, as in `t1✓` (see `learnetcd.stage.log_columns`).
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
+from learnetcd.stage.diagram.order import lane_of
 from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, subject_index
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
@@ -43,7 +45,8 @@ EXPLAINED_ENTRIES = 2
 def draw_logs(state: StageState, width: int) -> list[Line]:
     """The logs, and if there is room, each commit index and what the latest leader tracks."""
     beat = state.view.beat
-    frame = state.frame
+    members = sorted(state.frame.members, key=lambda one: lane_of(one.id, state.history.order))
+    frame = replace(state.frame, members=tuple(members))
     room = width
     if width >= WIDTH_WITH_INDEXES:
         room -= len(INDEX_NAMES) * INDEX_WIDTH + 1
@@ -98,7 +101,7 @@ def _draw_rows(
                 continue
             elif index in compacted:
                 span = sum(cell_widths[covered] + 1 for covered in compacted) - 1
-                is_subject = any(f"entry-{member.id}-{one}" in subjects for one in compacted)
+                is_subject = f"snapshot-{member.id}" in subjects
                 line.add(_snapshot_text(span), "on-disk subject" if is_subject else "dim")
             else:
                 line.add(" " * cell_width)

@@ -89,8 +89,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     beat = state.view.beat
     frame = state.frame
     names = tuple(client.name for client in state.history.clients) or ("client",)
-    members = {member.id for member in (*frame.members, *beat.after.members)}
-    lanes = Lanes(width, names, tuple(sorted(members)))
+    lanes = Lanes(width, names, state.history.order)
     clients = state.history.clients_in(frame)
     cards = draw_cards(frame, clients, lanes, state.selected_member)
     heights = _divide_height(state, height)

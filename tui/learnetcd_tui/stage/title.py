@@ -54,7 +54,11 @@ def _draw_marks(state: StageState) -> Line:
     line = Line()
     if state.selected_member and state.view.beat.board:  # it has no card to mark
         line.add(" ").add(f"▸{frame.name(state.selected_member)}◂", "focus")
-    for mark in (*state.marks, Backdrop.of(frame).describe_network(), *frame.marks):
+    for mark in (
+        *state.marks,
+        Backdrop.of(frame).describe_network(state.history.order),
+        *frame.marks,
+    ):
         if mark:
             line.add(f" [{mark}]", "warn")
     return line

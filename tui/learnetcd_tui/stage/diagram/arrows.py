@@ -1,16 +1,15 @@
 """The arrow of one message. A dot marks its departure, and its head says what became of it.
 
 ●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     under way       ●╌╌ x=1 ╌╌‖   held
-●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ●─═ around S2 ═─▶
+●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed
 
-●── x=1 ─╮       bent              A bridge takes a message past members on another side of a
-     x=1 ╰───▶                     partition.
+●── x=1 ─╮       bent
+     x=1 ╰───▶
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from itertools import pairwise
 from typing import NamedTuple
 
 from learnetcd.labels import Label
@@ -19,7 +18,7 @@ from learnetcd.stage.diagram.model import UNDER_WAY, Arrow
 from learnetcd.stage.occurrences import Party
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
-from learnetcd_tui.stage.grid import Grid, center_text, clip_text
+from learnetcd_tui.stage.grid import Grid, clip_text
 
 COLORS = {
     "vote-request": "vote",
@@ -84,13 +83,6 @@ class PlacedArrow:
         glyph = "╌" if arrow.ending in UNDER_WAY else "─"
         low, high = sorted((self._start, self._tip))
         grid.put(low, 0, glyph * (high - low + 1), style, self._target)
-        if side := self._backdrop.side_of(arrow.sender):
-            walls = sorted(self._lanes.walls(self._backdrop).items())
-            for (left, (_, inside)), (right, _) in pairwise(walls):
-                if inside not in side and arrow.receiver in side and low < right and left < high:
-                    first, last = max(left, low), min(right, high)
-                    bridge = self._bridge(first, last)
-                    grid.put(first, 0, bridge, style, self._target)
         if arrow.origin in TAILS:
             grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
 
@@ -141,18 +133,6 @@ class PlacedArrow:
         if room >= PADDED_ROOM and width_of(arrow.label) + 3 > room:
             return f" {clip_text(label, room - 3, neighbors)} "
         return clip_text(label, room, neighbors)
-
-    def _bridge(self, first: int, last: int) -> str:
-        """It names the members that it passes, unless the label would run into that."""
-        lanes = self._lanes
-        passed = [member for member in lanes.members if first < lanes.x(member) < last]
-        names = " ".join(map(self._backdrop.name, passed))
-        text = f" around {names} "
-        free = abs((first + last) // 2 - self._start) - width_of(text) // 2
-        label = f" {self._arrow.label} {self._arrow.remark} "
-        if not passed or width_of(text) >= last - first or width_of(label) >= free:
-            text = ""
-        return center_text(text, last - first + 1, "═")
 
     def _far_member(self, party: Party, x: int) -> str:
         """A member's name, if the arrow's end at `x` is more than a lane away from it."""

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from itertools import pairwise
 
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.model import Track
+from learnetcd.stage.diagram.order import walls
 from learnetcd.stage.occurrences import Party
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.grid import Grid
@@ -72,12 +72,7 @@ class Lanes:
 
     def walls(self, backdrop: Backdrop) -> dict[int, tuple[int, int]]:
         """The column of each wall, with the members on its two sides."""
-        members = [member for member in self.members if backdrop.side_of(member)]
-        return {
-            self.left(b) - 1: (a, b)
-            for a, b in pairwise(members)
-            if backdrop.side_of(a) != backdrop.side_of(b)
-        }
+        return {self.left(b) - 1: (a, b) for a, b in walls(self.members, backdrop)}
 
 
 def draw_lifelines(grid: Grid, lanes: Lanes, backdrop: Backdrop, *, is_faint: bool = False) -> None:
@@ -103,6 +98,8 @@ def draw_walls(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop, style: str 
 
 def tint_cut_off_members(grid: Grid, y: int, lanes: Lanes, backdrop: Backdrop) -> None:
     """Shade one row of the lanes on the smaller sides of a partition."""
+    if not lanes.walls(backdrop):
+        return
     for member in filter(backdrop.is_cut_off, lanes.members):
         left = lanes.left(member) - 1
         grid.tint(y, range(left, min(left + lanes.pitch + 1, lanes.width)), "cut-off")
