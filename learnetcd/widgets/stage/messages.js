@@ -9,6 +9,10 @@ import { cross, fitted, place, rectangle, shape, text } from "./shapes.js";
 import { widthOf } from "./typesetting.js";
 
 const DOT = 12;
+/** The room for a label, and for its brief form in a crowded ring. */
+const LABEL = 112;
+const BRIEF_LABEL = 72;
+const BRIEF_HEIGHT = 20;
 /** The room that an arrowhead needs, in any direction. */
 const ARROW = 16;
 /** How many places along a link are tried. */
@@ -18,7 +22,9 @@ const ALONG = 13;
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
 export function messages(moment, { flights, effect }) {
   const { beat, layout, time } = moment;
-  const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout));
+  const [before, after] = [beat.ready, beat.after].map((frame) =>
+    restingPlaces(frame, layout, beat.subjects),
+  );
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
   const moving = new Set(unfinished.map(({ message }) => message.id));
   const flown = new Set(flights.map(({ message }) => message.id));
@@ -40,7 +46,7 @@ export function messages(moment, { flights, effect }) {
     const stop = fate === "lost" ? from + (until - from) / 2 : until;
     const done = moves.map((move) => progress(time, move.from, Math.min(move.until, stop) - move.from));
     const part = sum(done) / moves.length;
-    const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout);
+    const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout.isLarge);
     const fades = fate === "lost" && !after.has(message.id);
     const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
     const box = { ...size, ...between(source, goal, part) };
@@ -53,23 +59,26 @@ export function messages(moment, { flights, effect }) {
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
-/** @type {(message: Message, layout: Layout) => string} */
-function labelOf({ kind, label, held }, { isLarge }) {
-  const [yes, no] = isLarge ? ["✓", "✕"] : [": yes", ": no"];
-  const words = fitted(label, held ? 96 : 112) + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
+/** @type {(message: Message, isBrief: boolean) => string} */
+function labelOf({ kind, label, held }, isBrief) {
+  const [yes, no] = isBrief ? ["✓", "✕"] : [": yes", ": no"];
+  const room = isBrief ? BRIEF_LABEL : LABEL;
+  const words = fitted(label, held ? room - 16 : room) + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
   return held ? `‖ ${words}`.trim() : words;
 }
 
-/** @type {(message: Message, layout: Layout) => {width: number, height: number}} */
-function sizeOf(message, layout) {
-  const label = labelOf(message, layout);
+/** @type {(message: Message, isBrief: boolean) => {width: number, height: number}} */
+function sizeOf(message, isBrief) {
+  const label = labelOf(message, isBrief);
   if (!label) return { width: DOT, height: DOT };
-  return { width: Math.max(16, widthOf(label, "code bold"), widthOf(label, "bold")) + 16, height: 28 };
+  const width = Math.max(16, widthOf(label, "code bold"), widthOf(label, "bold"));
+  return isBrief ? { width: width + 8, height: BRIEF_HEIGHT } : { width: width + 16, height: 28 };
 }
 
 /** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, state) {
   const { heading, edge } = bearing(message, box, layout);
+  const label = box.height === DOT ? "" : labelOf(message, box.height === BRIEF_HEIGHT);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
   const isGone = state === "stopped" || beat.after.arrived?.includes(message);
@@ -83,11 +92,11 @@ function token({ beat, layout, button }, message, box, opacity, state) {
     ...(isPeer && button(`message ${message.id}`, `${message.kind.replace("-", " ")} ${route}`)),
   };
   return shape("g", attributes, [
-    !labelOf(message, layout).includes(message.label) && shape("title", {}, message.label),
+    !label.includes(message.label) && shape("title", {}, message.label),
     shape("circle", { class: "grip", r: 16 }),
     arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
-    box.height > DOT && text(0, 0, labelOf(message, layout)),
+    box.height > DOT && text(0, 0, label),
     state === "lost" && cross(origin, 14),
     state === "stopped" && cross(toward(origin, heading, edge + 27), 8),
   ]);
@@ -114,10 +123,10 @@ const known = new WeakMap();
 
 /**
  * Where each message of a frame rests: at the free place that is nearest to its position on its link.
- * A message for which there is no room becomes a dot.
- * @type {(frame: Frame, layout: Layout) => Map<string, Box>}
+ * The caption's messages choose first. One for which even a brief label has no room becomes a dot.
+ * @type {(frame: Frame, layout: Layout, subjects?: string[]) => Map<string, Box>}
  */
-function restingPlaces(frame, layout) {
+function restingPlaces(frame, layout, subjects = []) {
   const cached = known.get(frame);
   if (cached?.layout === layout) return cached.places;
   /** @type {Map<string, Box>} */
@@ -135,8 +144,10 @@ function restingPlaces(frame, layout) {
     );
   /** @type {Map<string, Box>} */
   const dots = new Map();
-  const tallestFirst = visible(frame).sort((a, b) => sizeOf(b, layout).height - sizeOf(a, layout).height);
-  for (const message of tallestFirst) {
+  /** @param {Message} message */
+  const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
+  const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
+  for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
     const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
@@ -145,11 +156,12 @@ function restingPlaces(frame, layout) {
         .map((point) => ({ ...point, ...size }))
         .find((box) => isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
-    const way = labelOf(message, layout) ? message.id : `${message.sender} ${message.receiver}`;
+    const way = labelOf(message, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
     const box = dots.get(way) ??
-      search(sizeOf(message, layout), 8, ALONG) ??
-      search(sizeOf(message, layout), 2) ??
+      search(sizeOf(message, isCrowded), 8, ALONG) ??
+      search(sizeOf(message, isCrowded), 2) ??
+      search(sizeOf(message, true), 1) ??
       search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
     places.set(message.id, box);

@@ -22,11 +22,10 @@ const BASE_FONT = 16;
 const BACKWARD_SPEED = 3;
 /** Small boards are enlarged. */
 const BOARD_ZOOMS = [1.3, 1.15];
-/** Beside the pane, a board shrinks until it fits with its words whole. */
-const PANE_ZOOMS = [1, 0.93, 0.86, 0.8, 0.72, 0.65, 0.58];
+/** Beside the pane, a board may shrink until its text has 12 px. If it needs more, the pane moves. */
+const PANE_ZOOMS = [1, 0.93];
 /** On a phone, it shrinks only a little, and only if that keeps its words whole. */
 const PHONE_ZOOMS = [1, 0.93, 0.86, 0.8];
-const SMALLEST_ZOOM = 0.5;
 const MIN_ZOOMED_WIDTH = 540;
 /** What a narrow picture of three members needs. */
 const NARROW_HEIGHT = 410;
@@ -37,7 +36,7 @@ const WIDE_HEIGHT_PER_MEMBER = 15;
 /** What the cluster needs with the logs or the meters beside it. */
 const WIDTH_WITH_PANEL = 460;
 /** Beside the pane, it is scaled down until its messages have room for their labels. */
-const BESIDE_PANE = { width: 575, stackedHeight: 470 };
+const WIDTH_BESIDE_PANE = 575;
 /** On a projector, the cluster's share of the window. It leaves room for the logs and for a question. */
 const STEADY_SHARE = 0.42;
 
@@ -86,6 +85,8 @@ export class Picture {
   /** The known boards of this run. @type {Board[]} */
   boards = [];
   title = "";
+  /** Called when a board does not fit beside the pane. */
+  onCramped = () => {};
   /** @type {{key: string, height: number, boards: Board[], zoom: number, needed: number} | undefined} */
   #fitted;
   /** @type {WeakMap<Board, {key: string, layout: BoardLayout}>} */
@@ -156,7 +157,7 @@ export class Picture {
   }
 
   get #isBesidePane() {
-    return Boolean(this.element.closest(".has-pane:not(.narrow, .has-code)"));
+    return Boolean(this.element.closest(".has-pane:not(.pane-below, .has-code)"));
   }
 
   draw() {
@@ -235,9 +236,7 @@ export class Picture {
     let scale = Math.max(1, (WIDE_HEIGHT + extraMembers * WIDE_HEIGHT_PER_MEMBER) / height);
     const hasPanel = this.layers.includes("logs") || this.layers.includes("votes");
     if (this.#isBesidePane) {
-      const stacked = Math.max(1, (BESIDE_PANE.stackedHeight + extraMembers * HEIGHT_PER_MEMBER) / height);
-      const wide = Math.max(scale, BESIDE_PANE.width / width);
-      if (wide > 1.1 * stacked) return { width: width * stacked, height: height * stacked };
+      const wide = Math.max(scale, WIDTH_BESIDE_PANE / width);
       return { width: width * wide, height: Math.min(height, 0.79 * width) * wide }; // too low to be stacked
     }
     if (hasPanel && !isStacked(width, height)) scale = Math.max(scale, WIDTH_WITH_PANEL / width);
@@ -294,10 +293,16 @@ export class Picture {
       /** @type {(board: Board, zoom: number) => boolean} */
       const fits = (board, zoom) => {
         const layout = this.#layOut(board, zoom);
-        return layout.leastHeight <= height / zoom && !breaksWord(layout, board);
+        return (
+          layout.leastHeight <= height / zoom &&
+          layout.width <= width / zoom + 1 &&
+          !breaksWord(layout, board)
+        );
       };
       const smaller = PANE_ZOOMS.filter((zoom) => zoom <= (old?.zoom ?? zoom));
-      const zoom = smaller.find((tried) => boards.every((board) => fits(board, tried))) ?? SMALLEST_ZOOM;
+      const fitting = smaller.find((tried) => boards.every((board) => fits(board, tried)));
+      if (!fitting) requestAnimationFrame(this.onCramped);
+      const zoom = fitting ?? 1;
       this.#fitted = { key, height, boards, zoom, needed: 0 };
       return zoom;
     }

@@ -31,6 +31,8 @@ const COMMAND_READING_MS = 350;
 const MOST_BEHIND = 6;
 /** Below this width, the buttons make room for the scrubber and the caption. */
 const COMPACT = 860;
+/** Below this width, a pane beside the picture would make the picture's text smaller than 12 px. */
+const SIDE_BY_SIDE = 876;
 const SLOWEST = 0.25;
 const FASTEST = 8;
 
@@ -56,6 +58,8 @@ export class Stage {
   #poster;
   /** Play waits for the effect of an action. */
   #awaitsEffect = false;
+  /** A width at which a board did not fit beside the pane. */
+  #crampedWidth = 0;
   #timer = 0;
   #onMenu;
   #send;
@@ -194,6 +198,10 @@ export class Stage {
       if (focused) this.#pointAt(focused);
     });
     this.#picture.element.onclick = ({ target }) => this.#select(/** @type {Element} */ (target));
+    this.#picture.onCramped = () => {
+      this.#crampedWidth = this.element.clientWidth;
+      this.#placePane();
+    };
     this.#picture.element.append(this.#badge.element);
     this.#observer.observe(this.element);
   }
@@ -220,6 +228,10 @@ export class Stage {
       this.#hint.textContent = `${selected.name} is selected`;
     const isFilm = !script.interactive && script.beats.some(({ code }) => code);
     this.element.classList.toggle("has-code", isFilm);
+    if (!isSameRun || old.picture !== script.picture) {
+      this.#crampedWidth = 0;
+      this.#placePane();
+    }
     if (script.pane !== undefined) this.#setTab(script.pane?.name ?? "");
     else if (isFilm && !isSameRun) this.#setTab("code");
     else if (script.choices) this.#setTab("");
@@ -595,13 +607,22 @@ export class Stage {
     this.element.focus({ preventScroll: true });
   }
 
-  /** On a phone, the pane goes below the controls. @param {number} width */
+  /** @param {number} width */
   #arrange(width) {
     const isNarrow = width < NARROW;
     this.element.classList.toggle("compact", width < COMPACT);
     this.element.classList.toggle("narrow", isNarrow);
     this.#caption.fit();
-    const parent = isNarrow ? this.element : this.#scene;
+    this.#placePane();
+  }
+
+  /** The pane goes below the controls if there is no room beside the picture. A film's picture is narrow. */
+  #placePane() {
+    const width = this.element.clientWidth;
+    if (!width) return;
+    const least = this.element.matches(".has-code") ? NARROW : SIDE_BY_SIDE;
+    const isBelow = this.element.classList.toggle("pane-below", width < least || width <= this.#crampedWidth);
+    const parent = isBelow ? this.element : this.#scene;
     if (this.#pane.element.parentElement !== parent) parent.append(this.#pane.element);
   }
 
@@ -613,7 +634,7 @@ export class Stage {
       this.#openTab(name);
       if (detail) this.#focus();
       else this.#pane.focus();
-      if (this.element.matches(".narrow")) this.#pane.element.scrollIntoView({ block: "nearest" });
+      if (this.element.matches(".pane-below")) this.#pane.element.scrollIntoView({ block: "nearest" });
     };
     return html("button", { type: "button", className: `plain to-${name}`, onclick }, label);
   }
