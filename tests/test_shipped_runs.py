@@ -17,6 +17,7 @@ from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
 from tests.lessons.test_chapter_scenes import SHOWN, problems
 from tests.sample_boards import texts_on
+from tests.sample_logs import shown_indexes
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
 from tests.stage.claims.frames import check_animations
 from tests.stage.claims.reasons import check_reasons, unexplained_captions
@@ -91,7 +92,7 @@ def assert_meters_agree_with_their_marks(frame: Frame) -> None:
 def assert_divergence_is_visible(frame: Frame) -> None:
     terms = {(tile.index, tile.term) for member in frame.members for tile in member.log}
     if conflicts := [a for (a, _), (b, _) in pairwise(sorted(terms)) if a == b]:
-        assert all(conflicts[0] in frame.columns(count) for count in range(2, 6))
+        assert all(conflicts[0] in shown_indexes(frame, count) for count in range(2, 6))
 
 
 def assert_no_commit_is_undone(beat: Beat) -> None:

@@ -22,8 +22,10 @@ def known_indexes(frame: Frame) -> list[int]:
     return sorted(indexes.union(range(max(1, frame.first_index), frame.last_index + 1)))
 
 
-def subject_index(frame: Frame, subjects: Collection[str]) -> int:
-    """The index of the caption's entry, or else of the one that is counted, or else the last."""
+def wide_index(frame: Frame, subjects: Collection[str], subject_index: int = 0) -> int:
+    """The index of the beat's subject, or else of an entry that stands out, or else the last."""
+    if subject_index in known_indexes(frame):
+        return subject_index
     named = [
         tile.index
         for member in frame.members
@@ -32,8 +34,7 @@ def subject_index(frame: Frame, subjects: Collection[str]) -> int:
     ]
     if frame.diverges_at in named:
         return frame.diverges_at
-    counted = [meter.index for meter in frame.meters if meter.index in known_indexes(frame)]
-    return max(named or counted or [frame.last_index])
+    return max(named, default=frame.last_index)
 
 
 def fit_columns(

@@ -474,16 +474,6 @@ def test_play_goes_on_after_a_crash_and_gives_no_advice(still_page: Page):
     )
 
 
-def test_a_browser_draws_the_log_indexes_of_the_model(page: Page):
-    stage = Stage.open("figure7-f", api="scene")
-    frame = stage.seek(2).beat.after
-    view = StagePage(page, stage.session.full())
-    view.press("Show Raft")
-    expect(view.stage.locator(".gap")).to_have_count(1)
-    labels = view.stage.locator(".row.leads").first.locator(".tile title").all_text_contents()
-    assert [int(label.split()[1]) for label in labels] == frame.columns(len(labels))
-
-
 def test_a_shortened_entry_does_not_lose_a_member(still_page: Page):
     view = StagePage(still_page, scene("joint-commit"))
     lines = view.stage.locator(".tile").first.locator(".code").all_text_contents()

@@ -7,6 +7,7 @@ from learnetcd.simulator.language.library import load_scene
 from learnetcd.stage import Beat, Frame, Stage
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
+from tests.sample_logs import shown_indexes
 
 
 def first_beat(stage: Stage, kind: str) -> Beat:
@@ -89,13 +90,13 @@ def test_the_logs_show_where_they_diverge_until_they_are_repaired():
     stage = Stage.open("figure7-f", api="scene")
     repair = first_beat(stage, "overwrite")
     for frame in (stage.beats()[2].after, repair.after):
-        assert [frame.columns(count) for count in (2, 3, 4)] == [
+        assert [shown_indexes(frame, count) for count in (2, 3, 4)] == [
             [4, 11],
             [3, 4, 11],
             [3, 4, 10, 11],
         ]
     assert stage.seek(len(stage.beats()) - 1).beat == repair
-    assert stage.next().beat.after.columns(3) == [9, 10, 11]
+    assert shown_indexes(stage.next().beat.after, 3) == [9, 10, 11]
 
 
 def test_a_divergence_is_shown_however_long_the_logs_are():
@@ -103,7 +104,7 @@ def test_a_divergence_is_shown_however_long_the_logs_are():
     frame = frame_after(
         "elect S1", "cut 1|23", "put S1 x=lost", "settle", "elect S2", *writes, "settle"
     )  # fmt: skip
-    assert frame.columns(3) == [1, 19, 20]
+    assert shown_indexes(frame, 3) == [1, 19, 20]
     assert [member.log[0].text for member in frame.members] == ["x=lost", "x=0", "x=0"]
 
 

@@ -12,6 +12,8 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
+from learnetcd.tiny_cluster.moment import Command
+from learnetcd.tiny_cluster.run import open_run
 from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of, wrap
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS
@@ -114,14 +116,52 @@ def test_an_overwritten_entry_is_named_in_the_diagram_and_beside_its_log():
     assert [text for text in filled(lines_of(stage)) if " " in text] == ["discards x=9"]
 
 
-def test_a_wall_stops_messages_and_a_bridge_passes_it():
+def lane_names(run):
+    return re.findall(r"╭ (S\d)", rows_of(run)[0])
+
+
+def test_each_side_is_together_and_a_wall_stops_messages():
     rows = rows_of(played(7, "cut 2|13", 1))
-    walls = [x for x, glyph in enumerate(rows[1]) if glyph == "╏"]
-    assert len(walls) == 2
-    assert "cut off" in rows[CARD_ROWS - 1][walls[0] : walls[1]]
+    (wall,) = (x for x, glyph in enumerate(rows[1]) if glyph == "╏")
+    assert "cut off" in rows[CARD_ROWS - 1][:wall]
     passing, doomed = (row for row in rows if "vote?" in row)
-    assert passing[walls[0] : walls[1]].strip("═") == " around S2 "
-    assert doomed.index("✕") == walls[1]
+    assert passing.index("◁") > wall
+    assert doomed.index("✕") == wall
+
+
+@pytest.mark.parametrize("edition", ["full", "tiny"])
+def test_the_order_of_the_lanes_follows_the_run_so_far(edition):
+    if edition == "full":
+        run = played(7, "cut 2|13", "heal", 3)
+    else:
+        run = open_run()
+        run.perform(Command("partition", groups=(("S2",),)))
+        for verb in ("heal", "next", "next", "next"):
+            run.perform(Command(verb))
+    assert lane_names(run) == ["S2", "S1", "S3"]
+    run.seek([stop.kind for stop in run.view().stops].index("partition"))
+    assert any("S2 | S1 S3 (S2 is now drawn on the left)" in row for row in rows_of(run))
+    run.back()
+    assert lane_names(run) == ["S1", "S2", "S3"]
+
+
+@pytest.mark.parametrize("cut", ["3|12", "1|23", "1>3"])
+def test_lanes_stay_in_place_if_they_can(cut):
+    assert lane_names(played(7, f"cut {cut}")) == ["S1", "S2", "S3"]
+
+
+def test_an_earlier_partition_that_does_not_fit_the_order_has_no_wall():
+    rows = rows_of(played(7, "cut 2|13", 1, "heal", "cut 1|23"), (80, 40))
+    latest, healed = positions(rows, "partition: ", "healed")
+    assert "╏" in rows[latest + 1]
+    earlier = "".join(rows[CARD_ROWS:healed])
+    assert "✕" in earlier
+    assert "╏" not in earlier
+
+
+def test_a_message_that_a_partition_overtakes_ends_at_the_wall():
+    rows = rows_of(played(7, "put S2 x=1", "cut 2|13"))
+    assert [row.index("✕") for row in rows if "✕" in row] == [rows[1].index("╏")] * 2
 
 
 @pytest.mark.parametrize("sides", ["12|345", "13|245", "1|23|45"])
@@ -129,7 +169,7 @@ def test_each_wall_is_on_a_link_that_is_cut(sides):
     stage = played(f"cut {sides}", members=5)
     spans = [span for line in lines_of(stage) for span in line.spans]
     walls = {span.target.link for span in spans if "╏" in span.text}
-    assert len(walls) >= sides.count("|")
+    assert len(walls) == sides.count("|")
     assert walls <= stage.session.history.timeline.world.cuts
 
 

@@ -23,7 +23,7 @@ from learnetcd.figures.stage.stage_sprites import (
 from learnetcd.figures.svg import Markup, element
 from learnetcd.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stage import Frame, Member, Tile
-from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, subject_index
+from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, wide_index
 
 NARROW_COLUMN = 24
 PLAIN_COLUMN = 72
@@ -46,12 +46,18 @@ TWO_LINE_HEIGHT = 38
 
 
 def entry_sprites(
-    frame: Frame, layout: Layout, subjects: Collection[str], end: Frame | None = None
+    frame: Frame,
+    layout: Layout,
+    subjects: Collection[str],
+    subject_index: int = 0,
+    end: Frame | None = None,
 ) -> Iterator[Sprite]:
     """The logs below their indexes. In an animation, the columns are those of the beat's `end`."""
     if layout.first_log is None:
         return
-    widths = _column_widths(end or frame, subjects, int(layout.first_log.width))
+    end = end or frame
+    subject = wide_index(end, subjects, subject_index)
+    widths = _column_widths(end, subject, int(layout.first_log.width))
     yield from _index_sprites(_slots(widths, layout.first_log))
     for member in frame.members:
         row = layout.log_row(member.id)
@@ -66,13 +72,12 @@ def entry_sprites(
                 yield Sprite(Layer.TILE, markup, box, member.id, entry.index)
 
 
-def _column_widths(frame: Frame, subjects: Collection[str], room: int) -> dict[int, int]:
+def _column_widths(frame: Frame, subject: int, room: int) -> dict[int, int]:
     tiles = [tile for member in frame.members for tile in member.log]
     count = max(2, min(MAX_EVEN_COLUMNS, room // _whole_width(tiles)))
     if frame.last_index <= count:
         return dict.fromkeys(range(1, count + 1), room // count)
     narrow = max(NARROW_COLUMN, ceil(prose_width(str(frame.last_index))) + SLOT_GAP)
-    subject = subject_index(frame, subjects)
     wanted = {}
     for index in known_indexes(frame):
         column = [tile for tile in tiles if tile.index == index]

@@ -104,7 +104,7 @@ def animate_beats(
         for beat in beats[1:]:
             film.play(beat)
         poster = poster or min(reversed(beats), key=lambda beat: kind_rank(beat.kind))
-        frame = picture(poster.after, film.layout, poster.subjects)
+        frame = picture(poster.after, film.layout, poster.subjects, poster.subject_index)
     layout = film.layout
     poster_caption, _ = caption(poster.caption, layout, CAPTION_SIZE)
     rules, shapes = film.finish()
@@ -228,7 +228,7 @@ class AnimationBuilder(KeyframeAnimation):
     def _change_to(self, frame: Frame, beat: Beat, ms: float) -> float:
         """Replace the sprites that differ in a frame, and return when all are in place."""
         sprites = list(build_sprites(frame, self.layout, beat.subjects))
-        sprites += entry_sprites(frame, self.layout, beat.subjects, beat.after)
+        sprites += entry_sprites(frame, self.layout, beat.subjects, beat.subject_index, beat.after)
         ends = ms + 2 * FADE_MS
         self._move_timers(frame, ms, ends)
         for sprite in sorted(self.visible - set(sprites)):

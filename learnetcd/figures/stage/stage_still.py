@@ -91,7 +91,7 @@ def film_strip(stage: Stage) -> Markup:
     for index, beat in enumerate(beats):
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
         below, _ = captions[index]
-        parts = divider, picture(beat.after, layout, beat.subjects), below
+        parts = divider, picture(beat.after, layout, beat.subjects, beat.subject_index), below
         panels.append(placed(Box(index * NARROW, 0), *parts))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
@@ -156,10 +156,12 @@ def kind_rank(kind: str) -> int:
     return KIND_PRIORITY.index(kind) if kind in KIND_PRIORITY else len(KIND_PRIORITY)
 
 
-def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
+def picture(
+    frame: Frame, layout: Layout, subjects: Collection[str], subject_index: int = 0
+) -> Markup:
     """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
-    shapes += entry_sprites(frame, layout, subjects)
+    shapes += entry_sprites(frame, layout, subjects, subject_index)
     resting = layout.resting_positions(frame)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
     cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
@@ -185,7 +187,7 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout | 
         return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
     if beat.board is None:
         layout = lay_out([beat.after], width)
-        return picture(beat.after, layout, beat.subjects), layout
+        return picture(beat.after, layout, beat.subjects, beat.subject_index), layout
     (board,) = fit_boards([beat.board])
     (board_layout,) = lay_out_boards([board], width)
     shapes = board_sprites(board, board_layout, beat.after, beat.subjects)

@@ -240,6 +240,9 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
       shape("path", { class: "shaft", d: path }),
       origin === "dot" && shape("circle", { cx: from, cy: y, r: 3.5 }),
       hasHead && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
+      isBlocked &&
+        Math.abs(to - end) > lanes.lane &&
+        text(end + (direction * lanes.lane) / 2, y, `to ${lanes.name(receiver)}`),
       hasCross && cross({ x: end, y }, 4),
       text(center.x, y - 10, shown),
     ],

@@ -89,7 +89,7 @@ export function layOut(width, height, ids, layers, logsWidth, steadyWidth) {
 function sideWidth(width, hasLogs, logsWidth) {
   const usual = clamp(width * 0.38, 220, hasLogs ? 420 : 340);
   if (!hasLogs || logsWidth <= usual - MARGIN - 4 || width < 570) return usual;
-  const cluster = clamp(width / 2, 440, 560);
+  const cluster = clamp(width / 2, 420, 560);
   return Math.max(usual, FIVE_ENTRIES, width - cluster);
 }
 

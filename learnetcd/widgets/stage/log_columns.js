@@ -19,9 +19,9 @@ const MAX_EVEN_COLUMNS = 5;
 const TWO_LINE_ROW = 44;
 
 /** The columns for the whole of a beat. @type {(beat: Beat, area: Layout["logs"]) => Column[]} */
-export function columnsOf({ after, subjects = [] }, { left, width, row }) {
+export function columnsOf(beat, { left, width, row }) {
   const room = Math.floor(width - NAMES);
-  const widths = evenColumns(after, room, row) ?? unevenColumns(after, subjects, room, row);
+  const widths = evenColumns(beat.after, room, row) ?? unevenColumns(beat, room, row);
   let edge = left + NAMES;
   return [...widths].map(([index, width]) => {
     edge += width;
@@ -39,10 +39,11 @@ function evenColumns(frame, room, row) {
   return new Map(Array.from({ length: count }, (_, offset) => [offset + 1, room / count]));
 }
 
-/** @type {(frame: Frame, subjects: string[], room: number, row: number) => Map<number, number>} */
-function unevenColumns(frame, subjects, room, row) {
+/** @type {(beat: Beat, room: number, row: number) => Map<number, number>} */
+function unevenColumns(beat, room, row) {
+  const frame = beat.after;
   const narrow = Math.max(NARROW_COLUMN, widthOf(String(frame.last_index)) + 6);
-  const subject = subjectIndex(frame, subjects);
+  const subject = wideIndex(beat);
   const wanted = new Map();
   for (const index of knownIndexes(frame)) {
     const tiles = tilesOf(frame).filter((tile) => tile.index === index);
@@ -77,15 +78,14 @@ function knownIndexes(frame) {
   return [...indexes].sort((a, b) => a - b);
 }
 
-/** @type {(frame: Frame, subjects: string[]) => number} */
-export function subjectIndex(frame, subjects) {
+/** @type {(beat: Beat) => number} */
+export function wideIndex({ after: frame, subjects = [], subject_index = 0 }) {
+  if (knownIndexes(frame).includes(subject_index)) return subject_index;
   const named = frame.members.flatMap(({ id, log }) =>
     log.map(({ index }) => index).filter((index) => subjects.includes(`entry-${id}-${index}`)),
   );
   if (named.includes(frame.diverges_at)) return frame.diverges_at;
-  if (named.length) return Math.max(...named);
-  const counted = knownIndexes(frame).findLast((index) => frame.meters.some((one) => one.index === index));
-  return counted ?? frame.last_index;
+  return named.length ? Math.max(...named) : frame.last_index;
 }
 
 /** @type {(frame: Frame, wanted: Map<number, number>, subject: number, room: number, narrow: number,

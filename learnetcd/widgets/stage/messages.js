@@ -13,6 +13,7 @@ const DOT = 12;
 const LABEL = 112;
 const BRIEF_LABEL = 72;
 const BRIEF_HEIGHT = 20;
+const NARROWEST = 56;
 /** The room that an arrowhead needs, in any direction. */
 const ARROW = 16;
 /** How many places along a link are tried. */
@@ -59,10 +60,10 @@ export function messages(moment, { flights, effect }) {
 /** The messages in flight, and the others that the beat is about. @param {Frame} frame */
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
-/** @type {(message: Message, isBrief: boolean) => string} */
-function labelOf({ kind, label, held }, isBrief) {
+/** @type {(message: Message, isBrief: boolean, most?: number) => string} */
+function labelOf({ kind, label, held }, isBrief, most = LABEL) {
   const [yes, no] = isBrief ? ["✓", "✕"] : [": yes", ": no"];
-  const room = isBrief ? BRIEF_LABEL : LABEL;
+  const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL);
   const words = fitted(label, held ? room - 16 : room) + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
   return held ? `‖ ${words}`.trim() : words;
 }
@@ -78,7 +79,7 @@ function sizeOf(message, isBrief) {
 /** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, state) {
   const { heading, edge } = bearing(message, box, layout);
-  const label = box.height === DOT ? "" : labelOf(message, box.height === BRIEF_HEIGHT);
+  const label = box.height === DOT ? "" : labelOf(message, box.height === BRIEF_HEIGHT, box.width - 8);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
   const isGone = state === "stopped" || beat.after.arrived?.includes(message);
@@ -162,6 +163,7 @@ function restingPlaces(frame, layout, subjects = []) {
       search(sizeOf(message, isCrowded), 8, ALONG) ??
       search(sizeOf(message, isCrowded), 2) ??
       search(sizeOf(message, true), 1) ??
+      search({ ...sizeOf(message, true), width: NARROWEST }, 1) ??
       search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
     places.set(message.id, box);
@@ -177,7 +179,7 @@ function candidates(from, to, position) {
   const wanted = 0.5 + (position - 0.5) * 0.6;
   const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + 0.045 * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
-  return [0, 16, -16, 32, -32, 46, -46].flatMap((aside) =>
+  return [0, 16, -16, 32, -32, 46, -46, 62, -62, 78, -78].flatMap((aside) =>
     parts.map((part) => {
       const { x, y } = between(from, to, part);
       return { x: x - (aside * (to.y - from.y)) / length, y: y + (aside * (to.x - from.x)) / length };

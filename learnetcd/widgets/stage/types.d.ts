@@ -42,6 +42,7 @@ interface Member {
   timer: number | null;
   timer_ms: number | null;
   log: Tile[];
+  last_index: number;
   snapshot_index: number;
 }
 
@@ -115,6 +116,7 @@ interface Beat {
   caption: string;
   sentence?: (string | { text: string; look: string; elements: string[] })[];
   subjects?: string[];
+  subject_index?: number;
   why: string;
   citation: string;
   before: Frame;

@@ -16,7 +16,7 @@ from dataclasses import replace
 from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
 from learnetcd.stage.diagram.order import lane_of
-from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, subject_index
+from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, wide_index
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 from learnetcd_tui.stage.state import StageState
@@ -50,7 +50,7 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     room = width
     if width >= WIDTH_WITH_INDEXES:
         room -= len(INDEX_NAMES) * INDEX_WIDTH + 1
-    subject = subject_index(beat.after, beat.subjects)
+    subject = wide_index(beat.after, beat.subjects, beat.subject_index)
     selected = state.selected
     if selected and selected.kind == "entry" and selected.index in known_indexes(beat.after):
         subject = selected.index
@@ -72,7 +72,7 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
 
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The log indexes, and below them each member's entries."""
-    cell_widths = _lay_out(frame, subject_index(frame, subjects), width)
+    cell_widths = _lay_out(frame, wide_index(frame, subjects), width)
     return _draw_rows(frame, subjects, cell_widths, width)
 
 
@@ -137,7 +137,10 @@ def _lay_out(frame: Frame, subject: int, width: int) -> dict[int, int]:
     wanted = dict.fromkeys(known_indexes(frame), narrow)
     if not wanted:
         return {}
-    wanted[subject] = len("[snapshot] ")
+    if all(tile.index != subject for tile in tiles):
+        wanted[subject] = len("[snapshot] ")
+    if frame.shows_terms:  # the text of an entry in a table of logs only repeats its term
+        tiles = [tile for tile in tiles if tile.text != f"t{tile.term}"]
     wanted |= {index: full + 1 for index, full in _full_widths(tiles, digits).items()}
     room = width - _name_width(frame)
     # What was overwritten matters more than the commands of the other entries.
@@ -206,6 +209,8 @@ def _draw_cell(
     if room < MIN_COMMAND_ROOM:
         if state == "memory":
             mark = "?"
+        if tag and state == "committed" and not is_subject:
+            return Line(tag, "dim", target).add(fit(mark, room), style, target)
         return Line(center_text(tag + mark or "·", width), style, target)
     text = _command_text(tile, mark, room, frame.labels)
     if not is_new:
