@@ -188,7 +188,7 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
 def test_a_log_that_ends_before_the_shown_entries_does_not_look_empty():
     app = new_app()
     app.controller.do("more", "elect S1")
-    for command in ("settle", "crash S3", *["put S1 x=1", "settle"] * 8):
+    for command in ("settle", "crash S3", *["put S1 x=1", "settle"] * 12):
         app.controller.do("more", command)
     assert "S3   ◂ ends at 1" in screen_after(app, size=SMALL)
 

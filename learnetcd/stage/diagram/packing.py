@@ -13,8 +13,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from operator import attrgetter
 
+from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
-from learnetcd.stage.diagram.order import lane_of
+from learnetcd.stage.diagram.order import lane_of, walls
 from learnetcd.stage.occurrences import Party
 
 SAME_MOMENT_MS = 10
@@ -43,7 +44,7 @@ def _place_for(row: Row, earlier: list[Row], order: Sequence[int]) -> int | None
         other = earlier[position]
         if not other.marks or other.backdrop != row.backdrop:
             break
-        if all(_can_share(mark, neighbor, order) for neighbor in other.marks):
+        if all(_can_share(mark, neighbor, order, row.backdrop) for neighbor in other.marks):
             return position
         if not all(_are_independent(mark, passed) for passed in other.marks):
             break
@@ -60,7 +61,7 @@ def _parties(mark: Arrow | Note) -> set[Party]:
     return {mark.party} if isinstance(mark, Note) else {mark.sender, mark.receiver}
 
 
-def _can_share(a: Mark, b: Mark, order: Sequence[int]) -> bool:
+def _can_share(a: Mark, b: Mark, order: Sequence[int], backdrop: Backdrop) -> bool:
     if isinstance(a, Note) and isinstance(b, Note):
         return a.kind == b.kind and a.party != b.party
     if not (isinstance(a, Arrow) and isinstance(b, Arrow)) or a.kind != b.kind:
@@ -72,12 +73,17 @@ def _can_share(a: Mark, b: Mark, order: Sequence[int]) -> bool:
         return False  # one dot would make them look like one broadcast
     a_low, a_high = sorted(lane_of(party, order) for party in _parties(a))
     b_low, b_high = sorted(lane_of(party, order) for party in _parties(b))
-    return a_high <= b_low or b_high <= a_low or _are_one_round(a, b)
+    if a_high <= b_low or b_high <= a_low:
+        return True
+    if a.ending == "lost" and walls(order, backdrop):
+        own_side = backdrop.side_of(a.sender)
+        return {a.receiver, b.receiver}.isdisjoint(own_side) and _are_one_round(a, b)
+    return a.ending == "arrives" and _are_one_round(a, b)
 
 
 def _are_one_round(a: Arrow, b: Arrow) -> bool:
-    """Whether two heartbeats can be one line, with a head at each receiver."""
-    if a.kind != "heartbeat" or a.ending != "arrives" or a.origin != "dot":
+    """Whether two heartbeats can be one line, with a head at each receiver or one at a wall."""
+    if a.kind != "heartbeat" or a.origin != "dot":
         return False
     looks = attrgetter("sender", "label", "ending", "origin", "repeats")
     return a.receiver != b.receiver and looks(a) == looks(b)

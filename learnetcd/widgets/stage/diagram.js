@@ -228,6 +228,7 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
   if (isBlocked) center.x = (from + end) / 2;
   const isAlone = row.marks.length === 1 && origin !== "track";
   const shown = fitted(words, isAlone ? Math.max(room, 1.5 * lanes.lane) : room - 4, "");
+  const isRepeated = isBlocked && stretch < Math.abs(to - end); // a nearer one has the round's label
   const hasCross = ending === "lost" || isBlocked;
   const hasHead = !hasCross && ending !== "bends";
   return {
@@ -241,10 +242,11 @@ function arrow({ kind, sender, receiver, text: words, origin, ending, track }, r
       origin === "dot" && shape("circle", { cx: from, cy: y, r: 3.5 }),
       hasHead && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
       isBlocked &&
+        isAlone &&
         Math.abs(to - end) > lanes.lane &&
         text(end + (direction * lanes.lane) / 2, y, `to ${lanes.name(receiver)}`),
       hasCross && cross({ x: end, y }, 4),
-      text(center.x, y - 10, shown),
+      !isRepeated && text(center.x, y - 10, shown),
     ],
   };
 }

@@ -134,11 +134,14 @@ function restingPlaces(frame, layout, subjects = []) {
   const places = new Map();
   /** @type {Box[]} */
   const taken = [];
-  const fixed = [...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
+  const pictureSwitch = { x: layout.cluster.width - 60, y: 18, width: 120, height: 24 };
+  const fixed = [pictureSwitch, ...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
+  const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
+  const clearance = isCrowded ? layout.radius + 2 : layout.reach + 3; // in a crowd, it may cover a timer
   /** @type {(box: Box, gap: number) => boolean} */
   const isFree = (box, gap) =>
     layout.holds(box) &&
-    !layout.ids.some((id) => touches(box, layout.at(id), layout.reach + 3)) &&
+    !layout.ids.some((id) => touches(box, layout.at(id), clearance)) &&
     !fixed.some((other) => overlap(box, other)) &&
     !taken.some((other) =>
       overlap({ ...box, width: box.width + 2 * gap, height: box.height + 2 * gap }, other),
@@ -147,7 +150,6 @@ function restingPlaces(frame, layout, subjects = []) {
   const dots = new Map();
   /** @param {Message} message */
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
-  const isCrowded = layout.isLarge || (layout.ids.length > 3 && layout.cluster.width < 400);
   for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
     const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
@@ -179,7 +181,7 @@ function candidates(from, to, position) {
   const wanted = 0.5 + (position - 0.5) * 0.6;
   const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + 0.045 * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
-  return [0, 16, -16, 32, -32, 46, -46, 62, -62, 78, -78].flatMap((aside) =>
+  return [0, 16, -16, 32, -32, 46, -46, 62, -62].flatMap((aside) =>
     parts.map((part) => {
       const { x, y } = between(from, to, part);
       return { x: x - (aside * (to.y - from.y)) / length, y: y + (aside * (to.x - from.x)) / length };

@@ -75,24 +75,27 @@ class PlacedArrow:
         self._direction = 1 if lanes.x(arrow.receiver) > lanes.x(arrow.sender) else -1
         self._start = self._find_start()
         length = max(1, round(abs(self._find_end() - self._start) * progress))
-        self._tip = self._start + self._direction * length
+        self.tip = self._start + self._direction * length
 
     def draw_line(self, grid: Grid, style: str) -> None:
         """Draw the line and its tail."""
         arrow = self._arrow
         glyph = "╌" if arrow.ending in UNDER_WAY else "─"
-        low, high = sorted((self._start, self._tip))
+        low, high = sorted((self._start, self.tip))
         grid.put(low, 0, glyph * (high - low + 1), style, self._target)
         if arrow.origin in TAILS:
             grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
 
     def draw_head(self, grid: Grid, style: str) -> None:
-        """Draw the head. If a wall stops it far from its receiver, name that beyond the wall."""
+        """Draw the head."""
         ending = self._arrow.ending if self._is_complete else "arrives"
-        grid.put(self._tip, 0, HEADS[ending][self._direction > 0], style, self._target)
-        if self._is_complete and (name := self._far_member(self._arrow.receiver, self._tip)):
+        grid.put(self.tip, 0, HEADS[ending][self._direction > 0], style, self._target)
+
+    def draw_receiver(self, grid: Grid, style: str) -> None:
+        """If a wall stops it far from its receiver, name that beyond the wall."""
+        if self._is_complete and (name := self._far_member(self._arrow.receiver, self.tip)):
             text = clip_text(f"to {name}", self._lanes.pitch)
-            x = self._tip + 2 if self._direction > 0 else self._tip - 1 - width_of(text)
+            x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
             grid.put(x, 0, text, style, self._target)
 
     def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str]) -> None:
@@ -102,12 +105,12 @@ class PlacedArrow:
             text = self._text(room, style, neighbors)
             x = self._start - width_of(text) if self._direction > 0 else self._start + 1
         else:
-            room = abs(self._tip - self._start) - 1
+            room = abs(self.tip - self._start) - 1
             if not self._is_complete and width_of(self._arrow.label) > room:
                 return
             text = self._text(room, style, neighbors)
             # The label stays short of the next lifeline or wall, if it fits there.
-            walls = (abs(x - self._start) for x in self._walls_up_to(self._tip))
+            walls = (abs(x - self._start) for x in self._walls_up_to(self.tip))
             stretch = min(room, max(min([self._lanes.pitch, *walls]) - 2, width_of(text) + 1))
             gap = (stretch - width_of(text)) // 2
             x = self._start + 1 + gap if self._direction > 0 else self._start - gap - width_of(text)

@@ -162,8 +162,11 @@ def _draw_arrows(
     _draw_tracks(grid, (track for track in row.tracks if track not in ending), lanes, emphasis)
     for placed, styles in styled:
         placed.draw_label(grid, styles.label, neighbors)
+    tips = [placed.tip for placed, _ in styled]
     for placed, styles in styled:
         placed.draw_head(grid, styles.head)
+        if tips.count(placed.tip) == 1:
+            placed.draw_receiver(grid, styles.head)
 
 
 def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> Styles:
