@@ -151,6 +151,8 @@ def _draw_arrows(
     grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
 ) -> None:
     arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
+    if not arrows:
+        return  # or else the tracks would be drawn over a note
     arrows.sort(key=lambda arrow: arrow.id in emphasis.lit)  # where two overlap, a cause is on top
     styled = [
         (PlacedArrow(arrow, lanes, row.backdrop, emphasis.progress), _arrow_styles(arrow, emphasis))
