@@ -5,7 +5,7 @@ from functools import cache
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Frame, Stage
-from learnetcd.stage.log_columns import fit_columns, known_indexes
+from learnetcd.stage.frames.log_columns import fit_columns, known_indexes
 
 
 def repaired_logs() -> Stage:

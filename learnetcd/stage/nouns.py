@@ -13,7 +13,7 @@ from typing import NamedTuple
 from learnetcd.core.tracing import member_name
 from learnetcd.labels import Label
 from learnetcd.stage.board import Board
-from learnetcd.stage.log_columns import compacted_indexes, known_indexes
+from learnetcd.stage.frames.log_columns import compacted_indexes, known_indexes
 from learnetcd.stage.model import Frame, Meter
 from learnetcd.stage.sentence import Actor, Look, Noun, Sentence
 

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from learnetcd.session.session import Session
 from learnetcd.stage import to_json
-from learnetcd.stage.log_columns import fit_columns, known_indexes, wide_index
+from learnetcd.stage.frames.log_columns import fit_columns, known_indexes, wide_index
 from learnetcd.widgets import scripts
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT

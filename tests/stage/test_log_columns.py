@@ -8,7 +8,7 @@ import pytest
 from learnetcd import Cluster
 from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd.stage import Stage
-from learnetcd.stage.log_columns import fit_columns, known_indexes
+from learnetcd.stage.frames.log_columns import fit_columns, known_indexes
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.logs import draw_logs
 from learnetcd_tui.stage.player import Player

@@ -1,4 +1,4 @@
-"""The logs beside the ring, as sprites. `learnetcd.stage.log_columns` chooses their columns."""
+"""The logs beside the ring, as sprites, in the columns that `log_columns` chooses."""
 
 from __future__ import annotations
 
@@ -23,7 +23,12 @@ from learnetcd.figures.stage.stage_sprites import (
 from learnetcd.figures.svg import Markup, element
 from learnetcd.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stage import Frame, Member, Tile
-from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, wide_index
+from learnetcd.stage.frames.log_columns import (
+    compacted_indexes,
+    fit_columns,
+    known_indexes,
+    wide_index,
+)
 
 NARROW_COLUMN = 24
 PLAIN_COLUMN = 72

@@ -1,6 +1,7 @@
 """Frames: the cluster at one step, reduced to what the stage draws.
 
-Modules, in reading order: `cluster`, `members`, `messages`, `clients`, `violations`, `marks`.
+Modules, in reading order: `cluster`, `members`, `messages`, `clients`, `violations`, `marks`,
+`log_columns`.
 """
 
 from learnetcd.stage.frames.clients import (

@@ -1,4 +1,4 @@
-// The columns of the logs, by the rules of `learnetcd/stage/log_columns.py`. The caption's entry is wide.
+// The columns of the logs, by the rules of `learnetcd/stage/frames/log_columns.py`. The caption's entry is wide.
 // The others shrink to their term and state, the oldest first, and are left out only after that.
 
 import { clamp, sum } from "./geometry.js";

@@ -5,7 +5,7 @@
  S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
 A tag shows where the term changes. Where room is short, old entries have only their term and their
-mark, as in `t1✓` (see `learnetcd.stage.log_columns`).
+mark, as in `t1✓` (see `learnetcd.stage.frames.log_columns`).
 """
 
 from __future__ import annotations
@@ -16,7 +16,12 @@ from dataclasses import replace
 from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
 from learnetcd.stage.diagram.order import lane_of
-from learnetcd.stage.log_columns import compacted_indexes, fit_columns, known_indexes, wide_index
+from learnetcd.stage.frames.log_columns import (
+    compacted_indexes,
+    fit_columns,
+    known_indexes,
+    wide_index,
+)
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 from learnetcd_tui.stage.state import StageState
