@@ -65,6 +65,14 @@ QUICK = (
     "session/build_views/",
     "simulator/",
     "stage/test_captions.py",
+    "tiny/test_raft.py",
+    "tiny/test_server.py",
+    "tiny/test_wal.py",
+    "tiny_cluster/test_cluster.py::test_an_example_of_the_manual",
+    "tiny_cluster/test_debugging.py",
+    "tiny_cluster/test_rewind.py",
+    "tiny_cluster/test_scenarios.py::test_the_tiny_edition_passes",
+    "tiny_cluster/test_scenarios.py::test_the_printed_command",
     "truth/",
     "tui/test_actions.py",
     "tui/test_diagram.py",
@@ -106,6 +114,7 @@ LONG = (
     "oracle/test_truth.py",
     "raft_lab/test_designs.py::test_each_mutant_that_is_listed_as_harmless",
     "raft_lab/test_stages.py::test_the_variations_that_some_mistakes_build_on",
+    "tiny_cluster/test_scenarios.py::test_another_correct_raft",
 )
 """Only `make long` runs these."""
 
@@ -122,6 +131,7 @@ SAMPLED = {
     "simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
     "stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
     "stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
+    "tiny_cluster/test_scenarios.py::test_another_correct_wal": 6,
     "tui/test_first_run.py::test_the_tour_survives_common_keys_in_any_order": 4,
     "verification/test_swarm.py::test_correct_code_raises_no_alarm": 2,
     "widgets/test_features_together.py::test_a_user_mixes_features": 3,

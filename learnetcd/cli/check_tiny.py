@@ -1,34 +1,37 @@
-"""`learnetcd check tiny`: seeded faults on the tiny edition, or on a copy of its folder."""
+"""`learnetcd check tiny`: fixed scenarios and seeded faults, on the tiny edition or a copy."""
 
+import shlex
 import traceback
 from argparse import Namespace
 from dataclasses import replace
 from pathlib import Path
+from textwrap import indent
 
 from learnetcd.errors import UserError
 from learnetcd.text import count
 from learnetcd.tiny_cluster import failover
+from learnetcd.tiny_cluster.scenarios.catalog import SCENARIOS
+from learnetcd.tiny_cluster.scenarios.trial import try_scenario
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd.verification.tiny import editions, harness
 from learnetcd.widgets.stage_page import render_beats_page
 
-NOT_RUN = (
-    "This did not run wal.py, codec.py or server.py. "
-    "To test those, crash members in `learnetcd tui --tiny FOLDER`."
-)
+NOT_RUN = "A random run does not use wal.py, codec.py or server.py. To test those, omit --seed."
 
 
 def run(args: Namespace) -> int:
     """Check a folder. An exception in its code is a finding too."""
-    folder: Path = args.folder or editions.FOLDER
+    folder = editions.find_copy(str(args.folder or editions.FOLDER), args.own_copies)
     try:
         edition = editions.load_with_bug(args.bug, folder) if args.bug else editions.load(folder)
         if args.stage:
             seed = 1 if args.seed is None else args.seed
             return write_stage_page(folder, args.bug, seed, args.stage)
-        if args.seed is None:
-            return search(edition, args.seeds)
-        return replay(edition, args.seed)
+        if args.seed is not None:
+            return replay(edition, args.seed)
+        if not args.bug and not passes_scenarios(folder):  # the planted bugs are for the search
+            return 1
+        return search(edition, args.seeds)
     except (UserError, BrokenPipeError):
         raise  # not findings: the entry point handles these
     except Exception as error:  # a student's code may raise anything
@@ -36,12 +39,32 @@ def run(args: Namespace) -> int:
         return 1
 
 
+def passes_scenarios(folder: Path) -> bool:
+    """Run the whole program through each scenario, until one fails."""
+    server = folder / "server.py"
+    if server.is_file():  # nothing has imported it yet, so report its syntax errors
+        compile(server.read_bytes(), server, "exec")
+    reasons = {""}
+    for scenario in SCENARIOS:
+        verdict = try_scenario(scenario, folder)
+        print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}", flush=True)
+        if verdict.reason not in reasons:
+            reasons.add(verdict.reason)
+            print(f"\n{indent(verdict.reason, '  ')}\n")
+        if verdict.outcome == "failed":
+            if verdict.has_run:
+                print("To watch it, run this. Saving a fix plays the scenario again.\n")
+                path = shlex.quote(folder.as_posix())
+                print(f"  learnetcd tui --tiny {path} --scenario {scenario.name}")
+            return False
+    return True
+
+
 def search(edition: editions.Edition, seeds: int) -> int:
     """Run seeds until one fails."""
     failure = harness.first_failure(edition, range(1, seeds + 1))
     if failure is None:
         print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
-        print(NOT_RUN)
         return 0
     print(f"{failure.summary()}\nTo see every step, add --seed {failure.seed}.")
     return 1

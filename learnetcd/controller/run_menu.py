@@ -20,6 +20,7 @@ KINDS: dict[str, tuple[Group, str]] = {
     "restart": (Group.MEMBER, "start recover revive reboot bring up"),
     "time_out": (Group.MEMBER, "timeout elect election campaign"),
     "partition": (Group.NETWORK, "cut off disconnect unplug"),
+    "snapshot": (Group.SNAPSHOTS, "create compact compaction truncate log"),
     "heal": (Group.NETWORK, ""),
 }
 """The group of each kind of action, and other words that people try for it."""

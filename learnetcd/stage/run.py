@@ -18,7 +18,17 @@ from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.model import Beat, Layer, StageView, Stop, partitions_in
 
 Verb = Literal[
-    "step", "deliver", "drop", "put", "get", "time_out", "crash", "restart", "partition", "heal"
+    "step",
+    "deliver",
+    "drop",
+    "put",
+    "get",
+    "time_out",
+    "crash",
+    "restart",
+    "partition",
+    "heal",
+    "snapshot",
 ]
 Topic = Literal["store", "disk", "tasks"]
 

@@ -8,5 +8,5 @@ Modules, in reading order: the simulation (`outside`, `system`, `sources`, `modu
 `state`, `recovery`, `machine`, `inbox`, `client`, `safety`, `world`) and its thread (`host`); the
 beats (`step`, `frames`, `stepper`, `captions`, `folds`, `code`, `details`, `events`, `moment`,
 `recorder`); `rewind`, `run`, `replay` and `watcher` for a view, and `api` for a program; the films
-`failover` and `walk`.
+`failover` and `walk`; the `scenarios` of `check tiny`.
 """

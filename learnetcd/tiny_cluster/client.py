@@ -16,7 +16,7 @@ from trio.testing import MemoryReceiveStream, MemorySendStream
 from learnetcd.code_view import Call
 from learnetcd.labels import Label, key_label, pair_label
 from learnetcd.stage.model import ClientState
-from learnetcd.tiny_cluster.guard import InterfaceError
+from learnetcd.tiny_cluster.guard import OtherDesignError
 from learnetcd.tiny_cluster.machine import Machine
 
 KEY_NOT_FOUND = 100
@@ -35,6 +35,7 @@ class Response:
 
 
 CONNECTION_LOST = Response("unknown", "connection lost")
+TIMEOUT = Response("unknown", "timed out")
 
 
 @dataclass(eq=False)
@@ -82,7 +83,7 @@ async def serve_message(machine: Machine, data: bytes) -> None:
     if not response.startswith(b"HTTP/1.1 4"):
         machine.world.has_accepted_message = True
     elif not machine.world.has_accepted_message:
-        raise InterfaceError(
+        raise OtherDesignError(
             "its server rejects the simulator's `POST /raft`.\nThe simulator does not run your "
             f"`send_to_peer`. The response was: {_read_body(http).decode(errors='replace').strip()}"
         )
@@ -162,5 +163,5 @@ def _read_response(request: Request, http: h11.Connection) -> Response:
     if body.get("errorCode") == KEY_NOT_FOUND:
         return Response("ok", "not found")
     if body.get("errorCode") == TIMED_OUT:
-        return Response("unknown", "timed out")
+        return TIMEOUT
     return Response("failed", str(body.get("cause") or body["message"]))

@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 import trio
 
 from learnetcd.code_view.tracer import TraceFunction, parse_source
-from learnetcd.errors import unwrap_exception_group
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.tiny_cluster.sources import Sources, file_name
 from learnetcd.tiny_cluster.system.threads import Blocked
 from learnetcd.tiny_cluster.system.unsupported import Unsupported
@@ -47,6 +47,18 @@ class InterfaceError(Exception):
     """The student's code has produced something that the other modules cannot use."""
 
 
+class OtherDesignError(InterfaceError):
+    """The student's modules may agree with each other, but not with the simulator."""
+
+
+class LoadError(UserError):
+    """The modules cannot be imported."""
+
+    def __init__(self, failure: Failure) -> None:
+        super().__init__(str(failure))
+        self.is_limitation = failure.is_limitation
+
+
 class Place(NamedTuple):
     """A line of a file."""
 
@@ -64,6 +76,8 @@ class Failure:
     function: str = ""
     line: int = 0
     text: str = ""
+    is_limitation: bool = False
+    """Whether the simulator may be to blame, and the code correct."""
 
     def __str__(self) -> str:
         if not self.location:
@@ -142,9 +156,10 @@ class Guard:
         ]
         if not frames and isinstance(error, AttributeError | TypeError):
             detail = re.sub(r"tiny_run_\w+:", "", str(error))
-            return Failure(f"the simulator needs the original names and signatures.\n{detail}")
+            problem = f"the simulator needs the original names and signatures.\n{detail}"
+            return Failure(problem, is_limitation=True)
         if not frames:
-            return Failure(_problem(error))
+            return Failure(_problem(error), is_limitation=_is_limitation(error, ""))
         frame, line = frames[-1]
         if isinstance(error, EndlessLoop):
             frame, line = self._outermost_loop(frames) or frames[-1]
@@ -154,7 +169,8 @@ class Guard:
         path = frame.f_code.co_filename
         location = f"{file_name(path)}, line {line}"
         text = self._sources.line(path, line)
-        return Failure(_problem(error), location, frame.f_code.co_name, line, text)
+        is_limitation = _is_limitation(error, text)
+        return Failure(_problem(error), location, frame.f_code.co_name, line, text, is_limitation)
 
     def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
         """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""
@@ -186,6 +202,16 @@ def _problem(error: BaseException) -> str:
             return str(error)
         case _:
             return f"{type(error).__name__}: {error}".removesuffix(": ")
+
+
+def _is_limitation(error: BaseException, line: str) -> bool:
+    match error:
+        case EndlessLoop():
+            return not line.startswith("while")  # a `for` is more likely to be merely long
+        case AttributeError(obj=trio.StapledStream(), name=str(name)):
+            return _is_of_socket(name)
+        case _:
+            return isinstance(error, Blocked | Unsupported | OtherDesignError)
 
 
 def _is_of_socket(name: str) -> bool:

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import builtins
 import sys
-from collections.abc import Sequence
-from contextlib import ExitStack, suppress
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from copy import copy
 from dataclasses import is_dataclass
 from functools import cache, lru_cache
@@ -130,6 +130,18 @@ class Modules:
         for module in self._modules.values():
             if module.__name__.startswith(f"{self._package}:"):
                 sys.modules.pop(module.__name__, None)
+
+    @contextmanager
+    def snapshot_due(self) -> Iterator[None]:
+        """Lower `SNAPSHOT_COUNT` to 1 for a block."""
+        namespaces = [vars(module) for module in self._modules.values()]
+        namespaces += [method.__globals__ for method in methods_of(self.member_class)]
+        with ExitStack() as restore:
+            for names in namespaces:
+                if "SNAPSHOT_COUNT" in names:
+                    restore.callback(names.__setitem__, "SNAPSHOT_COUNT", names["SNAPSHOT_COUNT"])
+                    names["SNAPSHOT_COUNT"] = 1
+            yield
 
     def new_tick(self) -> object:
         """Construct the input of a member's timer."""

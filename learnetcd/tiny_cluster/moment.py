@@ -73,6 +73,11 @@ class Moment:
                 return ""
         return self.leader
 
+    def can_take_snapshot(self, name: str) -> bool:
+        """Whether a member is free, and has applied an entry since its last snapshot."""
+        state = self.states[name]
+        return name not in self.busy and state.applied_index > state.log.snapshot.index
+
     def side_of(self, name: str) -> tuple[str, ...]:
         """A member, and those from which no partition separates it."""
         return tuple(other for other in self.states if {name, other} not in self.cut_links)

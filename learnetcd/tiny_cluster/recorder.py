@@ -100,6 +100,8 @@ class Recorder(Stepper):
                 return await self.take(Step("request", name), send)
             case "time_out":
                 return await self._time_out(name)
+            case "snapshot":
+                return await self._snapshot(name)
             case "crash":
                 return await self.take(Step("crash", name), partial(world.crash, name))
             case "restart":
@@ -148,6 +150,13 @@ class Recorder(Stepper):
             step = await self.take(Step("tick", name), partial(self.world.hurry, name))
             if self._is_notable(step) or step.sent:
                 return step
+        return await self.take(Step("idle"))
+
+    async def _snapshot(self, name: str) -> Step:
+        step = await self.take(Step("tick", name), partial(self.world.snapshot, name))
+        if self._is_notable(step):
+            return step
+        self.report(step, is_skipped=True)
         return await self.take(Step("idle"))
 
     def _is_notable(self, step: Step) -> bool:

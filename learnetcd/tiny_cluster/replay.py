@@ -113,7 +113,7 @@ def _is_ready(now: Moment, before: Moment, action: Command | None) -> bool:
     """Whether the user would have stopped waiting: for a leader, a response or a message."""
     if (before.leader and not now.leader) or _waiting_clients(now) > _waiting_clients(before):
         return False
-    can_wait = action is not None and action.verb in ("deliver", "drop", "time_out")
+    can_wait = action is not None and action.verb in ("deliver", "drop", "time_out", "snapshot")
     return not (action and can_wait and _obstacle(action, before, now))
 
 
@@ -135,6 +135,8 @@ def _obstacle(action: Command, before: Moment, now: Moment) -> str:
             return f"{name} is the leader"
         case "time_out" if name in now.busy:
             return f"{name} is busy"
+        case "snapshot" if not now.can_take_snapshot(name):
+            return f"{name} is busy, or has nothing to compact"
     return ""
 
 

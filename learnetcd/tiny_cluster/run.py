@@ -215,6 +215,8 @@ class TinyRun(Run):
         if member.role != "leader" and name not in self.moment.busy:
             yield self._action(f"Time out {name}", Command("time_out", name))
         yield from self._isolation(name)
+        if self.moment.can_take_snapshot(name):
+            yield self._action(f"Take a snapshot on {name}", Command("snapshot", name))
         put = partial(self._put, name)
         yield Action("put", f"Write to {name}", put, member.id, question="key=value", default="x=1")
         for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):

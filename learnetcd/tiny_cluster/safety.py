@@ -1,4 +1,4 @@
-"""Raft's visible guarantees: one leader in a term, no lost entry, equal stores, no stale read."""
+"""Raft's guarantees: one leader in a term, no lost entry or vote, equal stores, no stale read."""
 
 from __future__ import annotations
 
@@ -31,6 +31,9 @@ class Safety:
         """By index: the entry, and the term in which it was first seen to be committed."""
         self._applied: dict[int, State] = {}
         """By index: the first member that had applied exactly the entries up to it."""
+        self._synced_votes: dict[str, tuple[int, str]] = {}
+        """By member: the latest term and vote that have been durable."""
+        self._down: set[str] = set()
         self._two_leaders = ""
         self._lost_write = ""
         self._lost_no_op = ""
@@ -60,6 +63,7 @@ class Safety:
             self._lose(*loss)
         for state in states:
             self._check_store(state)
+            self._check_vote(state)
             self._logs[state.name] = state.log
 
     def check_read(self, read: Request, acknowledged: Sequence[Request]) -> None:
@@ -79,6 +83,30 @@ class Safety:
             both = f"{first} and {state.name}"
             self._two_leaders = f"Two leaders were elected in term {state.term}: {both}."
             self._report(state.name, "election safety", self._two_leaders)
+
+    def _check_vote(self, state: State) -> None:
+        """A crash must not take away a term or a vote that had been synced."""
+        name = state.name
+        synced = max(self._synced_votes.get(name, (0, "")), state.durable_vote)
+        self._synced_votes[name] = synced
+        if state.is_up:
+            is_due = name in self._down
+            self._down.discard(name)
+        else:
+            # If its whole log is gone too, wait for the restart: a lost write explains more.
+            is_due = state.log.last_index > 0
+            self._down.add(name)
+        if not is_due:
+            return
+        term, vote = synced
+        if state.term < term:
+            reason = (
+                f"{name} had synced term {term}, but a crash took it back to term {state.term}."
+            )
+            self._report(name, "votes are durable", reason)
+        elif state.term == term and vote and not state.voted_for:
+            reason = f"{name} had synced its vote for {vote} in term {term}, but a crash erased it."
+            self._report(name, "votes are durable", reason)
 
     def _check_store(self, state: State) -> None:
         if not state.is_up or state.applied_index != state.commit_index:

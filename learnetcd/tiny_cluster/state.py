@@ -14,7 +14,7 @@ from operator import attrgetter
 from typing import Any
 
 from learnetcd.tiny.raft import Entry, Snapshot
-from learnetcd.tiny_cluster.guard import InterfaceError
+from learnetcd.tiny_cluster.guard import InterfaceError, OtherDesignError
 
 ROLES = ("follower", "candidate", "leader")
 
@@ -64,6 +64,8 @@ class State:
     log: Log = EMPTY_LOG
     durable: Log = EMPTY_LOG
     """The log that it would recover from what is durable."""
+    durable_vote: tuple[int, str] = field(default=(0, ""), compare=False)
+    """The term and the vote that a running member would recover."""
     leader: str = ""
     commit_index: int = 0
     applied_index: int = 0
@@ -101,7 +103,7 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
     raft = member.raft
     role = raft.role.name.lower() if isinstance(raft.role, Enum) else raft.role
     if role not in ROLES:
-        raise InterfaceError(f"`role` is {raft.role!r}. The simulator knows {', '.join(ROLES)}.")
+        raise OtherDesignError(f"`role` is {raft.role!r}. The simulator knows {', '.join(ROLES)}.")
     if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
         raise InterfaceError("`term` and `commit_index` must be integers.")
     log = log_of(raft)
@@ -116,6 +118,7 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         vote,
         log,
         saved.log if saved else log,
+        durable_vote=(saved.term, saved.voted_for) if saved else (0, ""),
         leader=str(raft.leader or ""),
         commit_index=raft.commit_index,
         applied_index=getattr(member, "applied_index", raft.commit_index),

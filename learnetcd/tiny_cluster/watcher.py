@@ -8,24 +8,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.text import join_with_and
 from learnetcd.tiny_cluster.moment import Moment
 from learnetcd.tiny_cluster.replay import Replay, first_difference
-from learnetcd.tiny_cluster.run import open_run
+from learnetcd.tiny_cluster.run import TinyRun, open_run
 from learnetcd.verification.tiny.editions import FOLDER
 
 
 class Watcher:
     """A folder, and the run of its latest code that could be loaded."""
 
-    def __init__(self, folder: Path, seed: int = 1) -> None:
+    def __init__(self, folder: Path, seed: int = 1, snapshot_count: int | None = None) -> None:
         self._folder = folder
-        self._seed = seed
+        self._open_run = partial(open_run, folder, seed, snapshot_count)
         self._seen = self._tried = self._running = self._read()
-        self.run = open_run(folder, seed)
+        self.run = self._open_run()
         self.difference: int | None = None
         """The step at which the latest replay first differs from the run before it."""
         self.problem = ""
@@ -39,6 +40,11 @@ class Watcher:
     def is_replaying(self) -> bool:
         """Whether `poll` has more work to do."""
         return self._work is not None
+
+    @property
+    def notice(self) -> str:
+        """What to keep telling the user at the current step, or ""."""
+        return self.problem
 
     def poll(self) -> str:
         """Look for an edit, or take one step of a replay. Return what to tell the user, or ""."""
@@ -77,21 +83,28 @@ class Watcher:
         while last is not old.moments[-1]:  # the user may go on with the old run meanwhile
             last = old.moments[-1]
             script = self._current_script()
-            replay = Replay(script, open_run(self._folder, self._seed))
+            replay = Replay(script, self._open_run())
             for done in replay.play():
                 yield f"Replaying your run on the new code: step {done} of {len(script)}."
-        new = self.run = replay.run
-        self.difference = first_difference(old.moments, new.moments)
-        self._mark_difference(old.moments)
+        self._switch_to(replay.run)
         summary = self._summary(last, replay.skipped)
         if old.moment is not last:
-            new.seek(old.number)
+            self.run.seek(old.number)
+        self._finish_replay(script)
+        yield summary
+
+    def _switch_to(self, new: TinyRun) -> None:
+        old = self.run
+        self.run = new
+        self.difference = first_difference(old.moments, new.moments)
+        self._mark_difference(old.moments)
+
+    def _finish_replay(self, script: list[Moment]) -> None:
         self._script = script
-        self._replayed = list(new.moments)
+        self._replayed = list(self.run.moments)
         self._running = self._tried
         self._work = None
         self.problem = ""
-        yield summary
 
     def _current_script(self) -> list[Moment]:
         """Keep the actions that a broken edit has skipped, until the user changes the past."""

@@ -13,10 +13,9 @@ from typing import Any
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
-from learnetcd.errors import UserError
 from learnetcd.tiny.member import TICK_SECONDS
 from learnetcd.tiny_cluster.client import CONNECTION_LOST, Request, serve_message, serve_request
-from learnetcd.tiny_cluster.guard import Guard, InterfaceError
+from learnetcd.tiny_cluster.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_cluster.machine import NAMES, Gate, Machine, current_machine
 from learnetcd.tiny_cluster.modules import Modules
 from learnetcd.tiny_cluster.outside.hiding import hidden
@@ -99,12 +98,12 @@ class World:
         return [gate for gate in gates if gate.name == name and gate.kind in kinds]
 
     async def load(self) -> None:
-        """Execute the modules, or raise `UserError`."""
+        """Execute the modules, or raise `LoadError`."""
         try:
             with self.guard.watching(self.guard.trace):
                 self.modules.load()
         except BaseException as error:  # a student's code may raise anything
-            raise UserError(str(self.guard.describe(error))) from None
+            raise LoadError(self.guard.describe(error)) from None
 
     # What can happen
 
@@ -140,6 +139,11 @@ class World:
         machine = self.machines[name]
         machine.spawn(machine.send_tick)
         await self._settle()
+
+    async def snapshot(self, name: str) -> None:
+        """Let a member's own code find that a snapshot is due, after an extra tick."""
+        with self.machines[name].modules.snapshot_due():
+            await self.hurry(name)
 
     async def advance(self, item: Packet | Gate) -> None:
         """Deliver a packet, or open a gate."""

@@ -46,6 +46,15 @@ def test_saving_a_file_replays_the_run_in_a_terminal(start, tmp_path):
     assert_quits_normally(terminal)
 
 
+def test_saving_a_fix_plays_a_failed_scenario_again_in_a_terminal(start, tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {"file.flush()": "file.flush"})
+    terminal = start(f"tui --tiny {folder} --scenario vote")
+    terminal.wait_for(b"fails here")
+    save(folder, "wal.py", {"file.flush": "file.flush()"})
+    terminal.wait_for(b"vote passes")
+    assert_quits_normally(terminal)
+
+
 def test_a_students_copies_open_anywhere_in_the_lesson_folder(titles, monkeypatch, tmp_path):
     assert main(["lesson", "start", str(tmp_path)]) == 0
     monkeypatch.chdir(tmp_path / "03_leader_election")
@@ -62,6 +71,9 @@ def test_a_students_copies_open_anywhere_in_the_lesson_folder(titles, monkeypatc
         ("mine --tiny", "goes after --tiny"),
         ("--tiny --members 5", "--members"),
         ("--tiny --narrate", "--narrate"),
+        ("--tiny --scenario torn", "torn-write"),
+        ("--scenario vote", "requires --tiny"),
+        ("--snapshot-count 3", "requires --tiny"),
     ],
 )
 def test_a_wrong_command_line_is_an_error(options, problem, titles, capsys):

@@ -1,6 +1,7 @@
 """The chapters' common calls do the same on `Cluster` and on `TinyCluster`."""
 
 import json
+from inspect import signature
 
 import pytest
 
@@ -76,6 +77,17 @@ def test_a_violation_is_listed_until_it_is_undone():
     assert (event.invariant, cluster.violations) == ("election safety", [event])
     cluster.back()
     assert cluster.violations == []
+
+
+@pytest.mark.parametrize("name", ["__init__", "back", "get", "put", "trace"])
+def test_an_option_of_the_full_edition_says_what_to_use(name):
+    method = getattr(TinyCluster(), name)
+    own = {"self", *signature(method).parameters}
+    for option in signature(getattr(Cluster, name)).parameters.keys() - own:
+        with pytest.raises(UserError, match=rf"has no {option}=\. Use "):
+            method(**{option: False})
+    with pytest.raises(TypeError, match="It takes"):
+        method(color="red")
 
 
 def test_everything_else_says_what_to_use():

@@ -213,12 +213,6 @@ def test_the_timers_run_at_the_speed_of_the_copy(factor, tmp_path):
     assert mine.now_ms == round(ours.now_ms * factor)
 
 
-def test_the_check_says_that_it_does_not_run_the_wal(tmp_path, capsys):
-    copy = copy_with(tmp_path, "wal.py", {FSYNC: "pass"})
-    assert main(["check", "tiny", str(copy), "--seeds", "1"]) == 0
-    assert "did not run wal.py" in capsys.readouterr().out
-
-
 def test_the_check_does_not_blame_a_member_for_its_own_wal(tmp_path, capsys):
     copy = copy_with(tmp_path, "member.py", {STEP: f"{STEP}; self.wal.path"})
     assert main(["check", "tiny", str(copy), "--seeds", "1"]) == 2

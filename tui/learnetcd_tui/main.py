@@ -25,7 +25,12 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui import recovery
 from learnetcd_tui.guide import CourseSearch, Guide, Lesson
-from learnetcd_tui.options import has_no_session_options, open_session, resolve_source
+from learnetcd_tui.options import (
+    has_no_session_options,
+    open_session,
+    reject_tiny_options,
+    resolve_source,
+)
 from learnetcd_tui.saved_state import Preferences, SavedScore
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
@@ -52,6 +57,7 @@ def run(args: argparse.Namespace) -> int:
 
         tiny, build = open_tiny(args)
         return show_run(tiny, build=build, light=args.light, animates=not args.no_animation)
+    reject_tiny_options(args)
     resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files

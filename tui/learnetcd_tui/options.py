@@ -239,6 +239,13 @@ def reject_conflicting_options(args: argparse.Namespace) -> None:
         raise UserError("--impl-members requires --impl FILE.")
 
 
+def reject_tiny_options(args: argparse.Namespace) -> None:
+    """Reject the options that mean nothing without `--tiny`."""
+    for name in ("scenario", "snapshot_count"):
+        if getattr(args, name, None) is not None:
+            raise UserError(f"{flag_for_attribute(name)} requires --tiny.")
+
+
 def _options_given(args: argparse.Namespace, names: Iterable[str]) -> list[str]:
     return [name for name in names if getattr(args, name)]
 

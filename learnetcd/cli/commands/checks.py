@@ -168,6 +168,7 @@ def add_tiny_options(parser: ArgumentParser) -> None:
         "--seeds", type=positive_int, default=50, metavar="N", help="run seeds 1 to N (default: 50)"
     )
     seeds.add_argument("--seed", type=int, metavar="N", help="print every step of this seed")
+    parser.set_defaults(own_copies="learnetcd_lessons.terminal.menu:own_copies")
 
 
 def add_scenes_options(parser: ArgumentParser) -> None:
@@ -370,14 +371,15 @@ With --etcd, some members run etcd; disk faults affect only the others.
     ),
     Command(
         name="check tiny",
-        summary="random runs with faults on the tiny edition, or on your copy of it",
+        summary="test the tiny edition, or your copy of it, under faults",
         description="""\
 Runs three members of the tiny edition (learnetcd/tiny) with a simulated clock, network and
-disk, while messages are lost and members crash. It checks Raft's safety properties after each
-step, and that the clients' history is linearizable. Exits with status 1 if a check fails.
+disk. Fixed scenarios test the whole program, including its WAL. Then random runs lose messages
+and crash members. It checks Raft's safety properties after each step, and that the clients'
+history is linearizable. Exits with status 1 if a check fails.
 """,
         examples="""\
-  learnetcd check tiny                       about ten seconds
+  learnetcd check tiny                       about twenty seconds
   learnetcd check tiny mine                  your copy of the folder
   learnetcd check tiny --bug second-vote     see the harness find a planted bug
   learnetcd check tiny mine --seed 7         every step of one run

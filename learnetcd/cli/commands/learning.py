@@ -13,6 +13,7 @@ from learnetcd.cli.commands.row import (
     add_own_code_option,
     add_show_secrets_option,
     port,
+    positive_int,
 )
 
 
@@ -43,6 +44,15 @@ def add_tui_options(parser: ArgumentParser) -> None:
         const="",
         metavar="FOLDER",
         help="step through the code of the tiny edition, or of your copy of it",
+    )
+    parser.add_argument(
+        "--scenario", metavar="NAME", help="--tiny: open a scenario of `learnetcd check tiny`"
+    )
+    parser.add_argument(
+        "--snapshot-count",
+        type=positive_int,
+        metavar="N",
+        help="--tiny: take a snapshot every N entries, instead of every 100",
     )
     parser.add_argument(
         "--live",

@@ -23,7 +23,7 @@ from learnetcd.events import Event, InvariantViolated
 from learnetcd.simulator.language import limits
 from learnetcd.stage.drawing import command_text
 from learnetcd.stage.run import Verb
-from learnetcd.tiny_cluster.api.alternatives import missing_attribute_error
+from learnetcd.tiny_cluster.api.alternatives import explains_options, missing_attribute_error
 from learnetcd.tiny_cluster.api.handles import TinyMember, TinyMessage
 from learnetcd.tiny_cluster.api.hooks import TinyHooks
 from learnetcd.tiny_cluster.client import Response
@@ -55,6 +55,7 @@ class TinyCluster:
     In a notebook, it is displayed in the player, with the code that ran in each step.
     """
 
+    @explains_options
     def __init__(
         self,
         folder: str | Path | None = None,
@@ -166,6 +167,7 @@ class TinyCluster:
             raise UserError(f"off() takes the function that on() has added, not {hook!r}.")
         self._hooks.remove_function(hook)
 
+    @explains_options
     def trace(self, *types: type[Event], where: Filter | None = None) -> list[Any]:
         """List the events so far, or those of some types."""
         return list(filter(_event_filter(types, where), self._events(0)))
@@ -216,10 +218,12 @@ class TinyCluster:
         problem = "No leader was elected"
         return self[self._run_until(lambda: self._run.moment.lasting_leader, problem, limit_ms)]
 
+    @explains_options
     def back(self, steps: int = 1) -> None:
         """Undo some steps. Each fault and each request is a step too. No hook is called."""
         self._run.seek(self._run.number - arguments.whole_number("steps", steps))
 
+    @explains_options
     def put(self, key: str, value: str, *, wait: bool = True) -> int | None:
         """Write a key at the leader, and return the store's new index.
 
@@ -228,6 +232,7 @@ class TinyCluster:
         response = self._request(key, arguments.text("A value", value), wait=wait)
         return response.index if wait else None
 
+    @explains_options
     def get(self, key: str) -> str | None:
         """Read a key through the leader's log, and return its value or None."""
         return self._request(key, None, wait=True).value

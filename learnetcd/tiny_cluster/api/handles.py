@@ -51,6 +51,11 @@ class TinyMember:
         return self._state.commit_index
 
     @property
+    def snapshot_index(self) -> int:
+        """The last index that its latest snapshot covers, or 0 if it has none."""
+        return self._state.log.snapshot.index
+
+    @property
     def store(self) -> dict[str, str]:
         """A copy of the keys and values that it has applied. Empty while it is down."""
         return dict(self._state.store)

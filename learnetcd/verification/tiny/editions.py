@@ -1,6 +1,7 @@
 """The code under test: the tiny edition, a copy of its folder, or a copy with a planted bug."""
 
 import itertools
+import os
 import shutil
 import sys
 from dataclasses import dataclass
@@ -8,11 +9,13 @@ from importlib import import_module
 from importlib.machinery import ModuleSpec
 from importlib.util import module_from_spec
 from pathlib import Path
+from pkgutil import resolve_name
 from tempfile import TemporaryDirectory
 from types import ModuleType
 
 from learnetcd import tiny
 from learnetcd.errors import UserError
+from learnetcd.text import user_path
 
 FOLDER = Path(tiny.__file__).parent
 _package_numbers = itertools.count()
@@ -47,6 +50,18 @@ BUGS = {
         "self.send_messages()\n                await self.save_records()",
     ),
 }
+
+
+def find_copy(name: str, own_copies: str) -> Path:
+    """The folder that a command line means. `my_etcd` and `mine` work anywhere in a lesson folder.
+
+    The lessons are a higher layer, so `own_copies` is the import path of their function.
+    """
+    folder = user_path(name)
+    if os.path.exists(folder):
+        return folder
+    copies: dict[str, Path] = resolve_name(own_copies)()
+    return copies.get(name, folder)
 
 
 def installed() -> Edition:

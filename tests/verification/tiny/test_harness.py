@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from learnetcd.cli import main
+from learnetcd.cli import check_tiny, main
 from learnetcd.verification.tiny import editions, harness
 
 
@@ -46,7 +46,8 @@ def test_a_planted_bug_is_found(bug, check, capsys):
         ("store.py", "self.nodes = {row[0]: Node(*row) for row in rows}", "pass", "Linearizab"),
     ],
 )
-def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, file, old, new, expected):
+def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, monkeypatch, file, old, new, expected):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they would find it before the search does
     copy = shutil.copytree(editions.FOLDER, tmp_path / "mine")
     (copy / file).write_text((copy / file).read_text("utf-8").replace(old, new), "utf-8")
     assert main(["check", "tiny", str(copy)]) == 1

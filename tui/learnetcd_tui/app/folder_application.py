@@ -24,6 +24,8 @@ class FolderApplication(RunApplication):
     def __init__(self, run: Run, watcher: Watcher, **options: bool) -> None:
         super().__init__(run, **options)
         self._watcher = watcher
+        if watcher.run.moment.beat.kind == "crash":  # a scenario has failed where no code runs
+            self.open_tab("why")
 
     def on_mount(self) -> None:
         """Start watching. Textual calls the base classes' handlers too."""
@@ -39,7 +41,7 @@ class FolderApplication(RunApplication):
             return replace(state, keys=(CANCEL,))
         if watcher.difference is not None and state.notice:
             state = replace(state, keys=(*state.keys[:2], DIFFERENCE, *state.keys[2:]))
-        return replace(state, notice=state.notice or watcher.problem)
+        return replace(state, notice=state.notice or watcher.notice)
 
     def press(self, name: str) -> None:
         """Handle a key."""
