@@ -4,7 +4,7 @@ The unchanged `server.py`, `member.py`, `raft.py`, `store.py` and `wal.py` run u
 thread, on a mock clock. Only the sockets and the disk are simulated. A run is the list of its
 commands, so going back and acting differently replays them.
 
-Modules, in reading order: the simulation (`outside`, `system`, `sources`, `modules`, `guard`,
+Modules, in reading order: the simulation (`system`, `outside`, `sources`, `modules`, `guard`,
 `state`, `recovery`, `machine`, `inbox`, `client`, `safety`, `world`) and its thread (`host`); the
 beats (`step`, `frames`, `stepper`, `captions`, `folds`, `code`, `details`, `events`, `moment`,
 `recorder`); `rewind`, `run`, `replay` and `watcher` for a view, and `api` for a program; the films

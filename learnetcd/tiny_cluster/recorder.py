@@ -67,7 +67,8 @@ class Recorder(Stepper):
         if not self._has_reached(moment):
             raise UserError(
                 "The run went differently when it was replayed, so it cannot be changed "
-                "here. Read no clock, and take random numbers only from `self.random`."
+                "here. Read no clock, keep a member's state inside its data directory, and "
+                "take random numbers only from `self.random`."
             )
 
     def _has_reached(self, moment: Moment) -> bool:

@@ -29,6 +29,7 @@ WAYS_TO_LOG = {
         "FILE.write(line.encode()); os.fsync(FILE)",
     ),
     "appending": ("pass", 'with open("all.log", "a") as file: file.write(line)'),
+    "beside the data": ("pass", 'open("tiny.etcd/all.log", "a").write(line)'),
     "a descriptor": (
         'global FD; FD = os.open(f"{name}.log", os.O_WRONLY | os.O_CREAT | os.O_TRUNC)',
         "os.write(FD, line.encode())",
@@ -41,9 +42,13 @@ WAYS_TO_LOG = {
         'logging.basicConfig(filename=f"{name}.log", filemode="w", format="%(message)s")',
         "logging.warning(line.strip())",
     ),
+    "a handler that opens late": (
+        'logging.root.addHandler(logging.FileHandler(f"{name}.log", "w", delay=True))',
+        "logging.warning(line.strip())",
+    ),
     "a handler": (
         'logging.getLogger("mine").addHandler(logging.FileHandler(Path("all.log")))',
-        'logging.getLogger("mine").warning(line.strip())',
+        "logging.getLogger(__name__).warning(line.strip())",
     ),
 }
 
@@ -85,7 +90,7 @@ def test_a_log_has_each_line_once_and_goes_on_after_a_rewind(way, monkeypatch, c
     campaign_twice_with_a_rewind(TinyCluster(copy_that_logs(*WAYS_TO_LOG[way])))
     assert (logged(), capsys.readouterr().err) == (sorted(LINES), "")
     assert logging.root.handlers == logging.getLogger("mine").handlers == []
-    assert not Path("tiny.etcd").exists()
+    assert not Path("tiny.etcd/S1").exists()
 
 
 def test_a_file_that_the_members_share_gets_nothing_from_a_hidden_run():

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import builtins
 import io
+import logging
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from logging import Logger
@@ -19,6 +20,7 @@ from learnetcd.tiny_cluster.outside.hiding import unless_hidden
 REPLACEMENTS: tuple[tuple[object, str, Callable[..., object]], ...] = (
     (builtins, "open", real_files.open_file),
     (io, "open", real_files.open_file),
+    (logging, "getLogger", log_handlers.get_logger),
     (Logger, "addHandler", log_handlers.add_handler),
     (Logger, "handle", unless_hidden(Logger.handle)),
 )

@@ -6,13 +6,15 @@ are attached only while it runs, so each member configures logging as if it were
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from logging import Handler, Logger
+from logging import FileHandler, Handler, Logger, getLogger
+from pathlib import Path
 from threading import Thread, current_thread
 from weakref import WeakKeyDictionary
 
-from learnetcd.tiny_cluster.outside.hiding import hidden
+from learnetcd.tiny_cluster.outside.hiding import hidden, is_hidden
 
 _attached: WeakKeyDictionary[Thread, list[LogHandlers]] = WeakKeyDictionary()
 """By thread, with the innermost last."""
@@ -48,8 +50,18 @@ class LogHandlers:
             self.detach()
 
 
+def get_logger(name: str | None = None) -> Logger:
+    """`logging.getLogger`. A private module's `__name__` stands for one such as `mine.raft`."""
+    if isinstance(name, str) and name.startswith("tiny_run_") and name in sys.modules:
+        path = Path(str(sys.modules[name].__file__))
+        name = f"{path.parent.name}.{path.stem}"
+    return getLogger(name)
+
+
 def add_handler(logger: Logger, hdlr: Handler) -> None:
     """`Logger.addHandler`."""
+    if is_hidden() and isinstance(hdlr, FileHandler):
+        hdlr.mode = "a"  # with `delay=True`, it opens its file only after the replay
     owners = _attached.get(current_thread())
     if owners and hdlr not in logger.handlers:
         owners[-1].added.append((logger, hdlr))

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from learnetcd.tiny_cluster.outside.hiding import is_hidden
+from learnetcd.tiny_cluster.system.disk import DATA_ROOT
 
 CHANGING_FLAGS = os.O_CREAT | os.O_EXCL | os.O_TRUNC
 
@@ -21,6 +22,9 @@ _builtin_open = io.open
 def open_descriptor(path: str, flags: int, mode: int = 0o666) -> int:
     """`os.open`. A log that a replay opens goes on where the earlier run has left it."""
     if not (is_hidden() and flags & CHANGING_FLAGS):
+        folder = os.path.dirname(os.path.abspath(path))
+        if flags & os.O_CREAT and folder == os.path.abspath(f".{DATA_ROOT}"):
+            os.makedirs(folder, exist_ok=True)  # the WAL has created it only in the simulation
         return os.open(path, flags, mode)
     descriptor = os.open(path if os.path.exists(path) else os.devnull, flags & ~CHANGING_FLAGS)
     if flags & (os.O_TRUNC | os.O_EXCL) and os.path.isfile(path):
@@ -49,10 +53,14 @@ def open_file(
     raw = _WritableFile(file, mode.replace("t", ""), closefd, opener or open_descriptor)
     if "b" in mode:
         return raw
-    return _TextFile(raw, encoding, errors, newline, write_through=True)
+    text = _TextFile(raw, encoding, errors, newline, write_through=True)
+    text.mode = mode
+    return text
 
 
 class _TextFile(io.TextIOWrapper):
+    mode: str
+
     def __del__(self) -> None:
         self.close()  # without a warning, since a process that ends need not close its files
 
