@@ -79,6 +79,8 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
         case "fsync" if step.gate:
             line = "fsync(self.directory" if step.gate.is_directory else "fsync(file"
             return [(machine.worker_calls, line), (machine.worker_calls, "sync(")]
+        case "tick" if step.effect == "snapshot":
+            return [(calls, "raft.compact(")]
         case "message" if step.is_queued:
             return [(calls, "inbox.send(")]
     if step.sends_before_saving:

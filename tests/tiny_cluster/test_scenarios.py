@@ -144,6 +144,7 @@ def test_a_snapshot_on_demand_reaches_a_follower_that_was_down():
     act(run, "Crash S3")
     play_until(run, "commits")
     act(run, "Take a snapshot on S1")
+    assert "raft.compact(" in decisive_line(run)
     assert [state.log.snapshot.index for state in run.moment.states.values()] == [1, 0, 0]
     act(run, "Restart S3")
     play_until(run, "replaces its log")
