@@ -9,9 +9,8 @@
 Each module draws one kind of figure, as a pure function from a `Session`'s views to a `Figure`.
 These functions read no clock or file, so the same run always produces the same bytes.
 
-Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `flight`, `members`, `ring`,
-`logs`, `timeline`, `cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`,
-`cause_graph`, `quorum_overlap`, `probes`, `lock_holders`, `request_path`, `operations`,
-`v3_operations`, `commands`,
-`shiviz`, `exports`. The stage has a subpackage of its own.
+Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `cluster_text`,
+`cluster_picture`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`, `cause_graph`,
+`quorum_overlap`, `request_path`, `operations`, `v3_operations`, `commands`, `shiviz`, `exports`.
+The stage has a subpackage of its own.
 """

@@ -13,7 +13,7 @@ from learnetcd.core.raft.config import PROFILES
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.cause_graph import draw_cause_graph
-from learnetcd.figures.cluster_map import cluster_map
+from learnetcd.figures.cluster_picture import draw_cluster
 from learnetcd.figures.disks import disks
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.layout import graphviz_missing_error
@@ -104,7 +104,7 @@ def draw_requested_figure(session: ReadableSession, request: ExportRequest) -> F
         case "operations":
             return draw_operations(*select_history(session, request))
         case "now":
-            return cluster_map(view_at_step(session, last))
+            return draw_cluster(session, view_at_step(session, last))
         case "disks":
             return disks(view_at_step(session, last))
         case "roles":

@@ -297,7 +297,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "learnetcd.etcd.v3.message_json": {"BadJson": "InvalidJsonError"},
     "learnetcd.etcd.v3.services": {"Many": "Streaming"},
-    "learnetcd.figures.cluster_map": {
+    "learnetcd.old_names.figures.cluster_map": {
         "MOST_ENTRIES": "MAX_ENTRIES",
         "corners": "draw_corner_labels",
         "cut_in_words": "describe_partition",
@@ -322,7 +322,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "shortened": "shorten_path",
     },
     "learnetcd.figures.exports": {"Wish": "ExportRequest"},
-    "learnetcd.figures.lock_holders": {
+    "learnetcd.old_names.figures.lock_holders": {
         "LETTERS": "MIN_COLUMN_WIDTH",
         "LOOKS": "LINE_STYLES",
         "LockEvent.__init__(is_done)": "succeeded",
@@ -336,7 +336,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "sign": "outcome_symbol",
         "stretches": "holding_states",
     },
-    "learnetcd.figures.members": {"Drawn": "MemberShape"},
+    "learnetcd.old_names.figures.members": {"Drawn": "MemberShape"},
     "learnetcd.figures.operations": {
         "BEFORE": "CONTEXT_OPERATIONS",
         "Chart.before": "hidden_summary",
@@ -352,7 +352,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "operation_in_words": "describe_operation",
         "operations": "draw_operations",
     },
-    "learnetcd.figures.probes": {
+    "learnetcd.old_names.figures.probes": {
         "MOST_COLUMNS": "MAX_COLUMNS",
         "drawn": "draw_figure",
         "guesses_of": "probe_indexes",

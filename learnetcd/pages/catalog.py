@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import cast, get_args
 
 from learnetcd.controller.target import Target
-from learnetcd.figures.cluster_map import safety_status
+from learnetcd.figures.cluster_text import safety_status
 from learnetcd.pages import code, disk, members, progress, store, traffic, why
 from learnetcd.pages.page import (
     Listing,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from learnetcd.controller import display
 from learnetcd.controller.target import Target
-from learnetcd.figures.cluster_map import unchecked_reason
+from learnetcd.figures.cluster_text import unchecked_reason
 from learnetcd.figures.symbols import format_ms
 from learnetcd.pages.page import Page, Row, Style
 from learnetcd.pages.subject import Subject

@@ -24,7 +24,7 @@ from threading import RLock
 from learnetcd.controller.arguments import parse_number
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.figures.cluster_map import cluster_map
+from learnetcd.figures.cluster_picture import draw_cluster
 from learnetcd.figures.exports import PICTURES, ExportRequest, draw_requested_figure
 from learnetcd.figures.figure import Figure
 from learnetcd.session.session import Session, StepSize
@@ -362,4 +362,6 @@ def draw_current_step(session: Session) -> Figure:
     """Draw the cluster at the current step, along with what happened in that step."""
     view = session.view()
     narration = session.narration(view.step, view.step) if view.step else ()
-    return cluster_map(view, [sentence.text for sentence in narration if not sentence.aside])
+    return draw_cluster(
+        session, view, [sentence.text for sentence in narration if not sentence.aside]
+    )

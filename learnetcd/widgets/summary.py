@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, get_args
 
 from learnetcd.controller.controller import Controller
-from learnetcd.figures.cluster_map import title_of
+from learnetcd.figures.cluster_text import title_of
 from learnetcd.stage.run import Run, Topic
 
 

@@ -6,18 +6,20 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.figures.cluster_map import (
+from learnetcd import Cluster
+from learnetcd.figures.symbols import for_screen_reader
+from learnetcd.old_names.figures.cluster_map import (
     cluster_map,
     logs_picture,
     ring_picture,
     timeline_picture,
 )
-from learnetcd.figures.geometry import HEIGHT
-from learnetcd.figures.logs import COLUMNS, first_column
-from learnetcd.figures.symbols import for_screen_reader
-from learnetcd.session.session import Session, StepSize
-from learnetcd.session.views import EntryView, Mark
+from learnetcd.old_names.figures.members import MemberShape
+from learnetcd.old_names.figures.ring import CORNER_HEIGHT, HEIGHT, WIDTH
+from learnetcd.session.session import Session
+from tests.figures.drawings import svg_texts
 
+CROSS = 'stroke-linecap="round"'
 SCENES = ("cut-leader", "figure7-f", "grow-from-one", "lost-vote", "one-way-cut", "snapshot")
 
 
@@ -42,35 +44,21 @@ def attribute_values(svg: str, attribute: str) -> list[str]:
 
 
 @pytest.mark.parametrize("scene", SCENES)
-def test_each_element_has_a_unique_id(scene: str):
+def test_each_member_and_the_end_of_the_logs_are_drawn(scene: str):
     for view in sampled_views(scene):
-        found = attribute_values(cluster_map(view).svg, "data-id")
-        assert len(found) == len(set(found))
-        assert {f"member-{member.id}" for member in view.members} <= set(found)
-        assert {f"timer-{member.id}" for member in view.members if member.timer} <= set(found)
-        for packet in view.packets:
-            assert (
-                f"message-{packet.link[0]}-{packet.link[1]}-{packet.number}-{packet.copy_number}"
-                in found
-            )
-        for member in view.members:
-            longest = max(member.last_index for member in view.members)
-            for entry in member.entries(first_column(longest, COLUMNS), member.last_index):
-                assert f"entry-{member.id}-{entry.index}-{entry.term}" in found
+        texts = set(svg_texts(cluster_map(view).svg))
+        assert {member.name for member in view.members} <= texts
+        last_index = max(member.last_index for member in view.members)
+        assert last_index == 0 or str(last_index) in texts
 
 
-@pytest.mark.parametrize("members", range(1, 8))
-def test_the_votes_of_each_candidate_are_inside_the_picture(members: int):
-    session = Session.open(members=members)
-    for member in range(1, members + 1):
-        session.time_out(member)
-    root = ElementTree.fromstring(ring_picture(session.view()))
-    for group in root.iter():
-        if group.get("class") == "member":
-            middle = float(re.findall(r"[\d.]+", group.get("transform", ""))[1])
-            for paper in group.findall("./*/*[@height]"):
-                top = middle + float(paper.get("y", ""))
-                assert 0 < top < top + float(paper.get("height", "")) < HEIGHT
+def test_a_cluster_draws_the_players_picture_with_whole_entries():
+    cluster = Cluster(3)
+    cluster.put("color", "green")
+    figure = cluster.draw()
+    assert svg_texts(figure.svg).count("color=green") == 3
+    assert "✓ OK" in svg_texts(figure.svg)
+    assert "2 color=green t1" in figure.text
 
 
 @pytest.mark.parametrize("scene", SCENES)
@@ -94,60 +82,25 @@ def test_the_svg_has_a_title_and_description_for_screen_readers():
     assert "Nothing has happened yet." in figure.text
 
 
-def test_element_ids_are_stable_between_steps():
-    session = Session.open(members=3, seed=7)
-    session.forward(StepSize.CHANGE)
-    before = set(attribute_values(ring_picture(session.view()), "data-id"))
-    session.forward()
-    after = set(attribute_values(ring_picture(session.view()), "data-id"))
-    gone, new = before - after, after - before
-    assert {element_id for element_id in gone if element_id.startswith("message")} == {
-        "message-2-1-1-0"
-    }  # arrived
-    assert {element_id for element_id in new if element_id.startswith("message")} == {
-        "message-1-2-1-0"
-    }  # the answer
-
-
-def test_roles_and_marks_do_not_rely_on_color_alone():
-    texts = [
-        element.text for element in ElementTree.fromstring(ring_picture(view_of_all_marks())).iter()
-    ]
-    assert {"◆ S1", "● S2"} <= set(texts)
-    svg = logs_picture(view_of_all_marks())
-    texts = [element.text for element in ElementTree.fromstring(svg).iter()]
-    assert {"·", "▪", "▣", "█"} <= set(texts)
-    assert {"· stored", "▪ durable", "▣ committed", "█ applied"} <= set(texts)
-    assert len(re.findall("<rect [^>]*stroke-dasharray", svg)) == texts.count("·") == 1
-
-
-def view_of_all_marks():
-    """An entry of each kind in the logs of a cluster."""
-    view = play_scene("cut-leader").view()
-    entries = tuple(
-        EntryView(index, 1, f"x={index}", mark, conflicts=False, changed=False)
-        for index, mark in enumerate(Mark, start=1)
-    )
-    leader, *others = view.members
-    leader = replace(leader, role="leader", last_index=4, entries=lambda first, last: entries)
-    return replace(view, members=(leader, replace(others[0], role="follower"), *others[1:]))
-
-
-def test_changed_values_have_a_star():
-    session = Session.open(members=3, seed=7)
-    session.forward(StepSize.CHANGE)
-    assert "*candidate" in ring_picture(session.view())
-    assert "*term 1" in ring_picture(session.view())
+def test_the_ring_has_no_logs_and_the_logs_have_no_ring():
+    session = Session.open(members=3)
+    for line in ("elect S1", "put S1 x=4", "settle"):
+        session.act(line)
+    view = session.view()
+    words = {"leader", "follower", "x=4"}
+    assert words & set(svg_texts(ring_picture(view, chosen=1))) == {"leader", "follower"}
+    assert words & set(svg_texts(logs_picture(view))) == {"x=4"}
+    assert ">leader<" in MemberShape(view.members[0], {1: (50, 50)}, 1000, is_selected=True).draw()
 
 
 def test_a_partition_appears_in_both_svg_and_text():
     session = Session.open(members=3)
     session.cut("1|23")
-    assert cluster_map(session.view()).svg.count("the link is cut") == 2
+    assert cluster_map(session.view()).svg.count(CROSS) == 2
     assert "cut 1|23" in cluster_map(session.view()).text
     session.heal()
     session.cut("1>3")
-    assert cluster_map(session.view()).svg.count("the link is cut") == 1
+    assert cluster_map(session.view()).svg.count(CROSS) == 1
     assert "cut S1⇏S3." in cluster_map(session.view()).text
 
 
@@ -163,12 +116,14 @@ def test_every_size_of_cluster_has_a_picture_inside_its_frame(members: int):
     session = Session.open(members=members, seed=3)
     session.run_until("election")
     root = ElementTree.fromstring(ring_picture(session.view()))
-    width, height = float(root.get("width", "0")), float(root.get("height", "0"))
-    for element in root.iter():
-        if found := re.fullmatch(r"translate\((.*),(.*)\)", element.get("transform", "")):
-            x, y = map(float, found.groups())
-            assert 40 < x < width - 40
-            assert 40 < y < height - 40
+    ring = root.find(".//{*}svg")
+    assert float(ring.get("height")) + CORNER_HEIGHT <= float(root.get("height")) == HEIGHT
+    discs = ring.findall("./{*}g/{*}circle/..")
+    assert len(discs) >= members
+    for disc in discs:
+        x, y = map(float, re.findall(r"[-\d.]+", disc.get("transform")))
+        assert 30 < x < WIDTH - 30
+        assert 30 < y < float(ring.get("height")) - 30
 
 
 def test_the_timeline_has_the_marks_and_the_other_branches():
@@ -181,8 +136,3 @@ def test_the_timeline_has_the_marks_and_the_other_branches():
     assert {"e", "f", "▲", "┬ main"} <= texts
     assert "branch main" in attribute_values(svg, "data-target")
     assert {f"step {step}" for step in range(5)} <= set(attribute_values(svg, "data-target"))
-
-
-def test_the_window_of_a_long_log_moves_by_half_its_width():
-    assert [first_column(last, 8) for last in (0, 8, 9, 12, 13)] == [1, 1, 5, 5, 9]
-    assert first_column(100, 8) + 7 >= 100

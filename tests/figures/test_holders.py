@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.figures.lock_holders import draw_lock_holders
+from learnetcd.old_names.figures.lock_holders import draw_lock_holders
 from learnetcd.session.session import Session
 
 COMMANDS = """

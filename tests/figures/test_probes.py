@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.figures.probes import draw_probes
+from learnetcd.old_names.figures.probes import draw_probes
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
 from learnetcd.simulator.language import library

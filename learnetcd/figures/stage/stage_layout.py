@@ -33,7 +33,7 @@ DOT = 10
 MESSAGE_CELLS = 14
 LONG_ENTRY_CELLS = 24
 LONG_LOG = 5
-MIN_CLUSTER_WIDTH = 380
+MIN_CLUSTER_WIDTH = 396
 """Logs with more entries than `LONG_LOG` leave three members only this much."""
 MIN_WIDE_WIDTH = 600
 NARROW_CLUSTER_HEIGHT = 270

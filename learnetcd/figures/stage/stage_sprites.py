@@ -87,7 +87,10 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
         markup = in_focus(draw_link(link, layout), f"link-{link.a}-{link.b}", subjects)
         yield Sprite(Layer.BACKDROP, markup)
     for member in frame.members:
-        markup = draw_member(member, frame, layout, is_subject=f"member-{member.id}" in subjects)
+        is_subject = f"member-{member.id}" in subjects
+        markup = draw_member(
+            member, layout.radius, shows_term=frame.shows_terms, is_subject=is_subject
+        )
         yield Sprite(Layer.MEMBER, markup, layout.positions[member.id], member.id)
     for owner, (box, rows) in layout.notes(frame).items():
         yield Sprite(Layer.NOTE, draw_notes(rows, box), box, owner)
@@ -139,9 +142,8 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 
-def draw_member(member: Member, frame: Frame, layout: Layout, *, is_subject: bool) -> Markup:
+def draw_member(member: Member, radius: float, *, shows_term: bool, is_subject: bool) -> Markup:
     """A member in the color of its role. A subject has a heavy ring, and never another color."""
-    radius = layout.radius
     role = member.role if member.up and not member.paused else ""
     is_crashed = not (member.up or member.membership)
     fill = colors.FOLLOWER
@@ -164,7 +166,7 @@ def draw_member(member: Member, frame: Frame, layout: Layout, *, is_subject: boo
     parts = [disc]
     if member.timer is not None:
         parts.append(draw_timer_track(radius))
-    parts += _draw_member_text(member, frame, radius, ink)
+    parts += _draw_member_text(member, radius, ink, shows_term=shows_term)
     if member.was_leader:
         parts.append(_draw_crown(radius, GROUND, dashes="3 3"))
     elif role == "leader":
@@ -176,10 +178,12 @@ def draw_member(member: Member, frame: Frame, layout: Layout, *, is_subject: boo
     return Markup("".join(parts))
 
 
-def _draw_member_text(member: Member, frame: Frame, radius: float, ink: str) -> Iterator[Markup]:
+def _draw_member_text(
+    member: Member, radius: float, ink: str, *, shows_term: bool
+) -> Iterator[Markup]:
     """Its name, above its status and its term. A small disc has room for only one of those."""
     rows = [member.status]
-    if frame.shows_terms and member.has_started:
+    if shows_term and member.has_started:
         old_term = f"{struck(str(member.was_term))} " if member.was_term else ""
         rows.append(Markup(f"term {old_term}{member.term}"))
     if radius <= SMALL_RADIUS:

@@ -219,13 +219,16 @@ def placed(at: Box, *parts: Markup) -> Markup:
     return element("g", *parts, transform=transform)
 
 
-def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
+def image(width: float, height: float, title: str, *parts: Markup, description: str = "") -> Markup:
     """An SVG document with its own background, so that it is also readable on a dark page."""
     background = element("rect", width=width, height=height, rx=10, fill=GROUND)
+    labels = [element("title", title)]
+    if description:
+        labels.append(element("desc", description))
     scale = min(1, MAX_DISPLAYED_WIDTH / width)
     return element(
         "svg",
-        element("title", title),
+        *labels,
         background,
         *parts,
         xmlns="http://www.w3.org/2000/svg",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from textwrap import wrap
 
-from learnetcd.figures.cluster_map import cluster_map
+from learnetcd.figures.cluster_picture import draw_cluster
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.space_time import space_time
 from learnetcd.session.session import Session
@@ -68,6 +68,6 @@ def picture_of(session: Session) -> Figure:
         for caption in captions
         for line in wrap(caption, CAPTION_WIDTH, subsequent_indent="      ")
     ]
-    figure = cluster_map(session.view(), lines)
+    figure = draw_cluster(session, session.view(), lines)
     session.seek(view.step)
     return figure

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from learnetcd.figures.cluster_map import safety_status
+from learnetcd.figures.cluster_text import safety_status
 from learnetcd.prompt import Prompt
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session

@@ -1,0 +1,33 @@
+"""One of the player's members, as a part of a program's own figure."""
+
+from __future__ import annotations
+
+from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.stage.stage_sprites import draw_member, draw_timer_arc
+from learnetcd.figures.stage.stage_still import placed
+from learnetcd.figures.svg import Markup, Point
+from learnetcd.old_names.figures.ring import with_text_colors
+from learnetcd.session.views import MemberView
+from learnetcd.stage.frames.members import build_member
+
+RADIUS = 41
+
+
+class MemberShape:
+    """One member of the ring."""
+
+    def __init__(
+        self, view: MemberView, positions: dict[int, Point], longest: int, *, is_selected: bool
+    ) -> None:
+        """`longest` is the timeout, in ms, that is drawn as a full circle."""
+        self.view = view
+        self.at = positions[view.id]
+        self.longest = longest
+        self.is_selected = is_selected
+
+    def draw(self) -> Markup:
+        """Draw the member with its timer."""
+        member = build_member(self.view, first=1, last=0, diverges_at=0)
+        disc = draw_member(member, RADIUS, shows_term=True, is_subject=self.is_selected)
+        timer = draw_timer_arc(RADIUS, (member.timer_ms or 0) / max(1, self.longest))
+        return placed(Box(*self.at), with_text_colors(disc), timer)
