@@ -20,7 +20,6 @@ from learnetcd.raft_lab.history import Finding, History, Moment
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.runner import Failure, replay
-from learnetcd.raft_lab.tallies import tally
 from learnetcd.stage.animation.journal import Journal, Status
 from learnetcd.stage.drawing import NOUNS, Animation, arrival, departure
 from learnetcd.text import join_with_and
@@ -457,13 +456,17 @@ class Camera:
         return self.animation.message(self.cluster.messages[packet], key)
 
     def _frame(self) -> stage.Frame:
-        members = self.cluster.members.values()
-        meters = []
-        if self.method:  # another design may keep its counts anywhere
-            running = [member for member in members if member.name not in self.absent]
-            counting = [member for member in running if member.role != "follower"]
-            meters = [tally(member, self.animation.ids) for member in counting]
-        return self.animation.frame(list(map(self._draw_member, members)), meters=meters)
+        members = []
+        meters: list[stage.Meter] = []
+        for member in self.cluster.members.values():
+            drawn = self._draw_member(member)
+            if self.method:  # another design may keep its counts anywhere
+                if drawn.role == "leader" and member.entries:
+                    drawn = self.animation.with_copies(drawn, member.raft.match_index)
+                elif drawn.role in ("candidate", "leader"):
+                    meters += self.animation.votes(drawn, member.raft.votes)
+            members.append(drawn)
+        return self.animation.frame(members, meters=meters)
 
     def _draw_member(self, member: Member) -> stage.Member:
         role = "down" if member.name in self.absent else member.role

@@ -28,7 +28,7 @@ from learnetcd.simulator.decisions import (
     Report,
     Sync,
 )
-from learnetcd.simulator.formatting import message_name
+from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.world import World
 from learnetcd.text import count
 
@@ -80,7 +80,7 @@ def choice_text(world: World, decision: Decision) -> str:
 
 def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
     packet = world.network.packets.get(decision.key)
-    kind = message_name(packet.message) if packet else "message"
+    kind = message_noun(packet.message) if packet else "message"
     copy = f".{decision.copy}" if decision.copy else ""
     link = f"{member_name(decision.sender)}→{member_name(decision.receiver)}"
     message = f"{link} {kind} ({decision.number}{copy})"

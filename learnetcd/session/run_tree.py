@@ -256,6 +256,9 @@ class History:
         if step_size is StepSize.EFFECT:
             return step - 1
         stops = self.stops(self.timeline.branch)
+        move = stops.single_steps.get(step)
+        if move and step_size is StepSize.MESSAGE and len(move) > 1:
+            return move.start - 1
         recorded = [at for at, size in stops.by_step.items() if at < step and size >= step_size]
         # The end of a free run, such as a scene's opening commands, is also a stop.
         run_ends = [run.last for run in stops.free_runs if run.last < step]

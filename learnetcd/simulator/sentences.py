@@ -35,7 +35,7 @@ from learnetcd.simulator.formatting import (
     KINDS,
     NAMES,
     key_text,
-    message_name,
+    message_noun,
     request_text,
     response_text,
     time_text,
@@ -224,7 +224,7 @@ def _message_sentence(
     """Describe a message being dropped, held, released or duplicated."""
     sender, receiver = decision.sender, decision.receiver
     packet = world.network.packets.get(decision.key)
-    name = message_name(packet.message) if packet else "message"
+    name = message_noun(packet.message) if packet else "message"
     subject = f"{member_name(sender)}'s {name} to {member_name(receiver)}"
     match decision:
         case decisions.Hold():
@@ -250,11 +250,11 @@ def arrival_sentence(world: World, decision: Decision) -> str:
     match decision:
         case decisions.Deliver(sender=sender, receiver=receiver):
             packet = world.network.packets.get(decision.key)
-            subject = message_name(packet.message) if packet else "message"
+            subject = message_noun(packet.message) if packet else "message"
             return f"{member_name(receiver)} receives {member_name(sender)}'s {subject}: no change."
         case decisions.Receive(member=member, data=data):
             message = decode_message(data)
-            subject = f"{member_name(message.sender)}'s {message_name(message)}"
+            subject = f"{member_name(message.sender)}'s {message_noun(message)}"
             return f"{member_name(member)} receives {subject}: no change."
         case decisions.Submit(member=member, request_id=number):
             state = "has been removed" if removals.is_removed(world, member) else "is down"

@@ -8,7 +8,7 @@ the movement of a message during a beat, and a *tile* is a log entry.
 """
 
 import json
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from itertools import combinations
@@ -16,7 +16,9 @@ from typing import Any, Protocol
 
 from learnetcd.labels import Label, key_label, pair_label
 from learnetcd.stage import model
+from learnetcd.stage.meters import vote_meters, with_commit_meters
 from learnetcd.stage.model import EntryState, Fate, MessageKind, Waypoint
+from learnetcd.stage.subjects import with_subject_entry
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 MAX_TILES = 12
@@ -26,8 +28,8 @@ MIDWAY = 0.5
 NOUNS: dict[MessageKind, str] = {
     "vote-request": "a vote request",
     "ballot": "a vote",
-    "crossed-ballot": "a vote rejection",
-    "entry": "entries",
+    "crossed-ballot": "a rejection",
+    "entry": "an AppendEntries",
     "heartbeat": "a heartbeat",
     "ack": "an acknowledgment",
     "reject": "a rejection",
@@ -100,7 +102,8 @@ class Animation:
             flights=(*flights, *resting),
             waypoints=(Waypoint(changed, changed),),
         )
-        self.beats.append(beat)
+        beat = with_subject_entry(beat, _changed_entries(beat) or _acknowledged(beat))
+        self.beats.append(replace(beat, before=before))  # still the previous beat's last frame
 
     def frame(
         self,
@@ -119,7 +122,7 @@ class Animation:
             tail = tuple(tile for tile in member.log if tile.index in shown)
             trimmed.append(replace(member, log=tail))
         pairs = combinations(self.ids.values(), 2)
-        return model.Frame(
+        frame = model.Frame(
             step=0,
             now_ms=now_ms,
             members=tuple(trimmed),
@@ -133,6 +136,27 @@ class Animation:
             violation="",
             diverges_at=diverges_at,
         )
+        return with_commit_meters(frame)
+
+    def votes(self, member: model.Member, voters: Collection[str]) -> Iterator[model.Meter]:
+        """Draw the votes that a member has counted. A student's may win with any number."""
+        name = member.name
+        yes = [id_ for voter, id_ in self.ids.items() if voter == name or voter in voters]
+        return vote_meters(
+            member.id,
+            name,
+            member.term,
+            {"": self.ids.values()},
+            yes,
+            has_won=member.role == "leader",
+        )
+
+    def with_copies(self, leader: model.Member, match_index: Mapping[str, int]) -> model.Member:
+        """Give a leader what it knows of its peers' logs, so that a frame can count the copies."""
+        matches = {id_: match_index.get(name, 0) for name, id_ in self.ids.items()}
+        matches[leader.id] = leader.last_index
+        voters = (("", tuple(matches)),)
+        return replace(leader, copies=model.Copies(voters, tuple(matches.items()), is_fixed=True))
 
     def member(
         self,
@@ -179,7 +203,15 @@ class Animation:
         receiver = self.ids[message.receiver]
         message_id = f"{sender}-{receiver}-{key}"
         return model.Message(
-            message_id, kind, sender, receiver, label, str(message.body), message.term, MIDWAY
+            message_id,
+            kind,
+            sender,
+            receiver,
+            label,
+            str(message.body),
+            message.term,
+            MIDWAY,
+            match_index=index_in(message.body) if kind == "ack" else 0,
         )
 
 
@@ -211,11 +243,17 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
         case "AppendEntriesReply" if body.success:
             return "ack", "ack"
         case "AppendEntriesReply":
-            return "reject", "no"
+            return "reject", "reject"
         case "InstallSnapshot":
             return "snapshot", "snapshot"
         case name:
             return "other", name
+
+
+def index_in(value: object) -> int:
+    """The index in an entry or an acknowledgment; 0 if a design gives it another name."""
+    index = getattr(value, "index", None) or getattr(value, "match_index", None)
+    return index if isinstance(index, int) else 0
 
 
 def command_text(command: object) -> str:
@@ -245,6 +283,27 @@ def _first_conflict(members: Sequence[model.Member]) -> int:
     tiles = [tile for member in members for tile in member.log]
     terms = {tile.index: tile.term for tile in tiles}
     return min((tile.index for tile in tiles if tile.term != terms[tile.index]), default=0)
+
+
+def _changed_entries(beat: model.Beat) -> list[model.Tile]:
+    """The entries that the beat's member has appended, or else saved, or else committed."""
+    for old, new in zip(beat.before.members, beat.after.members, strict=True):
+        if new.id not in beat.focus or not (old.up and new.up):
+            continue
+        states = {(tile.index, tile.term): tile.state for tile in old.log}
+        for earlier in (None, "memory", "disk"):
+            tiles = [tile for tile in new.log if states.get((tile.index, tile.term)) == earlier]
+            if changed := [tile for tile in tiles if tile.state != earlier]:
+                return changed
+    return []
+
+
+def _acknowledged(beat: model.Beat) -> list[model.Tile]:
+    """The entries whose acknowledgments arrive in a beat."""
+    members = {member.id: member for member in beat.after.members}
+    arrived = (flight.message for flight in beat.flights if flight.fate == "arrives")
+    acks = (message for message in arrived if message.kind == "ack")
+    return [tile for ack in acks if (tile := members[ack.receiver].tile_at(ack.match_index))]
 
 
 def _with_replaced_entries(frame: model.Frame, earlier: model.Frame) -> model.Frame:

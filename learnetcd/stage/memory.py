@@ -20,7 +20,7 @@ from learnetcd.core.tracing.elections import (
     VoteCounted,
 )
 from learnetcd.core.tracing.membership import ReadIndexGiven
-from learnetcd.core.tracing.replication import EntriesRemoved
+from learnetcd.core.tracing.replication import EntriesRemoved, SnapshotAccepted
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
@@ -29,7 +29,9 @@ from learnetcd.stage.captions.endings import is_uneventful
 from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet
 from learnetcd.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stage.model import Frame, Member, Message, Meter
+from learnetcd.stage.reasons.disks import lost_indexes
 from learnetcd.stage.spans import Span
+from learnetcd.stage.steps import ACTIONS, Step
 
 LOST_POSITION = 0.3
 """Where a lost message is drawn on its link: 0 is the sender, and 1 the receiver."""
@@ -130,7 +132,9 @@ class Memory:
             for member, event in step.events:
                 if isinstance(event, BecameLeader):
                     voters = voters_in(span.after, member)
-                    meters = vote_meters(member, member_name(member), voters, event.voters)
+                    meters = vote_meters(
+                        member, member_name(member), event.term, voters, event.voters, has_won=True
+                    )
                     victories[member] = ElectionWin(member, event.term, step.number, tuple(meters))
         return tuple(victories.values())
 
@@ -179,14 +183,16 @@ def _defeats(span: Span) -> Iterator[Meter]:
     """The final count of each candidate that loses its election in a span."""
     events = [pair for step in span.steps for pair in step.events]
     for loser in (member for member, event in events if isinstance(event, ElectionLost)):
-        role = span.before.member(loser).raft.role
+        raft = span.before.member(loser).raft
+        role = raft.role
+        term = 0 if role.name == "pre-candidate" else raft.term
         votes = dict(role.votes) if isinstance(role, Candidate) else {}
         for member, event in events:
             if member == loser and isinstance(event, VoteCounted):
                 votes.setdefault(event.voter, event.granted)
         yes = [voter for voter, granted in votes.items() if granted]
         voters = voters_in(span.after, loser)
-        yield from vote_meters(loser, member_name(loser), voters, yes, votes.keys() - yes)
+        yield from vote_meters(loser, member_name(loser), term, voters, yes, votes.keys() - yes)
 
 
 def _confirmed_read(span: Span) -> Meter | None:
@@ -216,15 +222,18 @@ def _forgotten_commits(span: Span) -> set[_EntryCopy]:
 
 def _discards(span: Span) -> Iterator[_Discard]:
     """The entries that a span removes from each log, by a truncation or by a disk fault."""
-    for step in span.steps:
-        for member, event in step.events:
-            if isinstance(event, EntriesRemoved):
-                yield _Discard(member, range(event.first, event.last + 1))
+    if not any(map(_may_discard, span.steps)):
+        return
     for member in span.before.member_ids:
-        before = world_queries.last_index(span.before, member)
-        after = world_queries.last_index(span.after, member)
-        if after < before:
-            yield _Discard(member, range(after + 1, before + 1))
+        if indexes := lost_indexes(span.before, span.after, member):
+            yield _Discard(member, indexes)
+
+
+def _may_discard(step: Step) -> bool:
+    """Whether the logs are worth comparing, which takes reading the disks of crashed members."""
+    is_overwrite = step.has(EntriesRemoved) or step.has(SnapshotAccepted)
+    is_fault = ACTIONS.get(type(step.decision)) in ("restart", "action")
+    return is_overwrite or is_fault or step.stops_member
 
 
 def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:

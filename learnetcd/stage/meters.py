@@ -1,5 +1,7 @@
 """Meters: what a candidate or a leader has counted toward a majority.
 
+    S2 counts copies of x=1: 2 of 3, committed
+
 A joint configuration needs a majority of the old members and one of the new members, so it gets a
 meter for each.
 """
@@ -12,17 +14,12 @@ from dataclasses import replace
 from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
 from learnetcd.labels import Label
-from learnetcd.session.views import EntryView, MemberView
+from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
-from learnetcd.stage.model import Meter
+from learnetcd.stage.model import Copies, Frame, Member, Meter, MeterKind, Tile
 
 Voters = Mapping[str, Collection[int]]
 """The members whose majority is needed, by group: "" normally, or "old" and "new" if joint."""
-
-OUTCOMES = {"votes": "elected", "commit": "committed", "read": "confirmed"}
-
-LOOKAHEAD = 12
-"""How many uncommitted entries are searched for one from the leader's own term."""
 
 
 def voters_in(world: World, member: int) -> Voters:
@@ -42,38 +39,38 @@ def reported_voters(member: MemberView, members: Sequence[MemberView]) -> Voters
     return {"": {member.id, *peers, *(voter for voter, _ in member.votes)}}
 
 
-def quorum_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
-    """The meters of a candidate or a leader; none for any other member."""
+def vote_meters(
+    owner: int,
+    name: str,
+    term: int,
+    voters: Voters,
+    yes: Collection[int],
+    no: Collection[int] = (),
+    *,
+    has_won: bool = False,
+) -> Iterator[Meter]:
+    """The votes that a candidate has counted in a term, or its pre-votes if `term` is 0."""
+    headings = [f"{name} counts votes in term {term}", f"{name}, term {term}"]
+    if not term:
+        headings = [f"{name} counts pre-votes", f"{name}, pre-vote"]
+    for group, members in voters.items():
+        meter = _count("votes", owner, members, yes, group, reached=has_won)
+        meter = replace(meter, no=_voters_among(members, no, owner))
+        verdict = shortfall(len(meter.yes), meter.needed)
+        if has_won:
+            verdict = "elected"
+        elif meter.is_decided:
+            verdict = "lost"
+        yield _with_words(meter, name, headings, verdict)
+
+
+def candidate_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
+    """The meters of a candidate; none for any other member."""
     if member.votes:
         yes = [voter for voter, vote in member.votes if vote]
         no = [voter for voter, vote in member.votes if vote is False]
-        yield from vote_meters(member.id, member.name, voters, yes, no)
-    if member.role == "leader":
-        yield from _commit_meters(member, voters)
-
-
-def vote_meters(
-    owner: int, name: str, voters: Voters, yes: Collection[int], no: Collection[int] = ()
-) -> Iterator[Meter]:
-    """The votes that a candidate has counted."""
-    reached = _has_majorities(voters, yes)
-    for group, members in voters.items():
-        granted = _voters_among(members, yes, owner)
-        denied = _voters_among(members, no, owner)
-        slots = len(members)
-        needed = majority(len(members))
-        if reached:
-            result = "elected"
-        elif len(granted) >= needed:
-            result = "a majority"
-        elif slots - len(denied) < needed:
-            result = "lost"
-        else:
-            result = shortfall(len(granted), needed)
-        count = f"{len(granted)} of {slots} {group}".rstrip()
-        text = f"{count} votes: {result}"
-        meter = Meter("votes", owner, slots, needed, granted, denied, reached, text, group=group)
-        yield _with_words(meter, name, "votes", f"{name} has {text}", text)
+        term = 0 if member.role == "pre-candidate" else member.term
+        yield from vote_meters(member.id, member.name, term, voters, yes, no)
 
 
 def empty_meter(slots: int) -> Meter:
@@ -93,94 +90,113 @@ def empty_meter(slots: int) -> Meter:
     )
 
 
-def _entry_to_count(leader: MemberView) -> EntryView | None:
-    """The leader's first uncommitted entry of its own term, or else its last entry."""
-    for entry in leader.entries(leader.commit_index + 1, leader.commit_index + LOOKAHEAD):
-        if entry.term == leader.term:  # entries of earlier terms commit only with a later one
-            return entry
-    last = leader.entries(leader.last_index, leader.last_index)
-    return last[0] if last else None
+def copies_known_to(member: MemberView, voters: Voters) -> Copies | None:
+    """What a leader can count. Its own copy of an entry counts once it is durable."""
+    if member.role != "leader":
+        return None
+    matches = [(peer.member, peer.match_index) for peer in member.peers]
+    groups = tuple((group, tuple(members)) for group, members in voters.items())
+    return Copies(groups, ((member.id, member.durable_index), *matches))
 
 
-def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
+def with_commit_meters(frame: Frame, subjects: Mapping[int, int] | None = None) -> Frame:
+    """Give each leader the meter of one entry: the next to commit, or its index in `subjects`."""
+    meters = [meter for meter in frame.meters if meter.kind != "commit"]
+    for member in frame.members:
+        if member.copies is None:
+            continue
+        index = (subjects or {}).get(member.id) or _next_to_commit(member)
+        if tile := member.tile_at(index):
+            meters += _commit_meters(member, member.copies, tile, frame)
+    return replace(frame, meters=tuple(meters))
+
+
+def _next_to_commit(leader: Member) -> int:
+    """The index of the leader's first uncommitted entry of its own term, or else of its last."""
+    for tile in leader.log:
+        # Entries of earlier terms commit only with a later one.
+        if tile.index > leader.commit_index and tile.term == leader.term:
+            return tile.index
+    return leader.last_index
+
+
+def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> Iterator[Meter]:
     """The copies of an entry that a leader has counted."""
-    entry = _entry_to_count(leader)
-    if entry is None:
-        return
-    yes = [peer.member for peer in leader.peers if peer.match_index >= entry.index]
-    if leader.durable_index >= entry.index:
-        yes.append(leader.id)
-    reached = entry.index <= leader.commit_index
+    voters = dict(copies.voters)
+    yes = [member for member, match_index in copies.match_indexes if match_index >= tile.index]
+    reached = tile.index <= leader.commit_index
     has_majorities = _has_majorities(voters, yes)
-    if reached and not has_majorities:
+    if reached and not has_majorities and not (copies.is_fixed and tile.term == leader.term):
         return  # an earlier leader or an earlier configuration committed it
-    name = "the change" if Label(entry.label).verb in ("change", "joint change") else entry.label
+    entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
+    headings = [
+        Label(f"{leader.name} counts copies of ", entry),
+        Label(f"{leader.name} counts ", entry),
+        f"{leader.name}, entry {tile.index}",
+    ]
     for group, members in voters.items():
-        counted = _voters_among(members, yes, leader.id)
-        slots = len(members)
-        needed = majority(slots)
-        count = f"{len(counted)} of {slots}"
-        if group:
-            count += f" {group} members"
-        if reached or (has_majorities and entry.term < leader.term):
-            outcome = "committed" if reached else "earlier term"
-            result = f"{count}: {outcome}"
-            text = Label(f"{count} confirm ", name, f": {outcome}")
-        else:
-            result = f"{count} confirmed"
-            if len(counted) < needed:
-                result += f", {shortfall(len(counted), needed)}"
-            text = Label(name, f": {result}")
-        meter = Meter(
-            "commit",
-            leader.id,
-            slots,
-            needed,
-            yes=counted,
-            no=(),
-            reached=reached,
-            text=text,
-            index=entry.index,
-            group=group,
-        )
-        wordings = [text, result]
-        if len(counted) < needed:  # with two leaders, the entry is what tells their meters apart
-            wordings = [text, Label(name, f": {shortfall(len(counted), needed)}")]
-        yield _with_words(meter, leader.name, "copies", *wordings)
+        meter = _count("commit", leader.id, members, yes, group, reached=reached)
+        verdict = shortfall(len(meter.yes), meter.needed)
+        if reached:
+            verdict = "committed"
+        elif _is_ruled_out(tile, leader, frame):
+            verdict = "cannot commit"
+        elif tile.term < leader.term:  # Raft §5.4.2: no number of copies commits it
+            verdict = "earlier term" if has_majorities else ""
+        elif has_majorities:
+            verdict = "not committed"
+        yield _with_words(replace(meter, index=tile.index), leader.name, headings, verdict)
+
+
+def _is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:
+    """Whether a later leader has committed an entry in the place of this one, or before it."""
+    if tile.conflicts or not leader.outdated:
+        return tile.conflicts
+    earlier = (other for one in frame.members for other in one.log if other.index <= tile.index)
+    return any(other.state == "committed" and other.term > tile.term for other in earlier)
 
 
 def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:
     """The members that have confirmed the leader for a linearizable read."""
-    yes = _voters_among(facts.voters, {leader, *facts.answered}, leader)
-    slots = len(facts.voters)
-    needed = majority(slots)
-    result = f"{len(yes)} of {slots} confirm the leader"
-    if len(yes) < needed:
-        result += f", {shortfall(len(yes), needed)}"
-    text = f"read: {result}"
-    meter = Meter("read", leader, slots, needed, yes, no=(), reached=facts.confirmed, text=text)
-    return _with_words(meter, name, "confirmations", text, result)
+    meter = _count("read", leader, facts.voters, {leader, *facts.answered}, reached=facts.confirmed)
+    verdict = "confirmed" if facts.confirmed else shortfall(len(meter.yes), meter.needed)
+    return _with_words(meter, name, [f"{name} counts replies for a read", f"{name}, read"], verdict)
+
+
+def _count(
+    kind: MeterKind,
+    owner: int,
+    voters: Collection[int],
+    yes: Collection[int],
+    group: str = "",
+    *,
+    reached: bool,
+) -> Meter:
+    """A meter without its words."""
+    counted = _voters_among(voters, yes, owner)
+    needed = majority(len(voters))
+    return Meter(kind, owner, len(voters), needed, counted, (), reached, text="", group=group)
 
 
 def shortfall(counted: int, needed: int) -> str:
     """How far a count is from a majority: `needs 1 more`."""
-    return f"needs {needed - counted} more"
+    return f"needs {needed - counted} more" if counted < needed else "a majority"
 
 
-def _with_words(meter: Meter, owner: str, counted: str, *wordings: str) -> Meter:
-    """Give a meter its heading and these wordings, followed by shorter ones for narrow views."""
-    if meter.group:
-        counted = f"{meter.group} members"
-    count = f"{len(meter.yes)} of {meter.slots}"
-    if meter.reached:
-        wordings += (f"{count}: {OUTCOMES[meter.kind]}",)
-    elif meter.slots - len(meter.no) < meter.needed:
-        wordings += (f"{count}: lost",)
-    elif len(meter.yes) < meter.needed:
-        missing = shortfall(len(meter.yes), meter.needed)
-        wordings += (f"{count}: {missing}", missing)
-    distinct = dict.fromkeys(wordings)
-    return replace(meter, heading=f"{owner} counts {counted}", wordings=(*distinct, count))
+def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str) -> Meter:
+    """Word a meter, given its headings from the longest to the shortest.
+
+    A short wording gives up the count before the heading, because the slots show the count too.
+    """
+    count = f"{len(meter.yes)} of {meter.slots} {meter.group}".rstrip()
+    result = [count, verdict] if verdict else [count]
+    wordings: list[str] = []
+    for heading in headings:
+        wordings.append(Label(heading, ": ", ", ".join(result)))
+        wordings.append(Label(heading, ": ", count if meter.group else result[-1]))
+    wordings += [f"{headings[-1]}: {count}", f"{owner}: {count}", count]
+    distinct = tuple(dict.fromkeys(wordings))
+    return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)
 
 
 def _has_majorities(voters: Voters, yes: Collection[int]) -> bool:

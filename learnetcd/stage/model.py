@@ -41,13 +41,14 @@ MIN_BOARD_LABEL_WIDTH = 14
 UNHURRIED_HOPS = 2
 """A beat with more hops plays each of them faster."""
 
-_DIAGRAM_FIELDS = ("occurrences", "single_steps", "partitions")
-"""A browser gets the diagram's rows instead of these, and only when it shows them."""
+_SOURCE_FIELDS = ("copies", "occurrences", "single_steps", "partitions")
+"""A browser gets what is built from these: the meters, and the diagram's rows."""
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 Sides = tuple[tuple[int, ...], ...]
 EntryState = Literal["memory", "disk", "committed"]
 ClientState = Literal["waiting", "ok", "stale", "failed", "unknown", "watching"]
+MeterKind = Literal["votes", "commit", "read"]
 Fate = Literal["arrives", "lost", "travels"]
 MessageKind = Literal[
     "vote-request",
@@ -85,7 +86,7 @@ class Tile:
 class Meter:
     """A count toward a majority: of votes, of an entry's copies, or of a read's confirmations."""
 
-    kind: Literal["votes", "commit", "read"]
+    kind: MeterKind
     owner: int
     """The candidate or leader that counts."""
     slots: int
@@ -98,23 +99,28 @@ class Meter:
     reached: bool
     """The election is won, the entry is committed, or the read may proceed."""
     text: str
-    """`2 of 3 votes: elected`, `2 of 3 confirm x=1: committed`."""
+    """The result: `2 of 3: elected`, `1 of 3: needs 1 more`."""
     index: int = 0
     """The log index that a commit meter counts."""
     group: str = ""
     """"old" or "new" for the two meters of a joint configuration, which are reached together."""
     heading: str = ""
-    """Who counts what: `S2 counts copies`."""
+    """Who counts what: `S2 counts copies of x=1`."""
     wordings: tuple[str, ...] = ()
-    """The result, from the longest form to the shortest. A view shows the first that fits."""
+    """Forms of the heading and the result in one line. A view shows the first that fits."""
 
     @property
     def id(self) -> str:
         """Its ID as an element. The two meters of a joint configuration share it."""
         return f"meter-{self.kind}-{self.owner}"
 
+    @property
+    def is_decided(self) -> bool:
+        """Whether it has reached a majority, or has too many rejections to reach one."""
+        return self.reached or self.slots - len(self.no) < self.needed
+
     def wording(self, length: float) -> str:
-        """The longest form of the result that has at most `length` characters, or the shortest."""
+        """The first wording that has at most `length` characters, or the shortest."""
         wordings = self.wordings or (self.text,)
         return next((text for text in wordings if width_in_cells(text) <= length), wordings[-1])
 
@@ -126,6 +132,18 @@ class Progress:
     member: int
     match_index: int
     next_index: int
+
+
+@dataclass(frozen=True, slots=True)
+class Copies:
+    """What a leader knows, from which the meter of any of its entries follows."""
+
+    voters: tuple[tuple[str, tuple[int, ...]], ...]
+    """The name and the members of each group whose majority it needs."""
+    match_indexes: tuple[tuple[int, int], ...]
+    """Each member, including the leader, with the last index at which its copy counts."""
+    is_fixed: bool = False
+    """The voters never change, so a commit without their majority is a mistake worth showing."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,6 +185,12 @@ class Member:
     """It believes that it leads, but a later term has a leader."""
     heartbeat_ms: int | None = None
     """The time until a leader's next heartbeat, if that is known."""
+    copies: Copies | None = None
+    """None unless it leads."""
+
+    def tile_at(self, index: int) -> Tile | None:
+        """Its entry with an index, if the frame has that."""
+        return next((tile for tile in self.log if tile.index == index), None)
 
     @property
     def has_started(self) -> bool:
@@ -216,6 +240,8 @@ class Message:
     position: float = 0.0
     """How far along its link it rests in a frame: between 0.25 and 0.75."""
     held: bool = False
+    match_index: int = 0
+    """For an acknowledgment, the last entry that it covers, if that is known."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -439,6 +465,8 @@ class StageView:
     """Whose rules the members follow: `Raft paper` or `etcd 3.5`; empty if that is unknown."""
     single_steps: frozenset[int] = frozenset()
     """The steps that the user took one message at a time. The diagram never folds an arrival."""
+    is_single_step: bool = False
+    """Whether `beat` is such a step, and not one of the beats in `stops`."""
     partitions: tuple[Sides, ...] = ()
     """The partitions before this beat, oldest first. They decide the order of the lanes."""
 
@@ -497,7 +525,7 @@ def _forms(value: object) -> dict[str, Any]:
 
 def _json_names(value: object) -> list[str]:
     assert is_dataclass(value)
-    names = [field.name for field in fields(value) if field.name not in _DIAGRAM_FIELDS]
+    names = [field.name for field in fields(value) if field.name not in _SOURCE_FIELDS]
     if isinstance(value, Member | Client):
         names.append("status")
     if isinstance(value, Beat):

@@ -22,7 +22,7 @@ from learnetcd.stage.board import Board
 from learnetcd.stage.captions import BeatText, beat_text, opening_text
 from learnetcd.stage.captions.deferred_endings import are_endings_deferred
 from learnetcd.stage.captions.endings import ending_caption, is_uneventful
-from learnetcd.stage.captions.single_step import step_text, with_arrival
+from learnetcd.stage.captions.single_step import step_text
 from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.captions.written import named_event
 from learnetcd.stage.frames import frame_from_world
@@ -34,6 +34,7 @@ from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.reports.span import occurrences_in
 from learnetcd.stage.sentence import Sentence
+from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd.stage.subjects import focus_beat
 
@@ -111,7 +112,7 @@ class Passage:
     def text(self) -> BeatText:
         """The caption: the author's, or else the picture's, or else Raft's."""
         if self._is_single_step:
-            return self._single_step_text()
+            return step_text(self.parts[0].span, self.situation.client_names, self._reword)
         events = self._raft_texts()
         if self._caption:
             text = self._written_text(self._caption, events)
@@ -170,16 +171,15 @@ class Passage:
         listed = [element for noun in nouns for element in noun.elements]
         return replace(beat, subjects=with_context(board, listed) or beat.subjects)
 
-    def _single_step_text(self) -> BeatText:
-        """What the step's message has done: in the picture's words, if it changes the picture."""
-        situation = self.situation
-        span = self.parts[0].span
-        text = step_text(span, situation.client_names)
-        if self._picture and text.topic not in ALARMS:
-            progress = self._picture.progress
-            if progress(span.before, situation.member) != progress(span.after, situation.member):
-                text = self._picture_text(text) or text
-        return with_arrival(text, span)
+    def _reword(self, text: BeatText, span: Span) -> BeatText | None:
+        """The picture's words for a part of a single step, if that part changes the picture."""
+        if self._picture is None or text.topic in ALARMS:
+            return None
+        progress = self._picture.progress
+        member = self.situation.member
+        if progress(span.before, member) == progress(span.after, member):
+            return None
+        return self._picture_text(text)
 
     def _raft_texts(self) -> list[BeatText]:
         """The text of each part."""

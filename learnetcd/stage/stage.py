@@ -124,7 +124,9 @@ class Stage:
             single_steps = session.history.stops(session.history.timeline.branch).single_steps
             move = single_steps.get(step)
             is_written = outline.storyboard.overrides_single_step(step)
-            if move and not is_written and _shows_move(session, move, stops, number):
+            if move and (is_written or not _shows_move(session, move, stops, number)):
+                move = None
+            if move:
                 beat = outline.single_step(source_of_beats(picture), passages, move).beat
             elif stops[number].step == step:
                 beat = passages[number].beat
@@ -146,6 +148,7 @@ class Stage:
                 has_left_scene=outline.has_left_scene(step),
                 rules=rules_of(outline.origin.setup),
                 single_steps=frozenset(single_steps),
+                is_single_step=bool(move),
                 partitions=partitions_of(one.situation.world for one in passages[:number]),
             )
 

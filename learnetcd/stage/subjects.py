@@ -15,7 +15,8 @@ from learnetcd.core.tracing import replication as log
 from learnetcd.core.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stage.model import CLIENT, Beat, Frame, Member, Message, map_frames
+from learnetcd.stage.meters import with_commit_meters
+from learnetcd.stage.model import CLIENT, Beat, Frame, Member, Message, Tile, map_frames
 from learnetcd.stage.nouns import colored, element_looks, link_words, names_in_frame
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
@@ -104,6 +105,7 @@ def focus_beat(beat: Beat, listed: Sequence[str], *, shows_terms: bool) -> Beat:
     `listed` has the names in the author's `*` line.
     """
     beat = map_frames(beat, partial(_mark_changes, before=beat.before))
+    beat = with_subject_entry(beat, _named_entries(beat, listed))
     after = replace(beat.after, arrived=_arrivals(beat, beat.after.members))
     names = names_in_frame(after, beat.subjects)
     looks = element_looks(after)
@@ -129,12 +131,48 @@ def focus_beat(beat: Beat, listed: Sequence[str], *, shows_terms: bool) -> Beat:
     )
 
 
+def with_subject_entry(beat: Beat, tiles: Sequence[Tile]) -> Beat:
+    """Make the last of some entries the beat's subject, which a leader that has it then counts."""
+    if not tiles:
+        return beat
+    entries = {(tile.index, tile.term) for tile in tiles}
+    indexes = {}
+    for leader in beat.after.members:
+        own = [tile.index for tile in leader.log if (tile.index, tile.term) in entries]
+        if leader.copies and own:
+            indexes[leader.id] = own[-1]
+    index = max(indexes.values(), default=max(tile.index for tile in tiles))
+    beat = map_frames(beat, partial(with_commit_meters, subjects=indexes))
+    return replace(beat, subject_index=index)
+
+
+def _named_entries(beat: Beat, listed: Sequence[str]) -> list[Tile]:
+    """The entries in the author's list, or else in the caption, or else in its evidence."""
+    members = beat.after.members
+    tiles = {f"entry-{member.id}-{tile.index}": tile for member in members for tile in member.log}
+    names = names_in_frame(beat.after, beat.subjects)
+    in_list = [element for name in listed if name in names for element in names[name].elements]
+    in_caption = Sentence(beat.caption).elements or link_words(beat.caption, names).elements
+    for elements in (in_list, in_caption, beat.subjects):
+        if named := [tiles[element] for element in elements if element in tiles]:
+            return named
+    if beat.kind not in ("response", "notify"):
+        return []
+    earlier = _applied_entries(beat.before, beat.focus)
+    return [tile for tile in _applied_entries(beat.after, beat.focus) if tile not in earlier]
+
+
+def _applied_entries(frame: Frame, members: Collection[int]) -> list[Tile]:
+    logs = (member.log for member in frame.members if member.id in members)
+    return [tile for tiles in logs for tile in tiles if tile.applied]
+
+
 def _computed_subjects(beat: Beat, caption: Sentence, after: Frame) -> list[str]:
     """The subjects of a beat for which the author has listed none."""
     subjects = [*caption.elements, *beat.subjects]
     if beat.kind == "violation":
         subjects += _conflict(after)
-    if beat.kind == "commit":  # the leader's meter may have moved on to its next entry
+    if beat.kind == "commit":  # the entry may be too far back for the frame, and so for its meter
         counting = {meter.id for meter in after.meters if not meter.reached}
         subjects = [subject for subject in subjects if subject not in counting]
     return subjects

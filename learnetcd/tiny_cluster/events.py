@@ -115,7 +115,7 @@ def _election_events(step: Step) -> Iterator[tuple[type[Event], Fields]]:
             yield events.ElectionStarted, {**term, "pre_vote": False}
         if new.role == "leader":
             senders = [packet.message.sender for packet in step.received]
-            voters = {new.name, *senders} | (step.after.keys() & (old.supporters or ()))
+            voters = {new.name, *senders} | (step.after.keys() & (old.voters or ()))
             yield events.BecameLeader, {**term, "voters": sorted(voters)}
     follows_peer = new.leader != new.name and new.leader in step.after
     if follows_peer and (old.leader, old.term) != (new.leader, new.term):

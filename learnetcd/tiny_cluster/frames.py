@@ -21,11 +21,19 @@ IDS = {name: number for number, name in enumerate(NAMES, start=1)}
 
 def draw(animation: Animation, world: World) -> stage.Frame:
     """The cluster as it is now, without its routine messages."""
-    states = world.states.values()
+    members = []
+    meters: list[stage.Meter] = []
+    for state in world.states.values():
+        member = _member(animation, state, world.tick_ms)
+        if state.voters is not None:
+            meters += animation.votes(member, state.voters)
+        if state.match_index is not None:
+            member = animation.with_copies(member, state.match_index)
+        members.append(member)
     frame = animation.frame(
-        members=[_member(animation, state, world.tick_ms) for state in states],
+        members=with_outdated_leaders(members),
         messages=messages(animation, world),
-        meters=[_meter(state) for state in states if state.supporters is not None],
+        meters=meters,
         now_ms=world.now_ms,
     )
     links = []
@@ -39,7 +47,6 @@ def draw(animation: Animation, world: World) -> stage.Frame:
     ]
     return replace(
         frame,
-        members=with_outdated_leaders(frame.members),
         links=tuple(links),
         groups=_groups(world),
         violation=world.safety.violation,
@@ -126,36 +133,6 @@ def _member(animation: Animation, state: State, tick_ms: int) -> stage.Member:
         return member
     ticks_left, ticks = state.timer
     return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * tick_ms)
-
-
-def _meter(state: State) -> stage.Meter:
-    """A candidate's votes, or the replicas of a leader's last entry."""
-    others = [
-        IDS[name] for name in NAMES if name != state.name and name in (state.supporters or ())
-    ]
-    owner = IDS[state.name]
-    yes = (owner, *others)
-    size = len(NAMES)
-    if state.role == "candidate":
-        text = f"{len(yes)} of {size} votes: needs {QUORUM - len(yes)} more"
-        return stage.Meter("votes", owner, size, QUORUM, yes, no=(), reached=False, text=text)
-    index = state.log.last_index
-    is_committed = state.commit_index >= index
-    outcome = "committed" if is_committed else "not committed"
-    text = f"{len(yes)} of {size} confirm entry {index}: {outcome}"
-    wordings = (text, f"{len(yes)} of {size}: {outcome}")
-    return stage.Meter(
-        "commit",
-        owner,
-        size,
-        QUORUM,
-        yes,
-        no=(),
-        reached=is_committed,
-        text=text,
-        index=index,
-        wordings=wordings,
-    )
 
 
 def _client(request: Request) -> stage.Client:

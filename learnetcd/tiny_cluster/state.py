@@ -74,8 +74,10 @@ class State:
     """The `modified_index` of each key, which a compare-and-swap depends on."""
     timer: tuple[int, int] | None = field(default=None, compare=False)
     """The ticks that are left of its election timeout, and its whole length."""
-    supporters: frozenset[str] | None = field(default=None, compare=False)
-    """A candidate's voters, or the peers that have confirmed a leader's last entry."""
+    voters: frozenset[str] | None = field(default=None, compare=False)
+    """The members whose votes a candidate has counted."""
+    match_index: Mapping[str, int] | None = field(default=None, compare=False)
+    """How far a leader knows each peer's log to match its own."""
 
     @property
     def is_up(self) -> bool:
@@ -125,7 +127,8 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         store={key: str(node.value) for key, node in nodes.items()},
         versions={key: getattr(node, "modified_index", None) for key, node in nodes.items()},
         timer=None if role == "leader" else _timer(raft),
-        supporters=_supporters(raft, log.last_index),
+        voters=_voters(raft),
+        match_index=_match_index(raft),
     )
 
 
@@ -137,14 +140,16 @@ def _timer(raft: Any) -> tuple[int, int] | None:  # noqa: ANN401
     return (timeout - elapsed, timeout) if 0 <= elapsed < timeout else None
 
 
-def _supporters(raft: Any, last_index: int) -> frozenset[str] | None:  # noqa: ANN401
+def _voters(raft: Any) -> frozenset[str] | None:  # noqa: ANN401
     votes = getattr(raft, "votes", None)
+    return frozenset(votes) if raft.role == "candidate" and isinstance(votes, set) else None
+
+
+def _match_index(raft: Any) -> dict[str, int] | None:  # noqa: ANN401
     matches = getattr(raft, "match_index", None)
-    if raft.role == "candidate" and isinstance(votes, set):
-        return frozenset(votes)
-    if raft.role == "leader" and isinstance(matches, dict) and last_index:
-        return frozenset(peer for peer, index in matches.items() if index == last_index)
-    return None
+    if raft.role != "leader" or not isinstance(matches, dict):
+        return None
+    return {peer: index for peer, index in matches.items() if isinstance(index, int)}
 
 
 def _nodes(store: object) -> dict[str, Any]:

@@ -42,6 +42,7 @@ def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
         "first": first,
         "beats": to_json(beats),
         "is_live": stage.session.is_live,
+        "is_single_step": view.is_single_step,
         "has_left_scene": view.has_left_scene,
         "picture": view.picture,
         "switch": to_json(view.switch),

@@ -446,7 +446,9 @@ def test_a_change_of_the_past_offers_undo_instead_of_naming_keys(page: Page):
     stage = Stage.open("first-leader", api="scene")
     stops = len(stage.seek(4).stops)
     view = StagePage(page, stage.session.full())
-    expect(view.stage.locator(".meter")).to_contain_text("S2 has 2 of 3 votes: elected")
+    expect(view.stage.locator(".meter")).to_contain_text(
+        "S2 counts votes in term 1: 2 of 3, elected"
+    )
     expect(view.button("Undo")).to_be_hidden()
     view.stage.locator(".member.leader").click()
     view.press("Crash S2", "Next")

@@ -183,7 +183,7 @@ def test_choices_are_listed_in_time_order():
     ]
     session.forward(StepSize.EFFECT)
     assert session.choices()[0].text == "S2 disk: sync 1 record"
-    assert session.choices()[1].text == "deliver S2→S1 RequestVote (1)"
+    assert session.choices()[1].text == "deliver S2→S1 vote request (1)"
 
 
 # --- undo ---------------------------------------------------------------------------------------

@@ -77,7 +77,7 @@ def test_the_commit_meter_counts_acknowledgements_that_reached_the_leader() -> N
     assert [tile.state for member in stored.members for tile in member.log] == ["disk", "disk"]
     assert [(meter.yes, meter.reached) for meter in stored.meters] == [((2,), False)]
     (meter,) = stage.next().beat.after.meters
-    assert (meter.yes, meter.text) == ((2, 1), "2 of 3 confirm x=1: committed")
+    assert (meter.yes, meter.text) == ((2, 1), "2 of 3: committed")
 
 
 def test_back_and_seek_return_to_the_same_beats() -> None:

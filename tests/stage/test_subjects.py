@@ -93,8 +93,8 @@ def test_the_stage_names_the_rules_that_it_follows(setup, rules):
 def test_a_meter_says_how_many_more_it_needs():
     scene = parse("mine", "claim: A.\nsetup: members 5\n\ntime out S1\n")
     (meter,) = Stage(played(scene)).beats()[-1].after.meters
-    assert meter.text == "1 of 5 votes: needs 2 more"
-    assert meter.wording(20) == "1 of 5: needs 2 more"
+    assert meter.text == "1 of 5: needs 2 more"
+    assert meter.wording(24) == f"S{meter.owner}, term 1: needs 2 more"
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_a_meter_never_counts_fewer_copies_of_an_old_entry_than_are_committed():
 
 def test_a_linearizable_read_has_a_meter():
     (meter,) = decisive("linearizable-read", 9).after.meters
-    assert meter.text == "read: 2 of 3 confirm the leader"
+    assert meter.text == "2 of 3: confirmed"
 
 
 def test_a_violation_names_the_members_and_the_index():

@@ -183,8 +183,8 @@ def test_a_one_way_cut_has_a_row_and_stays_in_the_title():
 
 def test_the_meter_shows_the_responses_that_are_on_their_way():
     meter = rows_of(played(2))[-1]
-    assert "S2 ✓   S1 on the way   S3 on the way" in meter
-    assert "1 of 3; needs 1 more" in meter
+    assert "S2 counts votes in term 1   S2   S1 S3 (on the way)" in meter
+    assert "1 of 3: needs 1 more" in meter
     assert "on the way" not in rows_of(played(2, "cut 2|13"))[-1]
 
 

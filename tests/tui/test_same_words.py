@@ -54,8 +54,7 @@ def bridge_after(request: str) -> tuple[StageBridge, int]:
 
 def words_of(frame: dict) -> list[str]:
     """What the browser draws in a wide window, as far as it fits in the client's box."""
-    meters = [meter["wordings"][0] for meter in frame["meters"]]
-    return meters + [one["status"][:12] for one in (*frame["members"], *frame["clients"][-1:])]
+    return [one["status"][:12] for one in (*frame["members"], *frame["clients"][-1:])]
 
 
 def terminal_rows(controller: Controller, width: int, height: int) -> list[str]:
@@ -80,10 +79,12 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
         terminal = one_line(terminal_rows(bridge.controller, 200, 60))
         image = html.unescape(one_line(re.findall(">([^<]+)<", draw_beat(view.beat, 960)[0])))
         counts = [meter.wordings[-1] for meter in view.beat.after.meters if not meter.reached]
-        statuses = words_of(beat["after"] | {"meters": []})
+        statuses = words_of(beat["after"])
         for words in (beat["caption"], beat["why"], *counts, *statuses):
             assert words in terminal
         assert [words for words in words_of(beat["after"]) if words not in image] == []
+        for meter in beat["after"]["meters"]:
+            assert any(words in image for words in meter["wordings"][:2])  # with its whole heading
 
     own = [beat for beat in beats if beat["kind"] in ("request", "response")]
     assert {beat["topic"] for beat in own} == set(reasons)
@@ -97,5 +98,6 @@ def test_a_narrow_terminal_shortens_a_read_without_calling_it_a_write(width: int
     view = bridge.stage.view()
     terminal = "\n".join(terminal_rows(bridge.controller, width, 20)[:-1])
     (meter,) = view.beat.after.meters
-    assert any(wording in terminal for wording in meter.wordings[:-1])
+    assert meter.heading in terminal
+    assert meter.text in terminal
     assert not re.search("copies|: committed", terminal)

@@ -236,7 +236,7 @@ def test_a_row_of_next_takes_its_step(c: Cluster):
     press(c, "n")
     step = c.view().step
     first, *_ = rows_of(command(c, "tab", words="next"))
-    assert first["text"].startswith("deliver S2→S1 RequestVote")
+    assert first["text"].startswith("deliver S2→S1 vote request")
     command(c, "select", row=first["target"])
     assert c.view().step == step + 1
 

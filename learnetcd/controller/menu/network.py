@@ -8,19 +8,12 @@ from functools import partial
 from learnetcd.controller.menu.item import Group, MenuItem, member_phrase
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.formatting import message_kind, message_name, message_text
+from learnetcd.simulator.formatting import message_kind, message_name, message_noun, message_text
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 
-PLAIN_NAMES = {
-    "vote request": "vote request",
-    "vote": "vote",
-    "pre-vote request": "pre-vote request",
-    "pre-vote": "pre-vote",
-    "append reply": "ack",
-    "snapshot": "snapshot",
-}
-"""The kinds of messages that the stage does not call by their names in the paper."""
+PLAIN_KINDS = ("vote request", "vote", "pre-vote request", "pre-vote", "append reply", "snapshot")
+"""A command names these messages by their kind, and any other by its type."""
 
 REORDER = "order reorder reverse swap different opposite overtake second last"
 
@@ -41,8 +34,8 @@ def _packet_items(world: World, packet: Packet, *, overtakes: bool) -> Iterator[
     sender, receiver = map(member_name, packet.link)
     kind = message_kind(packet.message)
     name = message_name(packet.message)
-    argument = f"{sender}>{receiver} {kind if kind in PLAIN_NAMES else name}"
-    message = f"the {PLAIN_NAMES.get(kind, name)} from {sender} to {receiver}"
+    argument = f"{sender}>{receiver} {kind if kind in PLAIN_KINDS else name}"
+    message = f"the {message_noun(packet.message)} from {sender} to {receiver}"
 
     def item(verb: str, text: str, keywords: str) -> MenuItem:
         return MenuItem(

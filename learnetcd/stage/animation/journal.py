@@ -17,7 +17,7 @@ from itertools import count
 from typing import Any, NamedTuple
 
 from learnetcd.stage import model
-from learnetcd.stage.drawing import command_text
+from learnetcd.stage.drawing import command_text, index_in
 from learnetcd.stage.occurrences import (
     PLAIN_LABELS,
     Change,
@@ -86,10 +86,10 @@ class Journal:
             kind = "heartbeat-reply"
         if drawn.kind in ("entry", "ack"):
             subject = body.entries[-1] if drawn.kind == "entry" else body
-            causes.append(self._writes.get((message.sender, _index_in(subject)), ""))
+            causes.append(self._writes.get((message.sender, index_in(subject)), ""))
         self._messages[drawn.id] = message
         label = PLAIN_LABELS.get(kind, drawn.label)
-        if kind == "ack" and (index := _index_in(body)):
+        if kind == "ack" and (index := index_in(body)):
             label = f"ack {index}"
         self._depart(drawn.id, kind, (drawn.sender, drawn.receiver), label, causes, is_routine)
 
@@ -225,7 +225,7 @@ class Journal:
             index = entries[-1].index
             acknowledgments: dict[str, str] = {}
             for id_ in self._replies[name, new.term]:
-                if _index_in(self._messages[id_].body) >= index:
+                if index_in(self._messages[id_].body) >= index:
                     acknowledgments.setdefault(self._messages[id_].sender, id_)
             counted = [*causes, *acknowledgments.values(), self._writes.get((name, index), "")]
             change = self._note_entries(name, "committed", entries, counted)
@@ -278,9 +278,3 @@ def _known(causes: Iterable[str | None]) -> tuple[str, ...]:
 def _without(entries: Sequence[Entry], others: Sequence[Entry]) -> list[Entry]:
     by_index = {other.index: other for other in others}
     return [entry for entry in entries if by_index.get(entry.index) != entry]
-
-
-def _index_in(value: object) -> int:
-    """The index in an entry or an acknowledgment; 0 if a design gives it another name."""
-    index = getattr(value, "index", None) or getattr(value, "match_index", None)
-    return index if isinstance(index, int) else 0

@@ -6,8 +6,8 @@ Where a member is wrong about the cluster, the caption also says what is true
 (`learnetcd.session.ground_truth`).
 
 Modules, in reading order: `phrases`, `elections`, `replication`, `requests`, `store`, `actions`,
-`machines`, `clients`, `details`, `arrivals`, `messages`, `text`, `single_step`, `written`,
-`advice`, `endings`, `deferred_endings`.
+`machines`, `clients`, `details`, `arrivals`, `messages`, `text`, `chains`, `fsyncs`, `single_step`,
+`written`, `advice`, `endings`, `deferred_endings`.
 """
 
 from learnetcd.stage.captions.text import BeatText, beat_text, opening_text, shorten

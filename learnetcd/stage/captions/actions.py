@@ -6,6 +6,7 @@ from learnetcd.core.tracing.membership import ConfigurationChanged
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks import disk_faults
+from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.machines import machine_caption
@@ -114,23 +115,28 @@ def _network_action(step: Step, span: Span) -> Caption | None:
             return Caption(_describe_partition(span.after), reason, label="partition")
         case decisions.Heal():
             return _heal(span)
-        case decisions.Hold(sender=sender, receiver=receiver):
-            return say(
-                "A message from {sender} to {receiver} is delayed.",
-                faults.UNRELIABLE,
-                sender=CaptionSubject(sender),
-                receiver=CaptionSubject(receiver),
-            )
-        case decisions.Release(receiver=receiver):
-            template = "The delayed message continues to {receiver}."
-            return say(template, faults.UNRELIABLE, receiver=CaptionSubject(receiver))
+        case decisions.Hold() | decisions.Release() | decisions.Duplicate():
+            return _message_action(step.decision, span)
         case decisions.LoseNext():
             return Caption(step.sentence, faults.LOST_LATER)
-        case decisions.Duplicate(sender=sender):
-            template = "The network duplicates a message from {sender}."
-            return say(template, faults.UNRELIABLE, sender=CaptionSubject(sender))
         case _:
             return None
+
+
+def _message_action(decision: decisions.MessageDecision, span: Span) -> Caption:
+    template = "{sender:'s} {message} to {receiver} is delayed."
+    if isinstance(decision, decisions.Release):
+        template = "{sender:'s} delayed {message} continues to {receiver}."
+    elif isinstance(decision, decisions.Duplicate):
+        template = "The network duplicates {sender:'s} {message} to {receiver}."
+    packet = span.after.network.packets.get(decision.key)
+    return say(
+        template,
+        faults.UNRELIABLE,
+        sender=CaptionSubject(decision.sender),
+        message=message_noun(packet.message) if packet else "message",
+        receiver=CaptionSubject(decision.receiver),
+    )
 
 
 def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:

@@ -56,16 +56,22 @@ class Arrival:
     def _other_term(self) -> Caption | None:
         for _, event in self._step.events:
             match event:
-                case elections.OldTermIgnored(old=old, term=term):
-                    template = (
-                        "{message} from term {old} reaches {who}, which {verb} it in term {term}."
-                    )
-                    verb = "rejects" if event.answered else "ignores"
-                    return self._say(template, routine.OLD_TERM, old=old, term=term, verb=verb)
+                case elections.OldTermIgnored():
+                    return self._old_term(event)
                 case elections.TermRaised(new=term):
                     template = "{message} carries term {term}, which {who} enters as a follower."
                     return self._say(template, routine.NEW_TERM, term=term)
         return None
+
+    def _old_term(self, event: elections.OldTermIgnored) -> Caption:
+        template = "{message} from term {old} reaches {who}, which {verb} it in term {term}."
+        reason = routine.OLD_TERM
+        match self._packet.message:
+            case raft.RequestPreVote() | raft.RequestPreVoteReply(granted=True):
+                template = "{message} for term {old} reaches {who}, which {verb} it in term {term}."
+                reason = routine.OLD_PRE_VOTE
+        verb = "rejects" if event.answered else "ignores"
+        return self._say(template, reason, old=event.old, term=event.term, verb=verb)
 
     def _by_message(self) -> Caption:
         message = self._packet.message
@@ -127,10 +133,10 @@ class Arrival:
             template = "{message} of {entry} was already in flight, and reaches {who}."
             return self._say(template, routine.IN_FLIGHT, entry=entry)
         if not self._step.has(replication.MatchAdvanced):
-            template = "{sender} {acknowledges} {entry} again, which tells {who} nothing new."
+            template = "{message} of {entry} tells {who} nothing new."
             return self._say(template, routine.REPEATED, entry=entry)
         if reply.index > world_queries.commit_index(self._world, reply.receiver):
-            template = "{sender} {acknowledges} {entry}, and {who} counts that copy."
+            template = "{sender} {acknowledges} {entry}, which is not committed yet."
             return self._say(template, routine.UNDER_LOAD, entry=entry)
         template = "{sender} {acknowledges} {entry}, which is already committed."
         return self._say(template, routine.SURPLUS, entry=entry)

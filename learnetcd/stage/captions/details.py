@@ -7,7 +7,7 @@ from learnetcd.core.tracing import TraceEvent, clients, elections, membership, s
 from learnetcd.core.tracing import replication as log
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.clients import RequestQueued
-from learnetcd.simulator.formatting import message_name
+from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.interventions import decode_message
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.stage.captions.phrases import Caption, entries_noun, pronoun, say
@@ -148,7 +148,7 @@ def _decision_caption(step: Step, who: CaptionSubject, span: Span) -> Caption:
             template = "{sender:'s} {kind} reaches {who}, and needs no action."
             sender = CaptionSubject(message.sender)
             return say(
-                template, routine.SURPLUS, sender=sender, kind=message_name(message), who=who
+                template, routine.SURPLUS, sender=sender, kind=message_noun(message), who=who
             )
         case _ if step.sentence:
             return Caption(step.sentence, routine.FROM_OUTSIDE)

@@ -19,6 +19,7 @@ from learnetcd.stage.reasons.faults import (
     describe_silence,
 )
 from learnetcd.stage.reasons.membership import LEADER_REMOVED, describe_outdated_membership, joint
+from learnetcd.stage.reasons.routine import REPEATED_VOTE
 from learnetcd.stage.reasons.safety import bypassed_rule
 from learnetcd.stage.sentence import Noun, compose
 from learnetcd.stage.spans import Span
@@ -164,11 +165,21 @@ def _rejection_template(event: elections.VoteRefused) -> str:
 
 def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span) -> Caption:
     world = span.after
-    events = (
-        other for step in span.steps for member, other in step.events if member in who.members
-    )
-    votes = sum(isinstance(other, elections.VoteCounted) for other in events)
-    arrival = "A {kind} reaches {who}" if votes == 1 else "More {kind}s reach {who}"
+    candidate = who.members[0]
+    role = span.before.member(candidate).raft.role
+    voters = {
+        other.voter
+        for step in span.steps
+        for member, other in step.events
+        if member == candidate and isinstance(other, elections.VoteCounted) and other.granted
+    }
+    voters.discard(candidate)
+    if isinstance(role, Candidate):
+        voters.difference_update(role.votes)
+    if not voters:
+        template = "{who} already has {voter:'s} vote, so its count stays the same."
+        return say(template, REPEATED_VOTE, who=who, voter=CaptionSubject(event.voter))
+    arrival = "A {kind} reaches {who}" if len(voters) == 1 else "More {kind}s reach {who}"
     if is_joint(world, who.members[0]):
         reason = joint("vote-counted", world, who.members[0])
         return say(f"{arrival}, but {BOTH_MAJORITIES}", reason, who=who, kind="vote")

@@ -34,7 +34,7 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
         case replication.LeaderAppended():
             return _appended(event, who, span)
         case replication.EntriesAccepted():
-            return _stored(event, who, world)
+            return _stored(event, who, span)
         case replication.MatchAdvanced(match_index=index) | replication.CommitHeldBack(index=index):
             return _cannot_commit(event, who, index, world)
         case replication.EntryCommitted():
@@ -104,10 +104,14 @@ def _appended(event: replication.LeaderAppended, who: CaptionSubject, span: Span
     return say(template, reasons.APPEND, who=who, entries=entries)
 
 
-def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: World) -> Caption:
+def _stored(event: replication.EntriesAccepted, who: CaptionSubject, span: Span) -> Caption:
+    world = span.after
+    events = (other for step in span.causes for _, other in step.events)
+    # One member may have lacked more than another. The caption names what is new to all of them.
+    first = max(other.first for other in events if isinstance(other, replication.EntriesAccepted))
     logs = [world.member(member).raft.log for member in who.members if world.alive(member)]
     durable = [log.durable_index >= event.last for log in logs]
-    entries = entries_noun(world, who.members, event.first, event.last)
+    entries = entries_noun(world, who.members, first, event.last)
     if durable and all(durable):
         if liars := [member for member in who.members if disks.is_lying(world, member)]:
             template = "{who} {who:acknowledge} {entries}, but {liar:'s} disk has saved nothing."
@@ -117,7 +121,7 @@ def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: Worl
         if all(_is_learner(world, event.leader, member) for member in who.members):
             reason = membership.learner(who.members[0], world, event.leader)
         template = "{who} {who:write} {entries} to disk and {who:acknowledge} {them}."
-        them = pronoun(event.first, event.last)
+        them = pronoun(first, event.last)
         return say(template, reason, who=who, entries=entries, them=them)
     template = "{who} {who:receive} {entries}, in memory only so far."
     if any(durable):
@@ -244,9 +248,12 @@ def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
         if isinstance(other, replication.CommitLearned) and other.first <= event.last <= other.last
     ]
     who = CaptionSubject(*informed)
-    entry = entries_noun(span.after, who.members, event.last, event.last)
+    # Several messages may have arrived. Name the last entry that each member knows about.
+    known = min(world_queries.commit_index(span.after, member) for member in informed)
+    last = max(event.last, known)
+    entry = entries_noun(span.after, who.members, last, last)
     template = "{who} {who:learn} from the leader that {entry} is committed."
-    if event.first < event.last:
+    if event.first < last:
         template = "{who} {who:learn} that everything up to {entry} is committed."
     reason = reasons.COMMIT_LEARNED
     packet = span.causes[0].packet

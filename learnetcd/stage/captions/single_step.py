@@ -3,22 +3,30 @@
 S1's acknowledgment makes a majority, so S2 commits x=1. S2 responds: OK.
 S2's vote request arrives. S1 votes for S2 in term 1.
 S3's vote arrives, but S2 has already won.
+
+A recorded step can hold unrelated things (see `chains`), and each gets a sentence of its own:
+
+S2 applies put x=1 and responds to the client: OK. S3's acknowledgment was not needed.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+from learnetcd.core.raft.messages import AppendEntriesReply
 from learnetcd.core.tracing import elections, replication, storage
 from learnetcd.simulator import world_queries
 from learnetcd.stage.captions.arrivals import Arrival, name_message
+from learnetcd.stage.captions.chains import Chain, chains_in
 from learnetcd.stage.captions.details import detail_caption
+from learnetcd.stage.captions.fsyncs import fsync_sentences
 from learnetcd.stage.captions.messages import command_caption, loss_caption
-from learnetcd.stage.captions.phrases import is_joint
+from learnetcd.stage.captions.phrases import BOTH_MAJORITIES, is_joint
 from learnetcd.stage.captions.replication import committed_entries
 from learnetcd.stage.captions.requests import describe_response, notified_watchers
 from learnetcd.stage.captions.text import BeatText, beat_text, build_text
 from learnetcd.stage.nouns import CaptionSubject
+from learnetcd.stage.reasons.routine import SURPLUS
 from learnetcd.stage.sentence import Sentence, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import RANKS, Step
@@ -27,20 +35,99 @@ CLIENT_KINDS = ("request", "response", "notify", "violation")
 """The caption of such a cause needs no mention of a client after it."""
 
 
-def step_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
-    """The caption and the reason of a single step. The keys of `client_names` are request IDs."""
-    first = leading_step(span.steps)
-    steps = span.steps[span.steps.index(first) :]
-    main = _main_cause(steps)
+def step_text(
+    span: Span, client_names: Mapping[int, str], reword: Callable[[BeatText, Span], BeatText | None]
+) -> BeatText:
+    """The caption and the reason of a single step. The keys of `client_names` are request IDs.
+
+    `reword` gives a picture's own text for a chain that changes that picture.
+    """
+    chains = chains_in(span)
+    leading = next(chain for chain in chains if leading_step(span.steps) in chain.steps)
+    others = [chain for chain in chains if chain is not leading]
+    told = [*filter(_has_news, others), leading]
+    texts = {chain: _chain_text(chain.span, client_names) for chain in told}
+    most_important = _main_cause([step for chain in told for step in chain.steps])
+    main = next((chain for chain in told if most_important in chain.steps), leading)
+    for chain in reversed(chains):
+        if not chain.steps[0].is_lost and (reworded := reword(texts[main], chain.span)):
+            main = chain
+            texts[main] = reworded
+            break
+    else:
+        if most_important is None and leading.steps[0].has(storage.LogSynced):
+            return _fsyncs_text(texts[leading], chains)
+    texts[leading] = _with_arrival(texts[leading], leading.steps[0])
+    return texts[main]._replace(caption=_join(_sentences(chains, texts, leading, main)))
+
+
+def _sentences(
+    chains: Sequence[Chain], texts: Mapping[Chain, BeatText], leading: Chain, main: Chain
+) -> Iterator[str]:
+    """Tell the arrival after the other news, so that it does not seem to be their cause.
+
+    Only the main chain keeps its nouns, so that the highlights have one subject.
+    """
+    arrival = leading.steps[0]
+    captions = {chain: str(text.caption) for chain, text in texts.items()}
+    if arrival.packet and texts[leading].topic == SURPLUS.topic:
+        captions[leading] = f"{name_message(arrival.packet)} was not needed."
+    captions[main] = texts[main].caption
+    untold = [chain for chain in chains if not _tells_its_fsync(chain, texts)]
+    later = [chain for chain in untold if chain not in texts and _belongs_after(chain, arrival)]
+    yield from map(str, fsync_sentences(chain for chain in untold if chain not in later))
+    yield from (caption for chain, caption in captions.items() if chain is not leading)
+    yield captions[leading]
+    if sentences := list(fsync_sentences(later)):
+        yield f"Meanwhile, {_join(sentences)}"
+
+
+def _belongs_after(chain: Chain, arrival: Step) -> bool:
+    """Whether an fsync follows an arrival, or would be mistaken for its cause."""
+    if chain.steps[0].number > arrival.number:
+        return True
+    packet = arrival.packet
+    if packet is None or packet.receiver == chain.member:
+        return False
+    return (
+        isinstance(packet.message, AppendEntriesReply) and packet.sent_in <= chain.whole.before.step
+    )
+
+
+def _has_news(chain: Chain) -> bool:
+    """Whether a chain deserves a sentence, even beside another one."""
+    step = _main_cause(chain.steps)
+    return step is not None and not step.is_lost
+
+
+def _tells_its_fsync(chain: Chain, texts: Mapping[Chain, BeatText]) -> bool:
+    return chain in texts and texts[chain].kind in ("routine", "commit")
+
+
+def _chain_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
+    main = _main_cause(span.steps)
     if main is None:
-        return _routine_text(first, span)
-    rest = Span(span.before, steps[steps.index(main) :], span.after)
+        return _routine_text(span.steps[0], span)
+    rest = Span(span.before, span.steps[span.steps.index(main) :], span.after)
     return _with_clients(_cause_text(rest, client_names), rest)
 
 
-def with_arrival(text: BeatText, span: Span) -> BeatText:
+def _fsyncs_text(last: BeatText, chains: Sequence[Chain]) -> BeatText:
+    """The text of a step in which only disks finish, given that of the last one."""
+    if not any(fsync_sentences(chains[:-1])):
+        return last
+    return last._replace(caption=_join(fsync_sentences(chains)))
+
+
+def _join(sentences: Iterable[str]) -> Sentence:
+    joined, *rest = dict.fromkeys(sentences)
+    for sentence in rest:
+        joined = Sentence(joined, " ", sentence)
+    return Sentence(joined)
+
+
+def _with_arrival(text: BeatText, step: Step) -> BeatText:
     """Begin a caption with the message that has arrived, unless it names that already."""
-    step = leading_step(span.steps)
     if step.packet is None or step.is_lost:
         return text
     message = name_message(step.packet)
@@ -97,19 +184,24 @@ def _cause_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
         entries = committed_entries(event, who, span)
         template = "{trigger} makes a majority, so {who} commits {entries}."
         return text._replace(caption=compose(template, trigger=trigger, who=who, entries=entries))
+    if is_joint(span.after, step.cause.member):
+        if text.topic == "vote-counted" and step.packet:
+            template = "{trigger} reaches {who}, but " + BOTH_MAJORITIES
+            return text._replace(caption=compose(template, trigger=trigger, who=who))
+        return text
     if isinstance(event, elections.BecameLeader) and text.topic == "elected" and step.packet:
         template = "{trigger} makes a majority, so {who} becomes the leader of term {term}."
         return text._replace(caption=compose(template, trigger=trigger, who=who, term=event.term))
     if text.kind in ("vote-counted", "ack") and text.topic in ("vote-counted", "ack", "pre-vote"):
         template = "{trigger} arrives. {who} counts it, but has no majority yet."
-        if step.packet and not is_joint(span.after, step.cause.member):
+        if step.packet:
             return text._replace(caption=compose(template, trigger=trigger, who=who))
     return text
 
 
 def _with_clients(text: BeatText, span: Span) -> BeatText:
     """Add what the member then tells its clients."""
-    if text.kind in CLIENT_KINDS:
+    if text.kind in CLIENT_KINDS and text.topic != "no-quorum":
         return text
     updates = [update for step in span.steps for update in step.client_updates]
     answered = [new for _, new in updates if new.outcome in ("done", "refused")]

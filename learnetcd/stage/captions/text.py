@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from learnetcd.core.tracing import elections, storage, v3
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.world import World
@@ -54,11 +55,26 @@ def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     causes = [step.cause for step in span.causes if step.cause]
     if not causes:
         return build_text("heartbeat", idle_caption(span), span.after)
-    who = CaptionSubject(*(cause.member for cause in causes))
+    who = CaptionSubject(*(cause.member for cause in causes if _facts(cause) == _facts(causes[0])))
     caption = _caption(causes[0], who, span, client_names)
     focus = tuple(member for member in who.members if member)  # a network fault has member 0
     text = build_text(causes[0].kind, caption, span.after, focus)
     return text._replace(subjects=(*text.subjects, *evidence(span)))
+
+
+def _facts(cause: Cause) -> object:
+    """What a caption states about a cause, although others in the same beat can differ in it."""
+    match cause.event:
+        case elections.VoteGranted(pre_vote=is_pre_vote):
+            return is_pre_vote
+        case elections.CandidateIgnored(candidate=candidate):
+            return candidate
+        case storage.SnapshotSaved(index=index):
+            return index
+        case v3.LeaseEnded(lease=lease):
+            return lease
+        case _:
+            return None
 
 
 def opening_text(frame: Frame) -> BeatText:

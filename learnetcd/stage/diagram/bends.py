@@ -2,6 +2,7 @@
 
 A straight arrow is on the row of its arrival. That would mislead if, while it was in flight, either
 end crashed or paused, its sender got a new role or term, its link changed, or it was overtaken.
+An acknowledgment also bends if its sender has saved more in the meantime.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from learnetcd.stage.diagram.causes import ENDS
 from learnetcd.stage.occurrences import Change, NetworkChange, Occurrence, Transit
 
 PROCESS_CHANGES = frozenset({"crashed", "stopped", "started", "paused", "resumed"})
+LOG_CHANGES = frozenset({"saved", "discarded", "installed-snapshot"})
 ROLE_CHANGES = frozenset(
     {
         "timed-out",
@@ -85,4 +87,6 @@ def _affects(change: Change, sent: Transit) -> bool:
         return change.party in sent.link
     if change.kind in ("timed-out", "forced") and sent.kind == "ballot":
         return change.party in sent.link  # or else the vote would seem to be for the new term
+    if change.kind in LOG_CHANGES and sent.kind in ("ack", "reject"):
+        return change.party == sent.sender  # or else it would seem to describe the new log
     return change.kind in ROLE_CHANGES and change.party == sent.sender

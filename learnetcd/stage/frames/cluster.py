@@ -8,7 +8,7 @@ requests of the clients.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from itertools import combinations, groupby
 
@@ -27,7 +27,15 @@ from learnetcd.stage.frames.members import (
 )
 from learnetcd.stage.frames.messages import message_from_packet
 from learnetcd.stage.frames.violations import violation_text
-from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
+from learnetcd.stage.meters import (
+    Voters,
+    candidate_meters,
+    copies_known_to,
+    empty_meter,
+    reported_voters,
+    voters_in,
+    with_commit_meters,
+)
 from learnetcd.stage.model import Frame, Link, Meter, Sides
 
 MAX_ENTRIES = 12
@@ -44,9 +52,9 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     """
     builder = ClusterViewBuilder(world, None, later_ms)
     members = builder.members()
-    meters = (meter for view in members for meter in quorum_meters(view, voters_in(world, view.id)))
+    voters = {view.id: voters_in(world, view.id) for view in members}
     is_table = history.started_from_table(world)
-    frame = _build_frame(members, world.cuts, meters, diverged_at, is_table=is_table)
+    frame = _build_frame(members, world.cuts, voters, diverged_at, is_table=is_table)
     if violations := world_queries.violations(world):
         frame = replace(frame, violation=violation_text(violations[-1], frame))
     drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]
@@ -64,19 +72,15 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
 def frame_from_view(view: ClusterView) -> Frame:
     """The frame of servers that report only their own status."""
     clients = latest_clients([client_from_view(client) for client in view.clients])
-    meters = (
-        meter
-        for member in view.members
-        for meter in quorum_meters(member, reported_voters(member, view.members))
-    )
-    frame = _build_frame(view.members, view.cuts, meters)
+    voters = {member.id: reported_voters(member, view.members) for member in view.members}
+    frame = _build_frame(view.members, view.cuts, voters)
     return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
 
 
 def _build_frame(
     members: Sequence[MemberView],
     cuts: Collection[tuple[int, int]],
-    meters: Iterable[Meter],
+    voters: Mapping[int, Voters],
     diverged_at: int = 0,
     *,
     is_table: bool = False,
@@ -89,11 +93,16 @@ def _build_frame(
     first = max(1, last - length + 1)
     ids = [member.id for member in members]
     links = links_between(ids, cuts)
-    drawn = [build_member(member, first, last, diverges_at) for member in members]
+    drawn = []
+    meters: list[Meter] = []
+    for member in members:
+        copies = copies_known_to(member, voters[member.id])
+        drawn.append(build_member(member, first, last, diverges_at, copies))
+        meters += candidate_meters(member, voters[member.id])
     placeholder = None
     if not last and all(member.role != "leader" for member in members):
         placeholder = empty_meter(sum(not member.learner for member in members))
-    return Frame(
+    frame = Frame(
         step=0,
         now_ms=0,
         members=with_outdated_leaders(drawn),
@@ -108,6 +117,7 @@ def _build_frame(
         diverges_at=diverges_at,
         empty_meter=placeholder,
     )
+    return with_commit_meters(frame)
 
 
 def _first_conflict(a: MemberView, b: MemberView) -> int:

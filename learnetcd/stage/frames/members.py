@@ -14,7 +14,7 @@ from learnetcd.labels.entries import entry_label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.views import EntryView, Mark, MemberView
 from learnetcd.simulator.world import World
-from learnetcd.stage.model import NOT_STARTED, EntryState, Member, Progress, Tile
+from learnetcd.stage.model import NOT_STARTED, Copies, EntryState, Member, Progress, Tile
 
 LOOKBACK = 100
 """How many applied entries are searched for a member's removal."""
@@ -27,7 +27,9 @@ ENTRY_STATES: dict[Mark, EntryState] = {
 }
 
 
-def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> Member:
+def build_member(
+    view: MemberView, first: int, last: int, diverges_at: int, copies: Copies | None
+) -> Member:
     """A member with its entries from `first` to `last`, and those where the logs diverge."""
     entries = view.entries(first, last)
     if diverges_at:
@@ -48,6 +50,7 @@ def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> M
         last_index=view.last_index,
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
+        copies=copies,
         progress=tuple(
             Progress(peer.member, peer.match_index, peer.next_index) for peer in view.peers
         ),

@@ -34,6 +34,9 @@ MESSAGE_LABELS: dict[type[raft.Message], str] = {
     raft.HeartbeatReply: "",
     raft.InstallSnapshot: "snapshot",
     raft.TimeoutNow: "take over",
+    raft.ForwardRead: "may I read?",
+    raft.ForwardReadReply: "✓ read",
+    raft.ForwardTransfer: "transfer",
 }
 """These two tables hold for a message that carries neither entries nor a rejection."""
 
@@ -52,6 +55,9 @@ def message_from_packet(packet: Packet, now: int, world: World | None = None) ->
     term = packet.message.term
     if isinstance(packet.message, raft.AppendEntries) and packet.message.entries:
         term = packet.message.entries[-1].term
+    match_index = 0
+    if isinstance(packet.message, raft.AppendEntriesReply) and not packet.message.rejected:
+        match_index = packet.message.index
     return Message(
         id=message_id(*packet.key),
         kind=message_kind(packet.message),
@@ -62,6 +68,7 @@ def message_from_packet(packet: Packet, now: int, world: World | None = None) ->
         term=term,
         position=_position(packet, now),
         held=packet.held,
+        match_index=match_index,
     )
 
 
@@ -99,7 +106,7 @@ def message_label(message: raft.Message, world: World | None) -> str:
         case raft.AppendEntries() if message.entries:
             return f"{len(message.entries)} entries"
         case raft.AppendEntriesReply(rejected=True):
-            return "no"
+            return "reject"
         case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
             return f"term {message.term}"
         case raft.ForwardProposal() if message.payloads:

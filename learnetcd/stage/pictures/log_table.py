@@ -142,4 +142,5 @@ def _rename_ballot(message: Message, table: Table) -> Message:
 
 
 def _rename_meter(meter: Meter, table: Table) -> Meter:
-    return replace(meter, heading=table.with_names(meter.heading))
+    wordings = tuple(map(table.with_names, meter.wordings))
+    return replace(meter, heading=table.with_names(meter.heading), wordings=wordings)

@@ -134,7 +134,7 @@ def _summary(frame: Frame) -> str:
         owner = max((meter.owner for meter in frame.meters), key=lambda owner: terms[owner])
         meters = [meter for meter in frame.meters if meter.owner == owner]
         parts += [
-            Label(f"{meter.heading} (", meter.text, ")")
+            Label(meter.heading, f" ({meter.text})")
             for meter in meters
             if meter.kind == meters[0].kind
         ]

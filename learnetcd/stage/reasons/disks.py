@@ -114,12 +114,12 @@ def describe_unsynced_loss(before: World, after: World, member: int) -> str:
 
 
 def lost_indexes(before: World, after: World, member: int) -> range:
-    """The entries that a member's log no longer has after a crash."""
+    """The entries that a member's log no longer has, after a crash or a truncation."""
     old = GroundTruth(before).logs[member]
     new = GroundTruth(after).logs[member]
     kept = min(old.last_index, new.last_index)
     first = max(old.first_index, new.first_index)
-    while kept >= first and old.term_at(kept) != new.term_at(kept):  # an overwrite is undone
+    while kept >= first and old.term_at(kept) != new.term_at(kept):  # overwritten
         kept -= 1
     return range(kept + 1, old.last_index + 1)
 

@@ -6,9 +6,20 @@ from learnetcd.stage.reasons.reason import Reason
 
 OLD_TERM = Reason(
     "old-term",
-    "Every message carries its sender's term. A member never acts on one from an earlier term, "
+    "The message carries its sender's term. A member never acts on one from an earlier term, "
     "because a newer election has started since.",
     "Raft §5.1",
+)
+OLD_PRE_VOTE = Reason(
+    "old-term",
+    "A pre-vote carries the term that its candidate would start next. A member that is already "
+    "past that term has no use for such an election.",
+    "Thesis §9.6",
+)
+REPEATED_VOTE = Reason(
+    "repeated",
+    "A candidate keeps a set of its voters, so a vote that arrives twice counts once.",
+    "Raft §5.2",
 )
 NEW_TERM = Reason(
     "new-term",

@@ -19,9 +19,6 @@ LABELS: dict[type[raft.Message], str] = {
     raft.RequestPreVoteReply: "✓ pre-vote",
     raft.Heartbeat: "♥",
     raft.HeartbeatReply: "♥ ack",
-    raft.ForwardRead: "may I read?",
-    raft.ForwardReadReply: "✓ read",
-    raft.ForwardTransfer: "transfer",
 }
 """Where an arrow says something other than the ring's small label."""
 

@@ -12,6 +12,7 @@ from learnetcd.stage.reports.members import report_event, report_process
 from learnetcd.stage.reports.messages import report_arrival, report_departures
 from learnetcd.stage.reports.report import Report
 from learnetcd.stage.spans import Span
+from learnetcd.stage.steps import Step
 
 
 def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occurrence]:
@@ -21,11 +22,7 @@ def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occu
             id_ = f"network-{step.number}"
             yield NetworkChange(id_, step.number, step.at_ms, span.after.cuts, names=("network",))
         report = Report(step, span)
-        report.latest = tuple(
-            f"committed-{member}-{event.index}"
-            for member, event in step.events
-            if isinstance(event, EntryApplied)
-        )
+        report.latest = applied_commits(step)
         report_request(report, client_names)
         if step.packet:
             report_arrival(report, step.packet)
@@ -37,3 +34,12 @@ def occurrences_in(span: Span, client_names: Mapping[int, str]) -> Iterator[Occu
         if step.cause and step.cause.kind == "violation" and step.cause.member:
             report.add_change("violated", step.cause.member)
         yield from report.occurrences
+
+
+def applied_commits(step: Step) -> tuple[str, ...]:
+    """The names of the commits whose entries a step applies."""
+    return tuple(
+        f"committed-{member}-{event.index}"
+        for member, event in step.events
+        if isinstance(event, EntryApplied)
+    )

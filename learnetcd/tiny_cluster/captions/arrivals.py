@@ -102,7 +102,9 @@ def _reply(step: Step, packet: Packet) -> Words:
     name = step.name
     peer = packet.message.sender
     if step.new.role != "leader":
-        return Words(f"{name} handles {peer}'s reply, but is no longer the leader.", COMMIT_RULE)
+        return Words(
+            f"{name} gets {noun(packet)} from {peer}, but is no longer the leader.", COMMIT_RULE
+        )
     if kind_of(packet) == "reject":
         why = "A leader goes back in its log until the follower's matches, unless it already has."
         return _plainly(step, packet, why)

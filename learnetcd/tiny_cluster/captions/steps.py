@@ -202,7 +202,8 @@ def _cause(step: Step) -> str:
             case "commit", "ack" if step.after[sender].log.holds(step.committed[-1]):
                 return f"{sender}'s acknowledgment makes a majority, so {name}"
             case "commit", "heartbeat" | "entry":
-                return f"{sender}'s message carries a new commit index, so {name}"
+                message = "heartbeat" if kind_of(packet) == "heartbeat" else "AppendEntries"
+                return f"{sender}'s {message} carries a new commit index, so {name}"
             case "deposed", _ if packet.message.term > step.old.term:
                 return (
                     f"{name} sees term {packet.message.term} in {noun(packet)} from {sender}, and"

@@ -42,7 +42,7 @@ def noun(packet: Packet) -> str:
     if message.kind == "ack" and packet.answers_heartbeat:
         return "a heartbeat reply"
     if message.label == "ForwardProposal":
-        return "the command"
+        return "a forwarded request"
     return NOUNS.get(message.kind, message.label)
 
 

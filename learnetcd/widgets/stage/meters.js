@@ -61,14 +61,15 @@ function draw(moment, meter, top, room) {
       look === "no" && line({ x: 6 - pitch / 2, y: size / 2 - 4 }, { x: pitch / 2 - 6, y: 4 - size / 2 }),
     ]);
   const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
+  const space = isRow ? beside * 1.1 : width;
   const words =
-    counted.wordings.find((one) => one.length * 8 <= width) ?? counted.wordings.at(-1) ?? counted.text;
+    counted.wordings.find((one) => one.length * 8 <= space) ?? counted.wordings.at(-1) ?? counted.text;
   const mark = start + meter.needed * pitch + 5;
   const look = `meter ${meter.owner ? meter.kind : "unused"}${counted.reached ? " reached" : ""}`;
   const element = `meter-${meter.kind}-${meter.owner}`;
   return shape("g", { key: `${element} ${meter.group}`, class: look, "data-element": element }, [
     isRow
-      ? text(left + beside / 2, y, fitted(meter.heading, beside * 1.1), "count small")
+      ? text(left + beside / 2, y, words, "count small")
       : text(left + width / 2, y - size / 2 - 15, fitted(words, width * 1.1), "count"),
     ...Array.from({ length: meter.slots }, (_, slot) =>
       group(at(slot), "empty", [rectangle(pitch - 7, size - 2, 7)]),

@@ -262,11 +262,14 @@ export class Stage {
       // Of several typed lines, only the last one is played.
       const typedAt = (script.prompt?.received !== old?.prompt?.received && script.prompt?.typed_at) || 0;
       const played = Math.max(shown?.last ?? 0, Math.min(typedAt, beat.last - 1));
-      const from = isAhead ? script.stops.findIndex(({ step }) => step > played) : script.number;
+      const catchesUp = isAhead && !script.is_single_step;
+      const from = catchesUp ? script.stops.findIndex(({ step }) => step > played) : script.number;
       const canFollow = script.number - from <= MOST_BEHIND && this.#beatAt(from) && !prefersStillness();
       this.#seen = canFollow ? from : script.number;
       if (old?.question) this.#popup.close();
-      this.#enter(this.#seen, isAhead, script.number - this.#seen);
+      // To play a beat of which single steps have shown a part would turn time back.
+      const hasBegun = old?.is_single_step && (this.#beatAt(this.#seen)?.first ?? 0) <= (shown?.last ?? 0);
+      this.#enter(this.#seen, isAhead && !hasBegun, script.number - this.#seen);
     }
     const isBusy = this.#behind > 0 || this.#picture.isMoving;
     if (!isBusy) this.#goals.show(script.goals ?? []); // otherwise, once the picture has got there
@@ -347,6 +350,8 @@ export class Stage {
   back() {
     const left = this.beat;
     if (!left || !this.#canGoBack) return;
+    const { is_single_step, interactive, number } = this.script ?? {};
+    if (is_single_step && interactive && number === this.number) return this.#send?.({ do: "key", words: "," });
     this.seek(this.number - 1);
     const { beat } = this;
     if (beat && beat !== left)

@@ -297,6 +297,8 @@ interface Script {
   /** The user has changed the run, and can take that back. */
   can_undo?: boolean;
   /** The run has departed from the scene's script, so the rest of its story will not be told. */
+  /** The current beat is one message or timer, and not a whole stop. */
+  is_single_step?: boolean;
   has_left_scene?: boolean;
   /** Whether Python is there to continue the run and to change it. */
   interactive?: boolean;

@@ -22,6 +22,8 @@ ANSWERED = "RequestAnswered LocalReadAnswered"
 CONCERNS = [
     # Single steps
     Concern("never acts on one from", "from term", "OldTermIgnored"),
+    Concern("would start next", "pre-vote.* for term", "OldTermIgnored"),
+    Concern("set of its voters", "already has", "VoteCounted"),
     Concern("logical clock", "term", "TermRaised"),
     Concern("takes time to arrive", "no longer", "Deliver"),
     Concern("nobody waits for the remaining", "already", "Deliver"),

@@ -3,8 +3,8 @@
     python -m tests.stage.claims.search 1000 5000      1,000 runs, starting with the seed 5000
 
 Every seventh run stays within plain Raft. Each seed also gives a run that is stepped with `.`, `→`
-and `←`, whose diagram is compared with the public hooks. A run with a false claim is saved
-for the TUI.
+and `←`, whose diagram is compared with the public hooks, and one that is rewound and stepped again.
+A run with a false claim is saved for the TUI.
 """
 
 import re
@@ -20,6 +20,7 @@ from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.reader import Reader
 from tests.stage.claims.reasons import check_reasons
 from tests.stage.claims.stepper import Stepper
+from tests.stage.claims.story import check_causes, check_story
 
 NEWS = {
     "BecameLeader": "becomes the leader|wins",
@@ -58,7 +59,36 @@ def audit_stepping(seed, folder):
                 DiagramCheck(diagram, witness, audit.expect).check(reader.singled_out)
             if reader.has_stepped:
                 check_single_step(stage, view.beat, witness, audit.expect)
+            elif not view.beat.board:
+                check_story(view.beat, witness, audit.expect)
     return audit.counts
+
+
+def audit_replay(stage, max_presses):
+    """The same for a recorded run, which is stepped with `.` from where it is."""
+    stage.show("raft")
+    session = stage.session
+    witness = Witness(session.history.timeline)
+    audit = Audit(stage)
+    beats = []
+    while session.steps_ahead and len(beats) < max_presses:
+        session.forward()
+        witness.catch_up()
+        beats.append(stage.view().beat)
+        check_story(beats[-1], witness, audit.expect)
+        check_causes(beats[-1], witness, audit.expect)
+    check_reasons(session.history, beats, audit.expect)
+    return audit.counts
+
+
+def audit_rewound(seed, folder):
+    """The same for a run that was played with `→`, and is then stepped again from its start."""
+    reader = reader_for(seed)(seed)
+    with saving_a_failure(reader, seed, folder):
+        for _ in reader.play():
+            pass
+        reader.stage.seek(0)
+        return audit_replay(reader.stage, max_presses=100)
 
 
 def check_single_step(stage, beat, witness, expect):
@@ -75,6 +105,8 @@ def check_single_step(stage, beat, witness, expect):
     for name, words in NEWS.items():
         if name in names:
             expect("step names its effect", re.search(words, beat.caption), name, beat.caption)
+    check_story(beat, witness, expect)
+    check_causes(beat, witness, expect)
     check_reasons(stage.session.history, [beat], expect)
 
 
@@ -101,6 +133,7 @@ def main(runs, first_seed):
         try:
             counts += audit_run(seed, Path("build/claims"), reader_for(seed))
             counts += audit_stepping(seed, Path("build/claims"))
+            counts += audit_rewound(seed, Path("build/claims"))
         except FalseClaimError as error:
             failures += 1
             print(*error.__notes__, *error.args, sep="; ", flush=True)

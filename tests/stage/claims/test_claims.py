@@ -7,6 +7,7 @@ from learnetcd.session.cursor import Cursor
 from learnetcd.session.explain import waits
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.language.library import scene_names
 from learnetcd.stage import Stage
 from learnetcd.stage.captions import elections, messages, replication
 from learnetcd.stage.diagram import packing, rows
@@ -17,7 +18,14 @@ from tests.stage.claims.audit import Audit, FalseClaimError
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.frames import check_animations
 from tests.stage.claims.reasons import check_reasons, unexplained_captions
-from tests.stage.claims.search import audit_run, audit_stepping, reader_for
+from tests.stage.claims.search import (
+    audit_replay,
+    audit_rewound,
+    audit_run,
+    audit_stepping,
+    reader_for,
+)
+from tests.tiers import IS_LONG
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -40,6 +48,17 @@ def test_the_diagram_of_a_stepped_run_agrees_with_the_hooks(seed, tmp_path):
     counts = audit_stepping(seed, tmp_path)
     assert counts["dot at departure"] > 0
     assert counts["step names its sender"] > 0
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_rewound_run_is_told_truly(seed, tmp_path):
+    assert audit_rewound(seed, tmp_path)["true of each"] > 0
+
+
+@pytest.mark.parametrize("name", scene_names())
+def test_a_scene_is_told_truly_one_message_at_a_time(name):
+    max_presses = 2_000 if IS_LONG else 20
+    assert audit_replay(Stage.open(name, api="scene"), max_presses).total() > 0
 
 
 DIAGRAM_FAULTS = {

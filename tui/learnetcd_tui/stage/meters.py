@@ -1,13 +1,11 @@
 """The tally, which counts toward a majority.
 
-votes for S2   S2 ✓   S1 on the way   S3 on the way   1 of 3; needs 1 more
+S2 counts copies of x=1   S2   S1   S3 (ack on the way)   2 of 3: committed
 """
 
 from __future__ import annotations
 
-from learnetcd.labels import Label
 from learnetcd.stage import Beat, Frame, Meter
-from learnetcd.stage.meters import OUTCOMES, shortfall
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.grid import clip_text
 
@@ -26,12 +24,14 @@ def meters_of(beat: Beat, frame: Frame) -> list[Meter]:
         owner = meter.owner
         return meter.id in beat.subjects, owner in beat.focus, owner in candidates, terms[owner]
 
-    settled = [(meter.id, meter.index) for meter in beat.before.meters if meter.reached]
+    settled = [(meter.id, meter.index) for meter in beat.ready.meters if meter.reached]
     meters = [
         meter
         for meter in frame.meters
         if meter.id in beat.subjects or (meter.id, meter.index) not in settled or not meter.reached
     ]
+    if beat.subject_index:
+        meters = [meter for meter in meters if meter.index in (0, beat.subject_index)]
     if not meters:
         return [frame.empty_meter] if frame.empty_meter else []
     return [meter for meter in meters if meter.id == max(meters, key=rank).id]
@@ -45,42 +45,21 @@ def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:
     yes = [frame.name(member) for member in meter.yes]
     no = [frame.name(member) for member in meter.no]
     coming = [frame.name(member) for member in _members_on_the_way(meter, frame)]
-    groups = [(yes, "✓", style), (no, "✗", "cut"), (coming, "on the way", "dim")]
-    forms: tuple[list[tuple[str, str]], ...] = (
-        [(f"{name} {word}", look) for names, word, look in groups for name in names],
-        [(f"{' '.join(names)} {word}", look) for names, word, look in groups if names],
-        [(f"{len(coming)} on the way", "dim")] if coming else [],
-        [],
-    )
-    for responses in forms:
-        line = Line(f" {clip_text(_heading(meter, frame), width // 3, frame.labels)}", "dim")
+    counted = [(name, style) for name in yes] + [(f"{name} ✗", "cut") for name in no]
+    reply = "vote" if meter.kind == "votes" else "ack"
+    forms = [counted + [(f"{name} ({reply} on the way)", "dim") for name in coming]]
+    if coming:
+        forms.append([*counted, (f"{' '.join(coming)} (on the way)", "dim")])
+        forms.append([*counted, (f"{len(coming)} on the way", "dim")])
+    heading = clip_text(meter.heading, width - len(meter.text) - 2 * len(GAP), frame.labels)
+    for responses in (*forms, counted, []):
+        line = Line(f" {heading}", "" if meter.is_decided else "dim")
         for text, look in responses:
             line.add(GAP + text, look)
-        line.add(GAP + _result(meter), f"{style} subject")
+        line.add(GAP + meter.text, f"{style} subject" if meter.is_decided else "")
         if line.width <= width:
             break
     return line
-
-
-def _heading(meter: Meter, frame: Frame) -> str:
-    owner = next(member for member in frame.members if member.id == meter.owner)
-    if meter.kind == "votes":
-        return f"votes for {owner.name}"
-    if meter.kind == "read":
-        return f"read at {owner.name}"
-    entries = (tile.text for tile in owner.log if tile.index == meter.index)
-    return Label("copies of ", next(entries, f"entry {meter.index}"))
-
-
-def _result(meter: Meter) -> str:
-    count = f"{len(meter.yes)} of {meter.slots} {meter.group}".rstrip()
-    if meter.reached:
-        return f"{count}: {OUTCOMES[meter.kind]}"
-    if meter.slots - len(meter.no) < meter.needed:
-        return f"{count}: lost"
-    if len(meter.yes) < meter.needed:
-        return f"{count}; {shortfall(len(meter.yes), meter.needed)}"
-    return count if meter.group else f"{count}, but not {OUTCOMES[meter.kind]}"
 
 
 def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
@@ -96,7 +75,9 @@ def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
             continue
         sender = members[message.sender]
         is_open = sender.id not in (*meter.yes, *meter.no, *senders)
-        is_current = message.term >= members[meter.owner].term and sender.last_index >= meter.index
+        is_current = (
+            message.term >= members[meter.owner].term and message.match_index >= meter.index
+        )
         can_count = sender.role != "learner" and (sender.id, meter.owner) not in cut_links
         if is_open and is_current and can_count:
             senders.append(sender.id)
