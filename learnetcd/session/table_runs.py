@@ -74,11 +74,13 @@ def table_storyboard(timeline: Timeline) -> Storyboard:
     first = 1
     for step, decision in enumerate(decisions[1:-1], start=2):  # without the first and last notes
         if isinstance(decision, Note):
-            captions.append(Caption(first, step, decision.sentence, subjects=subjects))
+            captions.append(
+                Caption(first, step, decision.sentence, subjects=subjects, kind="elected")
+            )
             first = step + 1
     with suppress(UserError):  # there are no answers with a safety rule off
         why = _answers(timeline, table, captions, last_step)
-        captions.append(Caption(first, last_step, QUESTION, why, subjects=subjects))
+        captions.append(Caption(first, last_step, QUESTION, why, subjects=subjects, kind="start"))
     return Storyboard("logs", OPENING, tuple(captions), decisions=tuple(decisions))
 
 

@@ -23,7 +23,6 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.stage.captions.single_step import leading_step
-from learnetcd.stage.captions.written import names_topic
 from learnetcd.stage.model import Beat
 from learnetcd.stage.steps import KINDS, RANKS, Step
 
@@ -32,6 +31,7 @@ NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")
 TOPIC_EVENTS: dict[str, tuple[type[TraceEvent], ...]] = {
     "request": (replication.LeaderAppended, replication.ProposalForwarded),
     "read": (clients.RequestAnswered, membership.ReadForwarded, membership.ReadWaits),
+    "resend": (replication.EntriesAccepted, replication.AppendSent),
     "local-read": (clients.LocalReadAnswered,),
     "stale-read": (clients.LocalReadAnswered,),
     "stored": (replication.EntriesAccepted,),
@@ -72,7 +72,7 @@ def code_of_beat(
 
     `pictured` is the member whose disk or parts the picture shows, if the scene names one.
     """
-    if beat.kind in ("routine", "heartbeat") and beat.topic and steps:
+    if beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend") and steps:
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
             symbol = f"learnetcd.core.raft.{handler}"
@@ -81,8 +81,6 @@ def code_of_beat(
             steps = [step]
 
     reported = TOPIC_EVENTS.get(beat.topic, ())
-    if not beat.topic and names_topic(beat.caption, "request"):  # "The leader sends x=1 again."
-        reported = (replication.EntriesAccepted, replication.AppendSent)
 
     def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
         """A sort key. Each element is a reason to pass over an event, the strongest first."""

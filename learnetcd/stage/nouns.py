@@ -89,6 +89,12 @@ def names_on_board(board: Board) -> Names:
         words = {f"{owner}'s {name}"}
         if "=" in name:
             words.add(name)
+        if row.id == "events":  # a v2 event also goes by the last part of its key
+            key, equals, value = name.partition("=")
+            brief = key.rpartition("/")[2] + equals + value
+            words.add(f"{owner}'s {brief}")
+            if equals:
+                words.add(brief)
         if (label := Label(tile.text)).verb == "got":  # a read has a value
             words.add(Label(*label.parts[1:]))
         for word in words:

@@ -24,7 +24,7 @@ from learnetcd.stage.captions.deferred_endings import are_endings_deferred
 from learnetcd.stage.captions.endings import ending_caption, is_uneventful
 from learnetcd.stage.captions.single_step import step_text
 from learnetcd.stage.captions.text import build_text
-from learnetcd.stage.captions.written import named_event
+from learnetcd.stage.captions.written import named_event, names_topic
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.memory import BeatPart
 from learnetcd.stage.model import Beat, Client, Frame, map_frames
@@ -201,7 +201,11 @@ class Passage:
         faults = [subject for text in events if text.kind in FAULTS for subject in text.subjects]
         if shown := self._picture_text(main):
             events = [*events, shown]
-        named = named_event(caption.text, events) or main._replace(why="", citation="", topic="")
+        named = named_event(caption, events)
+        if named is None:
+            # "The leader sends x=1 again" names no event, but says which code to show.
+            is_resend = not caption.kind and names_topic(caption.text, "request")
+            named = main._replace(why="", citation="", topic="resend" if is_resend else "")
         return named._replace(
             kind=main.kind,
             label=main.label,

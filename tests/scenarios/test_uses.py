@@ -34,3 +34,17 @@ def test_a_use_is_short_and_ends_with_its_recipe_and_demo(name, demo):
     assert (ROOT / recipe).is_file()
     assert recipe in stage.beats()[-1].caption
     assert f"`learnetcd demo {demo}`" in stage.beats()[-1].caption
+    lesson, _ = stage.beats()[-1].caption.split(". ")
+    assert "learnetcd" not in lesson
+
+
+def boards_of(name):
+    return "\n".join(beat.board.description for beat in Stage.open(name, api="scene").beats())
+
+
+def test_a_claim_that_ends_in_its_lease_id_is_not_a_place_in_a_queue():
+    assert "in line" not in boards_of("work-queue")
+
+
+def test_a_proxy_lists_its_servers():
+    assert "Proxy: has oak, elm" in boards_of("load-balancing")

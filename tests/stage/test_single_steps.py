@@ -9,8 +9,8 @@ from typing import get_args
 
 import pytest
 
-from learnetcd import Cluster
-from learnetcd.core.raft.messages import Message
+from learnetcd import Cluster, events
+from learnetcd.core.raft.messages import Message, RequestVoteReply
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, StepSize
@@ -222,3 +222,51 @@ def test_a_leader_in_an_even_split_is_told_that_no_side_has_a_majority():
     cluster.partition([leader, friend], others)
     cluster.run(ms=4000)
     assert "no side has a majority" in str(cluster.why(leader))
+
+
+def test_a_rewound_write_tells_each_fsync_and_does_not_wait_for_the_last_member():
+    rewound = (ELECTION, "put S2 x=1", "→→→←←←")
+    assert played(*rewound, "...").view().beat.caption == "S1 and S3 fsync x=1 and acknowledge it."
+    beat = played(*rewound, ".....").view().beat
+    assert beat.caption.endswith("OK. S3's acknowledgment was not needed.")
+    assert "member-3" not in beat.subjects
+
+
+def test_the_tally_follows_the_caption_when_writes_overlap():
+    stage = played(ELECTION, "put S2 x=1", "put S2 x=2")
+    for entry, index in [("x=1", 2), ("x=2", 3), ("x=1", 2)]:
+        beat = stage.next().beat
+        assert entry in beat.caption
+        assert beat.subject_index == index
+        assert [meter.heading for meter in beat.after.meters] == [f"S2 counts copies of {entry}"]
+
+
+def test_an_acknowledgment_leaves_before_its_sender_saves_the_next_entry():
+    rows = told(played(ELECTION, "put S2 x=1", "put S2 x=2", "→→→"))
+    assert rows.index("1>2 ack 2 bends") < rows.index("1 saves x=2")
+
+
+def test_going_back_undoes_one_step_of_a_programs_run():
+    cluster = Cluster(3, seed=7)
+    cluster.put("x", "1")
+    session = cluster._runner.session
+    session.seek(0)
+    starts = []
+    while session.steps_ahead:
+        starts.append(session.view().step)
+        session.forward()
+    for start in reversed(starts):
+        session.back()
+        assert session.view().step == start
+
+
+def test_a_duplicated_vote_is_not_said_to_count():
+    cluster = Cluster(5, seed=7)
+    cluster.run_until(events.VoteGranted)
+    session = cluster._runner.session
+    cluster.run_until(events.MessageSent)
+    packets = session.history.timeline.world.packets()
+    (key,) = (packet.key for packet in packets if isinstance(packet.message, RequestVoteReply))
+    session.execute([decisions.Duplicate(*key), decisions.Deliver(*key)])
+    session.execute([decisions.Deliver(*key[:3], 1)])
+    assert "count stays the same" in Stage(session).beat_at(session.view().step).caption

@@ -157,13 +157,14 @@ def test_a_deletion_is_not_shown_as_a_lost_update(play):
 @pytest.mark.parametrize(
     ("writes", "is_lock"),
     [
-        ("put job=a lease:7", True),
+        ("put job=a lease:7", False),
+        ("put clock=a lease:7", False),
         ("put job=a lease:7, put x=1", False),
         ("put lock=a lease:7, put x=1", True),
     ],
 )
-def test_a_leased_receipt_for_other_writes_is_not_shown_as_a_lock(play, writes, is_lock):
-    txn = f"v3 txn S1 if version(job)=0 and version(lock)=0 then {writes}"
+def test_a_lease_alone_does_not_make_a_key_a_lock(play, writes, is_lock):
+    txn = f"v3 txn S1 if version(job)=0 and version(clock)=0 and version(lock)=0 then {writes}"
     board = last_board(play(f"Ann: v3 lease S1 grant 60 id:7; Ann: {txn}"))
     assert ("holds the lock" in card(board, "Ann")) == is_lock
 

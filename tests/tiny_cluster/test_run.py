@@ -11,6 +11,8 @@ from learnetcd.tiny_cluster.run import open_run
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.raft_lab.designs import DESIGNS, SOLUTIONS
+from tests.stage.claims.frames import assert_claim
+from tests.stage.claims.story import check_tallies
 from tests.tiny_cluster.copies import act, copy_with, decisive_line, play_until
 from tests.tiny_cluster.occurrences import assert_consistent
 
@@ -40,6 +42,16 @@ def test_one_put_leads_from_the_socket_to_the_fsync_and_back():
     assert list(dict.fromkeys(tile.state for tile in tiles)) == ["memory", "disk", "committed"]
     flights = [flight.message.id for beat in run.beats(start) for flight in beat.flights]
     assert [id_ for id_ in flights if id_.startswith("re")] == ["request-1", "response-1"]
+
+
+def test_the_tally_counts_the_entry_of_the_caption_when_writes_overlap():
+    run = idle_run()
+    act(run, "Write to S1", "x=1")
+    act(run, "Write to S1", "y=2")
+    for entry in ("x=1", "y=2"):
+        play_until(run, f"commits {entry}")
+        (meter,) = run.view().beat.after.meters
+        assert (meter.heading, meter.text) == (f"S1 counts copies of {entry}", "2 of 3: committed")
 
 
 def test_a_crash_before_the_fsync_tears_the_write_and_recovery_repairs_it():
@@ -129,6 +141,7 @@ def test_a_correct_design_survives_random_actions_which_replay(design, tmp_path)
     for earlier, beat in pairwise(run.beats()):
         assert len(beat.caption.split()) <= MAX_CAPTION_WORDS, beat.caption
         assert beat.before == earlier.after
+        check_tallies(beat, assert_claim)
         assert (beat.after.violation, beat.after.marks) == ("", ()), beat.why
         travelling = {flight.message for flight in beat.flights if flight.fate == "travels"}
         assert travelling == set(beat.after.messages)

@@ -45,7 +45,7 @@ from learnetcd.simulator.invariants.elections import (
     VoteStability,
 )
 from learnetcd.simulator.invariants.history import History
-from learnetcd.simulator.invariants.invariant import Invariant, Violation
+from learnetcd.simulator.invariants.invariant import Finding, Invariant, Violation
 from learnetcd.simulator.invariants.logs import DurableLog, LeaderAppendOnly, LogMatching
 from learnetcd.simulator.invariants.membership import ConfigurationFollowsLog, OneChangeAtATime
 from learnetcd.simulator.invariants.reads import LinearizableReads
@@ -205,9 +205,12 @@ class InvariantChecker:
         violations: list[Violation] = []
         for position in self._triggered_invariant_indexes(step.aspects):
             invariant = self._writable_invariant(position)
-            if sentence := invariant.check(step):
+            if result := invariant.check(step):
                 kind = type(invariant)
-                violations.append(Violation(kind.id, kind.name, sentence, step.id, at))
+                found = Finding(result, "") if isinstance(result, str) else result
+                violations.append(
+                    Violation(kind.id, kind.name, found.sentence, step.id, at, found.consequence)
+                )
         if violations:
             self.violations += tuple(violations)
             self._triggered_by = {}  # the cached lists include the invariants just violated

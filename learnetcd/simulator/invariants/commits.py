@@ -22,7 +22,7 @@ from learnetcd.core.raft.messages import AppendEntries, Heartbeat, InstallSnapsh
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import join_member_names
-from learnetcd.simulator.invariants.invariant import Invariant
+from learnetcd.simulator.invariants.invariant import Finding, Invariant
 from learnetcd.simulator.invariants.step import ACKNOWLEDGED, APPLIED, COMMIT, ROLE, STARTED, Step
 
 
@@ -38,7 +38,7 @@ class StateMachineSafety(Invariant):
     citation = "Raft §5.4.3, Figure 3: State Machine Safety"
     triggers = COMMIT | APPLIED | STARTED
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Compare this member's newly committed entries with the cluster's history."""
         before, after = step.before, step.after
         if after.commit_index != before.commit_index and (violation := self._check_committed(step)):
@@ -55,7 +55,7 @@ class StateMachineSafety(Invariant):
             return f"it applied entry {after.applied_index}, past its limit of {step.input.through}"
         return ""
 
-    def _check_committed(self, step: Step) -> str:
+    def _check_committed(self, step: Step) -> Finding | str:
         log = step.log
         committed = step.history.committed
         is_first_start = bool(step.aspects & STARTED) and step.disk_before is None
@@ -79,9 +79,10 @@ class StateMachineSafety(Invariant):
             else:
                 is_same = log.snapshot_term == committed_entry.term
             if not is_same:
-                label = f"{index}@{log.term_at(index)}"
-                return (
-                    f"it committed entry {label}, but entry {committed_entry} was already committed"
+                return Finding(
+                    f"it committed entry {index} of term {log.term_at(index)}, "
+                    f"but entry {index} of term {committed_entry.term} was already committed",
+                    "Two members applied different entries at the same index",
                 )
         return ""
 
@@ -110,8 +111,8 @@ class LeaderCompleteness(Invariant):
         if term is None or index < log.snapshot_index or log.term_at(index) == term:
             return ""
         return (
-            f"it was elected in term {step.after.term} without the committed entry {index}@{term}: "
-            f"its log ends with {log.last_index}@{log.last_term}"
+            f"it was elected in term {step.after.term} without the committed entry {index} "
+            f"of term {term}: its log ends at index {log.last_index}, in term {log.last_term}"
         )
 
 
@@ -144,7 +145,7 @@ class CommittedIsDurable(Invariant):
             if half and len(holders) < majority(len(half)):
                 names = f"only {join_member_names(holders)}" if holders else "no member"
                 return (
-                    f"it committed entry {index}@{term}, but {names} had it on disk "
+                    f"it committed entry {index} of term {term}, but {names} had it on disk "
                     f"({majority(len(half))} needed)"
                 )
         return ""
@@ -168,7 +169,10 @@ class OwnTermCommit(Invariant):
         term = step.log.term_at(index)
         if term == step.after.term:
             return ""
-        return f"it committed entry {index}@{term} by counting replicas in term {step.after.term}"
+        return (
+            f"it committed entry {index} of term {term} "
+            f"by counting replicas in term {step.after.term}"
+        )
 
 
 class VerifiedCommit(Invariant):

@@ -24,7 +24,7 @@ from learnetcd.core.raft.messages import RequestVote
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.invariants.disk import vote_text
-from learnetcd.simulator.invariants.invariant import Invariant
+from learnetcd.simulator.invariants.invariant import Finding, Invariant
 from learnetcd.simulator.invariants.step import COMMIT, ROLE, STARTED, TERM, VOTED, Step
 
 _EARLIER_TERMS = 64
@@ -45,7 +45,7 @@ class ElectionSafety(Invariant):
         self.leaders: Chunks[int] = Chunks()
         """The leader of each term, or 0."""
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Check a member that has just been elected."""
         if not step.was_elected:
             return ""
@@ -62,7 +62,10 @@ class ElectionSafety(Invariant):
         leaders[term] = step.id
         if first in (NO_MEMBER, step.id):
             return ""
-        return f"{member_name(first)} and {member_name(step.id)} were both elected in term {term}"
+        return Finding(
+            f"{member_name(first)} and {member_name(step.id)} were both elected in term {term}",
+            f"Two leaders were elected in term {term}",
+        )
 
 
 class MonotonicTerms(Invariant):
@@ -74,7 +77,7 @@ class MonotonicTerms(Invariant):
     citation = "Raft §5.1; Figure 2, volatile state"
     triggers = TERM | COMMIT | STARTED
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Compare with the state before the step, or with the disk after a restart."""
         self.checked += 1
         before, after = step.before, step.after
@@ -82,9 +85,15 @@ class MonotonicTerms(Invariant):
             # A term that was only in memory may be lost, because nothing was promised in it.
             disk = step.disk_before
             if disk is not None and after.term < disk.term:
-                return f"it restarted in term {after.term}, but its disk had term {disk.term}"
+                return Finding(
+                    f"it restarted in term {after.term}, but its disk had term {disk.term}",
+                    f"{member_name(step.id)}'s term went backward",
+                )
         elif after.term < before.term:
-            return f"its term fell from {before.term} to {after.term}"
+            return Finding(
+                f"its term fell from {before.term} to {after.term}",
+                f"{member_name(step.id)}'s term went backward",
+            )
         elif after.commit_index < before.commit_index:
             return f"its commit index fell from {before.commit_index} to {after.commit_index}"
         return ""
@@ -104,7 +113,7 @@ class OneVotePerTerm(Invariant):
         self.votes: dict[int, tuple[int, int]] = {}
         """Each member's (term, candidate). Older terms don't matter, as terms never fall (G2)."""
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Check the votes sent in this step, and a candidate's vote for itself."""
         for vote in step.votes:
             if violation := self._check_vote(step.id, vote.term, vote.receiver):
@@ -113,12 +122,15 @@ class OneVotePerTerm(Invariant):
             return self._check_vote(step.id, step.after.term, step.id)
         return ""
 
-    def _check_vote(self, member: int, term: int, candidate: int) -> str:
+    def _check_vote(self, member: int, term: int, candidate: int) -> Finding | str:
         self.checked += 1
         last_term, last_candidate = self.votes.get(member, (0, NO_MEMBER))
         if term == last_term and candidate != last_candidate:
             names = f"both {member_name(last_candidate)} and {member_name(candidate)}"
-            return f"it voted for {names} in term {term}"
+            return Finding(
+                f"it voted for {names} in term {term}",
+                f"{member_name(member)} voted twice in term {term}",
+            )
         if term > last_term:
             self.votes[member] = (term, candidate)
         return ""
@@ -144,7 +156,7 @@ class VoteStability(Invariant):
     citation = "Raft §5.2; Figure 2, RequestVote step 2"
     triggers = TERM | STARTED
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Compare with the state before the step, or with the disk after a restart."""
         self.checked += 1
         after = step.after
@@ -152,15 +164,17 @@ class VoteStability(Invariant):
             disk = step.disk_before
             if disk is None or disk.term != after.term or disk.vote in (NO_MEMBER, after.vote):
                 return ""
-            return (
+            return Finding(
                 f"its disk had {vote_text(disk.vote)} in term {disk.term}, but it restarted with "
-                f"{vote_text(after.vote)}"
+                f"{vote_text(after.vote)}",
+                _describe_new_vote(step),
             )
         before = step.before
         if before.term == after.term and before.vote not in (NO_MEMBER, after.vote):
-            return (
+            return Finding(
                 f"its vote in term {after.term} was for {member_name(before.vote)}, but it now has "
-                f"{vote_text(after.vote)}"
+                f"{vote_text(after.vote)}",
+                _describe_new_vote(step),
             )
         is_unchanged = before.term == after.term and before.vote == after.vote
         if after.vote in (NO_MEMBER, step.id) or is_unchanged:
@@ -168,6 +182,11 @@ class VoteStability(Invariant):
         if received_vote_request(step):
             return ""
         return f"it cast {vote_text(after.vote)} in term {after.term} without a request for it"
+
+
+def _describe_new_vote(step: Step) -> str:
+    verb = "forgot" if step.after.vote == NO_MEMBER else "changed"
+    return f"{member_name(step.id)} {verb} its vote"
 
 
 def received_vote_request(step: Step) -> bool:

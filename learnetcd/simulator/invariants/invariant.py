@@ -25,6 +25,7 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
+from dataclasses import field
 from typing import TYPE_CHECKING, Any, ClassVar, Self
 
 from learnetcd.core.mvcc.sorted_map import SortedMap
@@ -35,6 +36,15 @@ from learnetcd.simulator.invariants.titles import title_of
 
 if TYPE_CHECKING:
     from learnetcd.simulator.invariants.step import Step
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Finding:
+    """What a check returns in place of a sentence, if it can also say what that means."""
+
+    sentence: str
+    consequence: str
+    """A headline in plain words: `Two leaders were elected in term 2`."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -51,6 +61,8 @@ class Violation:
     """The member whose step broke it."""
     at: int
     """The step of the run, as the driver counts."""
+    consequence: str = field(default="", compare=False)
+    """See `Finding`; empty if the check has stated none."""
 
     @property
     def title(self) -> str:
@@ -91,7 +103,7 @@ class Invariant(ABC):
         """How often it was checked."""
 
     @abstractmethod
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Return a description of the violation, or "" if the invariant holds."""
 
     def handle_crash(self, member: int) -> None:  # noqa: B027  # most have nothing to forget

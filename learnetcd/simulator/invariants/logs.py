@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator.invariants.invariant import Invariant
+from learnetcd.simulator.invariants.invariant import Finding, Invariant
 from learnetcd.simulator.invariants.step import DURABLE, LEADS, STARTED, WRITTEN, Step
 
 
@@ -30,7 +30,7 @@ class LogMatching(Invariant):
     citation = "Raft §5.3, Figure 3: Log Matching"
     triggers = WRITTEN | STARTED
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Check the log's new entries. Earlier ones have already been checked."""
         log = step.log
         if step.aspects & STARTED:
@@ -45,7 +45,7 @@ class LogMatching(Invariant):
         # Check to the end of the log, to catch a stale tail that should have been truncated.
         return self._check_range(step, step.entries[0].index, log.last_index)
 
-    def _check_range(self, step: Step, first: int, last: int) -> str:
+    def _check_range(self, step: Step, first: int, last: int) -> Finding | str:
         log = step.log
         if not log.first_index <= first <= last:
             return ""
@@ -55,11 +55,13 @@ class LogMatching(Invariant):
             other = step.history.observe(entry, previous_term)
             if other is not None:
                 other_entry, other_previous_term = other
+                name = f"entry {entry.index} of term {entry.term}"
                 if other_entry != entry:
-                    return f"its entry {entry} has different contents in another log"
-                return (
-                    f"its entry {entry} follows an entry from term {previous_term}, but in "
-                    f"another log it follows one from term {other_previous_term}"
+                    return f"its {name} has different contents in another log"
+                return Finding(
+                    f"its {name} follows an entry from term {previous_term}, but in "
+                    f"another log it follows one from term {other_previous_term}",
+                    "Two logs agree on an entry but differ before it",
                 )
             previous_term = entry.term
         return ""
@@ -77,7 +79,7 @@ class DurableLog(Invariant):
     citation = "Raft §5.3, Figure 2, AppendEntries step 3; §7, Figure 13 step 6"
     triggers = DURABLE | WRITTEN | STARTED
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Check the entries removed from the disk, and those recovered after a restart."""
         self.checked += 1
         if step.lost:
@@ -91,7 +93,7 @@ class DurableLog(Invariant):
         return describe_lost_entry(step) if step.aspects & STARTED else ""
 
 
-def describe_lost_entry(step: Step) -> str:
+def describe_lost_entry(step: Step) -> Finding | str:
     """Describe the loss if a member restarted without an entry that had been durable."""
     disk = step.disk_before
     log = step.log
@@ -102,7 +104,10 @@ def describe_lost_entry(step: Step) -> str:
         return ""
     if disk.may_have_lost(last):
         return ""  # an unconfirmed record survived the crash and truncated it
-    return f"entry {disk.entry_text(last)} was durable, but is missing after the restart"
+    return Finding(
+        f"entry {last} of term {disk.term_at(last)} was durable, but is missing after the restart",
+        f"{member_name(step.id)} lost an entry that it had saved",
+    )
 
 
 class LeaderAppendOnly(Invariant):
@@ -122,7 +127,7 @@ class LeaderAppendOnly(Invariant):
         self.matches: dict[int, dict[int, int]] = {}
         """Each leader's match_index per member. The inner dicts are never modified in place."""
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Compare a leader's state with its state before the step."""
         role = step.raft.role
         if not isinstance(role, Leader):
@@ -133,9 +138,15 @@ class LeaderAppendOnly(Invariant):
         if known is not None and after.last_index != before.last_index:
             self.checked += 1
             if after.last_index < before.last_index:
-                return f"it cut its log from {before.last_index} to {after.last_index} as leader"
+                return Finding(
+                    f"it cut its log from {before.last_index} to {after.last_index} as leader",
+                    f"{member_name(step.id)} removed an entry from its own log",
+                )
         if known is not None and step.entries and step.entries[0].index <= before.saving_index:
-            return f"it overwrote its own entry {step.entries[0].index} while it was leader"
+            return Finding(
+                f"it overwrote its own entry {step.entries[0].index} while it was leader",
+                f"{member_name(step.id)} removed an entry from its own log",
+            )
         matches = {member: progress.match_index for member, progress in role.progress.items()}
         if matches == known:
             return ""
@@ -171,6 +182,6 @@ class LeaderAppendOnly(Invariant):
         if disk.holds(match, term):
             return ""
         return (
-            f"it believes that {member_name(member)} has entry {match}@{term}, but that disk has "
-            f"{disk.entry_text(match)} there"
+            f"it believes that {member_name(member)} has entry {match} of term {term}, "
+            f"but that disk has {disk.entry_text(match)} there"
         )

@@ -28,7 +28,7 @@ from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.core.store.event import Event
 from learnetcd.core.store.watch import Watcher
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator.invariants.invariant import Invariant
+from learnetcd.simulator.invariants.invariant import Finding, Invariant
 from learnetcd.simulator.invariants.step import APPLIED, DURABLE, STARTED, WATCHED, Step
 from learnetcd.simulator.invariants.v3 import (
     LeasedKeys,
@@ -67,7 +67,7 @@ class StoreConsistency(Invariant):
         """By member: the last entry and the last revision of its v3 store."""
         self.leased: LeasedKeys = SortedMap()
 
-    def check(self, step: Step) -> str:
+    def check(self, step: Step) -> Finding | str:
         """Compare a store with the others at this index."""
         self.checked += 1
         index = step.member.applied_index
@@ -76,7 +76,7 @@ class StoreConsistency(Invariant):
             return f"its store at entry {index} differs from {conflict}"
         return self._check_v3(step)
 
-    def _check_v3(self, step: Step) -> str:
+    def _check_v3(self, step: Step) -> Finding | str:
         store = step.member.v3.store
         index, revision = self.last_checked.get(step.id, (0, 0))
         if store.consistent_index == index:
@@ -84,7 +84,10 @@ class StoreConsistency(Invariant):
         self.last_checked[step.id] = store.consistent_index, store.revision
         for number, content in revisions_since(store, revision):
             if conflict := describe_conflicting_member(self.revisions, number, content, step.id):
-                return f"its v3 store at revision {number} differs from {conflict}"
+                return Finding(
+                    f"its v3 store at revision {number} differs from {conflict}",
+                    f"Two different writes were given revision {number}",
+                )
         keys = keys_to_recheck(step, index, revision, self.leased)
         return find_orphaned_key(store, keys, self.leased)
 

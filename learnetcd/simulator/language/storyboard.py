@@ -57,6 +57,8 @@ class Caption:
     is_decisive: bool = False
     labels: Labels = ()
     subjects: tuple[str, ...] = ()
+    kind: str = ""
+    """For generated text, the kind of event that it is about. An author's words show that."""
 
     def covers(self, step: int) -> bool:
         """Whether a step is part of this beat."""

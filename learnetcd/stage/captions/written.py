@@ -4,13 +4,15 @@
 
 A written beat can cover many events. It takes its emphasis from the one that its words name, and
 also its reason, unless the author has written one. If it names none, it has no reason.
+Only an author's words are searched: a generated caption states the kind of its event.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Sequence
 
+from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.stage.captions.text import BeatText
 
 _READS = r"read|asks\b|returns|gets|checks|lists?\b"
@@ -84,11 +86,13 @@ WORDS = {
 """For each topic, how the words that name it begin. The first topic that a caption names counts."""
 
 
-def named_event(caption: str, events: Iterable[BeatText]) -> BeatText | None:
+def named_event(caption: Caption, events: Sequence[BeatText]) -> BeatText | None:
     """The event that a caption names. Of several with the same topic, it is the last."""
+    if caption.kind:
+        return next((event for event in reversed(events) if event.kind == caption.kind), None)
     by_topic = {event.topic: event for event in events}
     for topic in WORDS:
-        if topic in by_topic and names_topic(caption, topic):
+        if topic in by_topic and names_topic(caption.text, topic):
             return by_topic[topic]
     return None
 

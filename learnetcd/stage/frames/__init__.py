@@ -26,7 +26,7 @@ from learnetcd.stage.frames.messages import (
     message_from_packet,
     message_id,
 )
-from learnetcd.stage.frames.violations import ONLY_IF, VIOLATIONS, violation_text
+from learnetcd.stage.frames.violations import VIOLATIONS, violation_text
 
 __all__ = [
     "CLIENT_STATES",
@@ -37,7 +37,6 @@ __all__ = [
     "MAX_TABLE_ENTRIES",
     "MESSAGE_KINDS",
     "MESSAGE_LABELS",
-    "ONLY_IF",
     "VIOLATIONS",
     "annotate_client",
     "client_from_record",

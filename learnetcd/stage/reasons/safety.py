@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.core.raft.messages import Heartbeat
 from learnetcd.core.raft.rules import DEFAULT_RULES
 from learnetcd.core.tracing import (
     TraceEvent,
@@ -18,7 +18,7 @@ from learnetcd.core.tracing import (
 )
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.decisions import StartMember
-from learnetcd.simulator.invariants.checker import catalogue
+from learnetcd.simulator.invariants.checker import PANIC, catalogue
 from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.world import World
 from learnetcd.stage.reasons.disks import EMPTY_DISK
@@ -86,19 +86,26 @@ def rule_switched(name: str, *, is_on: bool) -> Reason:
 
 def violation(found: Violation, span: Span) -> Reason:
     """What the invariant checker has found, and what made that possible."""
-    facts = re.sub(r"entry (\d+)@(\d+)", r"entry \1 of term \2", str(found))
-    if not facts.endswith("?"):
-        facts += "."
+    is_past_log = found.invariant == PANIC and _commits_past_log(span)
+    facts = str(found) if is_past_log else f"{found}."  # etcd words that panic as a question
     for topic in GUARDED:
         if bypass := bypassed_rule(topic, span.causes, span.after):
             return bypass._replace(topic="violation").given(facts)
     if isinstance(span.causes[0].decision, StartMember):
         return EMPTY_DISK._replace(topic="violation").given(facts)
     culprit = _culprit(span.after, found.name)
-    if not culprit and found.sentence.startswith("tocommit"):
+    if not culprit and is_past_log:
         culprit = "The leader counts on entries that this member acknowledged, but no longer has."
     citations = {invariant.id: invariant.citation for invariant in catalogue()}
     return Reason("violation", culprit, citations.get(found.invariant, "")).given(facts)
+
+
+def _commits_past_log(span: Span) -> bool:
+    """Whether a heartbeat tells a member to commit entries that it does not have."""
+    packet = span.causes[0].packet
+    if packet is None or not isinstance(packet.message, Heartbeat):
+        return False
+    return packet.message.commit_index > GroundTruth(span.before).logs[packet.receiver].last_index
 
 
 def lost_commit(world: World) -> Reason:

@@ -164,7 +164,8 @@ def test_a_violation_is_narrated_at_its_step_with_the_member():
         session.view().violated_titles
     )
     assert (
-        "VIOLATED: current-term commit: S1 committed entry 1@1 by counting replicas in term 3."
+        "VIOLATED: current-term commit: "
+        "S1 committed entry 1 of term 1 by counting replicas in term 3."
         in {sentence.text for sentence in broken}
     )
     marks = [mark.step for mark in session.landmarks() if mark.kind == "violation"]

@@ -48,7 +48,7 @@ def test_another_entry_at_a_committed_index_breaks_g4(cluster):
     cluster.observe(3)
     assert (
         cluster.violation_message("G4")
-        == "it committed entry 1@2, but entry 1@1 was already committed"
+        == "it committed entry 1 of term 2, but entry 1 of term 1 was already committed"
     )
 
 
@@ -104,7 +104,7 @@ def test_a_snapshot_of_another_history_breaks_g4(cluster):
     cluster.feed(3, MessageReceived(cluster.at, InstallSnapshot(1, 3, 1, snapshot)))
     assert (
         cluster.violation_message("G4")
-        == "it committed entry 1@7, but entry 1@1 was already committed"
+        == "it committed entry 1 of term 7, but entry 1 of term 1 was already committed"
     )
 
 
@@ -116,7 +116,8 @@ def test_a_leader_without_a_committed_entry_breaks_g5(cluster):
     raft.term, raft.role = 2, Leader({}, 0)
     cluster.observe(3)
     assert cluster.violation_message("G5") == (
-        "it was elected in term 2 without the committed entry 1@1: its log ends with 0@0"
+        "it was elected in term 2 without the committed entry 1 of term 1: "
+        "its log ends at index 0, in term 0"
     )
 
 
@@ -157,7 +158,7 @@ def test_a_commit_that_only_one_disk_holds_breaks_g6(cluster):
     cluster.observe(1)
     assert (
         cluster.violation_message("G6")
-        == "it committed entry 1@1, but only S1 had it on disk (2 needed)"
+        == "it committed entry 1 of term 1, but only S1 had it on disk (2 needed)"
     )
 
 
@@ -177,7 +178,7 @@ def test_a_commit_that_one_half_of_a_joint_configuration_lacks_breaks_g6(make_cl
     cluster.observe(1)
     assert (
         cluster.violation_message("G6")
-        == "it committed entry 1@1, but only S1 had it on disk (2 needed)"
+        == "it committed entry 1 of term 1, but only S1 had it on disk (2 needed)"
     )
 
 
@@ -204,7 +205,7 @@ def test_counting_the_leaders_copy_before_its_sync_breaks_g6(cluster):
     cluster.deliver_all()
     assert (
         cluster.violation_message("G6")
-        == "it committed entry 1@1, but only S2 had it on disk (2 needed)"
+        == "it committed entry 1 of term 1, but only S2 had it on disk (2 needed)"
     )
     assert cluster.violated == ["L6", "G6"]
 
@@ -221,7 +222,8 @@ def test_committing_an_entry_of_an_older_term_breaks_l1(cluster):
     cluster.elect(1)  # in vain: S2 and S3 have voted in term 2
     cluster.elect(1)
     assert (
-        cluster.violation_message("L1") == "it committed entry 1@1 by counting replicas in term 3"
+        cluster.violation_message("L1")
+        == "it committed entry 1 of term 1 by counting replicas in term 3"
     )
 
 

@@ -46,14 +46,18 @@ def test_the_same_index_and_term_with_different_contents_breaks_g3(cluster):
     cluster.put(1, "a")
     cluster.settle(1)
     write(cluster, 2, Entry(1, 1, b"another"))
-    assert cluster.violation_message("G3") == "its entry 1@1 has different contents in another log"
+    assert (
+        cluster.violation_message("G3")
+        == "its entry 1 of term 1 has different contents in another log"
+    )
 
 
 def test_the_same_entry_after_different_prefixes_breaks_g3(cluster):
     write(cluster, 1, Entry(1, 1), Entry(2, 3))
     write(cluster, 2, Entry(1, 2), Entry(2, 3))
     assert cluster.violation_message("G3") == (
-        "its entry 2@3 follows an entry from term 2, but in another log it follows one from term 1"
+        "its entry 2 of term 3 follows an entry from term 2, "
+        "but in another log it follows one from term 1"
     )
 
 
@@ -153,7 +157,8 @@ def test_a_restart_without_a_durable_entry_breaks_l4(cluster):
     disk.synced = len(disk.records)
     cluster.start(2)
     assert (
-        cluster.violation_message("L4") == "entry 3@1 was durable, but is missing after the restart"
+        cluster.violation_message("L4")
+        == "entry 3 of term 1 was durable, but is missing after the restart"
     )
 
 
@@ -206,7 +211,7 @@ def test_a_match_index_beyond_the_peers_disk_breaks_l6(cluster):
     cluster.raft(1).role.progress[2].match_index = 1
     cluster.observe(1)
     assert cluster.violation_message("L6") == (
-        "it believes that S2 has entry 1@1, but that disk has nothing there"
+        "it believes that S2 has entry 1 of term 1, but that disk has nothing there"
     )
 
 
@@ -222,7 +227,7 @@ def test_a_match_index_kept_from_an_earlier_leadership_breaks_l6(cluster):
     cluster.observe(1)
     assert (
         cluster.violation_message("L6")
-        == "it believes that S2 has entry 1@1, but that disk has 1@2 there"
+        == "it believes that S2 has entry 1 of term 1, but that disk has 1@2 there"
     )
 
 

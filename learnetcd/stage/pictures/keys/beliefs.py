@@ -6,6 +6,7 @@ no author has to say that a client is wrong.
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 
 from learnetcd.core.member.request import KeyRequest
@@ -15,6 +16,8 @@ from learnetcd.core.wire.rpcpb.kv import (
     CompareResult,
     CompareTarget,
     DeleteRangeRequest,
+    RangeRequest,
+    SortTarget,
     TxnRequest,
     TxnResponse,
 )
@@ -24,6 +27,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
     LeaseTimeToLiveResponse,
 )
+from learnetcd.etcd.v3 import lock_queue
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.histories.v3_operation import parts_of
@@ -39,10 +43,8 @@ from learnetcd.stage.pictures.keys.versions import (
     latest_version,
 )
 
-LOCK_WORDS = (b"lock", b"leader", b"election")
-"""The store has no notion of a lock, so we take these words in a key as a sign of one."""
-REGISTRY_WORD = b"service"
-"""Registering a service uses the same request as acquiring a lock, so we rely on the key."""
+LOCK_NAME = re.compile(rb"(?<![bc])lock|leader|(?<!s)election")
+"""The store has no notion of a lock. A key is one if its name says so, or its client queues."""
 RECENT_REVISIONS = 10
 """How far back to search for a change that a client has missed."""
 
@@ -204,7 +206,7 @@ def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
     lock: Version | None = None
     was_rejected = False
     for exchange in client.exchanges:
-        if acquired := _acquired_lock(exchange):
+        if acquired := _acquired_lock(client, exchange):
             lock = acquired
             was_rejected = False
         elif lock and _releases_lock(exchange, lock):
@@ -217,7 +219,7 @@ def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
     is_held = current is not None and current.created == lock.revision
     has_seen_change = knowledge(client.exchanges)[lock.key].value != lock.value
     knows_of_loss = was_rejected or has_seen_change or assumed_lease_id(client) != lock.lease
-    return Lock(lock, is_held, _is_queued(store, lock), knows_of_loss)
+    return Lock(lock, is_held, _is_queued(store, client, lock), knows_of_loss)
 
 
 def has_seen_rival(client: Client, lock: Version) -> bool:
@@ -242,17 +244,30 @@ def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
     return False
 
 
-def _is_queued(store: Versions, lock: Version) -> bool:
+def _joins_queue(client: Client, own: Version) -> bool:
+    """Whether a client follows the protocol of etcd's locks, in which the oldest key wins."""
+    directory, _, _ = own.key.rpartition(b"/")
+    messages = [exchange.message for exchange in client.exchanges]
+    if lock_queue.join(directory, own.lease, own.value or b"") in messages:
+        return True
+    parts = (part for message in messages for part in parts_of(message))
+    reads = [part for part in parts if isinstance(part, RangeRequest)]
+    return any(
+        read.key == directory + b"/" and read.sort_target == SortTarget.CREATE for read in reads
+    )
+
+
+def _is_queued(store: Versions, client: Client, lock: Version) -> bool:
     """Whether a lock's directory is a queue of contenders, and holds an older key."""
     directory, _, _ = lock.key.rpartition(b"/")
-    is_etcdctl_lock = lock.key.endswith(b"/%x" % lock.lease)  # it names keys after their leases
-    if not is_etcdctl_lock and not directory.endswith(LOCK_WORDS):
+    is_named_lock = any(word.end() == len(directory) for word in LOCK_NAME.finditer(directory))
+    if not is_named_lock and not _joins_queue(client, lock):
         return False
     rivals = store.current(key_range(directory + b"/", directory + b"0"))  # "0" follows "/"
     return any(rival.created < lock.revision for rival in rivals)
 
 
-def _acquired_lock(exchange: Exchange) -> Version | None:
+def _acquired_lock(client: Client, exchange: Exchange) -> Version | None:
     message = exchange.message
     request = exchange.record.request
     absent: list[bytes] = []
@@ -260,12 +275,10 @@ def _acquired_lock(exchange: Exchange) -> Version | None:
         absent = [version.key for version in exchange.written]
     elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
         absent = [compare.key for compare in message.compare if tests_absence(compare)]
-    # A key that is created along with updates to others is a receipt, even if it has a lease.
-    only_creates = all(version.key in absent for version in exchange.written)
     for version in exchange.written:
-        has_lock_name = any(word in version.key for word in LOCK_WORDS)
-        is_claim = version.lease and only_creates and REGISTRY_WORD not in version.key
-        if version.key in absent and (has_lock_name or is_claim):
+        if version.key not in absent:
+            continue
+        if LOCK_NAME.search(version.key) or (version.lease and _joins_queue(client, version)):
             return version
     return None
 

@@ -10,6 +10,7 @@ does not apply, and the first that applies gets the card. `beliefs` works out th
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
 from learnetcd.labels import Label, join_labels, key_label, lease_label, width_in_cells
@@ -115,8 +116,7 @@ def _watch(run: Run, client: Client) -> list[Text]:
         belief, status = _known_versions(run, newest)
         others = [old for old in known if old not in newest and old.value is not None]
         if others and len(watch.seen) < SCAN_LIMIT:
-            verb = "still has" if newest[-1].value is None else "also has"
-            status = Text(f"{verb} {count(len(others), 'other key')}", "muted")
+            belief, status = _listing([version for version in known if version.value is not None])
     else:
         belief = _code(f"{_watch_verb(watch)} ", range_text(watch.keys))
         status = Text("no events yet", "muted")
@@ -212,6 +212,21 @@ def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
     else:
         origin = f"newest from {run.store.unit} {max(revisions)}"
     return [_code(_format_versions("has", known)), Text(origin, "muted")]
+
+
+def _listing(versions: Sequence[Version]) -> list[Text]:
+    """Some keys by their names in the directory that they share: `has oak, elm`, `in /web/`."""
+    parent, slash, _ = versions[0].key.rpartition(b"/")
+    directory = parent + slash
+    if not all(version.key.startswith(directory) for version in versions):
+        directory = b""
+    within = [replace(version, key=version.key.removeprefix(directory)) for version in versions]
+    place = Text(Label("in ", key_text(directory)) if directory else "up to date", "muted")
+    for labels in ([one.label for one in within], [key_text(one.key) for one in within]):
+        text = Label("has ", join_labels(labels))
+        if width_in_cells(text) <= LINE_WIDTH:
+            return [_code(text), place]
+    return [_code(f"has {count(len(versions), 'key')}"), place]
 
 
 def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
