@@ -19,15 +19,20 @@ QUORUM = len(NAMES) // 2 + 1
 IDS = {name: number for number, name in enumerate(NAMES, start=1)}
 
 
-def draw(animation: Animation, world: World) -> stage.Frame:
-    """The cluster as it is now, without its routine messages."""
+def draw(
+    animation: Animation, world: World, *, winner: str = "", counts_copies: bool = True
+) -> stage.Frame:
+    """The cluster as it is now, without its routine messages.
+
+    The `winner` has just been elected, so its meter still shows its votes.
+    """
     members = []
     meters: list[stage.Meter] = []
     for state in world.states.values():
         member = _member(animation, state, world.tick_ms)
-        if state.voters is not None:
+        if state.voters is not None and (state.role == "candidate" or state.name == winner):
             meters += animation.votes(member, state.voters)
-        if state.match_index is not None:
+        elif state.match_index is not None and counts_copies:
             member = animation.with_copies(member, state.match_index)
         members.append(member)
     frame = animation.frame(

@@ -177,7 +177,9 @@ class Recorder(Stepper):
     def _add_beat(self, step: Step) -> stage.Beat:
         animation = self.animation
         world = self.world
-        frame = frames.draw(animation, world)
+        winner = step.name if step.effect == "elected" else ""
+        # Beside a response, the count of another entry would seem to contradict it.
+        frame = frames.draw(animation, world, winner=winner, counts_copies=step.cause != "response")
         before = animation.beats[-1].after if animation.beats else frame
         frame = replace(frame, clients=frames.clients(world.requests, before.clients))
         is_delivery = step.cause == "message" and not step.gate

@@ -75,7 +75,7 @@ class State:
     timer: tuple[int, int] | None = field(default=None, compare=False)
     """The ticks that are left of its election timeout, and its whole length."""
     voters: frozenset[str] | None = field(default=None, compare=False)
-    """The members whose votes a candidate has counted."""
+    """The members whose votes a candidate or a leader has counted."""
     match_index: Mapping[str, int] | None = field(default=None, compare=False)
     """How far a leader knows each peer's log to match its own."""
 
@@ -142,7 +142,7 @@ def _timer(raft: Any) -> tuple[int, int] | None:  # noqa: ANN401
 
 def _voters(raft: Any) -> frozenset[str] | None:  # noqa: ANN401
     votes = getattr(raft, "votes", None)
-    return frozenset(votes) if raft.role == "candidate" and isinstance(votes, set) else None
+    return frozenset(votes) if raft.role != "follower" and isinstance(votes, set) else None
 
 
 def _match_index(raft: Any) -> dict[str, int] | None:  # noqa: ANN401

@@ -60,7 +60,7 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
 @pytest.mark.parametrize(
     ("name", "question", "comment", "in_terminal"),
     [
-        ("election", "When does S2", "votes", "votes for S2   S2 ✓"),
+        ("election", "When does S2", "votes", "S2 counts votes"),
         ("one-write", "When is x=1", "commit", "copies of x=1"),
         ("two-leaders", "Only S1 has x=A", "cross", "x=A ✗"),
     ],

@@ -166,7 +166,7 @@ def test_a_long_request_wraps_in_the_clients_box():
 
 
 def test_a_v2_event_can_be_listed_by_the_last_part_of_its_key():
-    script = 'start: elect S1; settle\n\nput S1 jobs/mow=1\nsettle\n" A job is added.\n* mow=1\n'
-    scene = parse("mine", f"claim: A claim.\npicture: store\n{script}")
+    script = 'watch S1 x\nput S1 jobs/mow=1\nsettle\n" A job is added.\n* mow=1\n'
+    scene = parse("mine", f"claim: A claim.\npicture: store\nstart: elect S1; settle\n\n{script}")
     beat = Stage(played(scene)).beats()[-1]
     assert [tile.text for tile in beat.board.tiles if tile.id in beat.subjects] == ["jobs/mow=1"]

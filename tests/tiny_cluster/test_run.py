@@ -44,6 +44,12 @@ def test_one_put_leads_from_the_socket_to_the_fsync_and_back():
     assert [id_ for id_ in flights if id_.startswith("re")] == ["request-1", "response-1"]
 
 
+def test_the_tally_of_an_election_shows_the_votes_that_won_it():
+    run = open_run()
+    play_until(run, "becomes the leader")
+    assert [meter.text for meter in run.view().beat.after.meters] == ["2 of 3: elected"]
+
+
 def test_the_tally_counts_the_entry_of_the_caption_when_writes_overlap():
     run = idle_run()
     act(run, "Write to S1", "x=1")

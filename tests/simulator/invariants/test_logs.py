@@ -69,7 +69,7 @@ def test_a_stale_tail_after_a_new_entry_breaks_g3(cluster):
     log.append((Entry(2, 2),))
     log.append(tail)
     cluster.observe(2, effects=(WriteWal((Entry(2, 2),), None), SyncWal(100)))
-    assert "3@1 follows an entry from term 2" in cluster.violation_message("G3")
+    assert "3 of term 1 follows an entry from term 2" in cluster.violation_message("G3")
 
 
 def test_differing_entries_of_different_terms_violate_no_invariant(cluster):
@@ -90,7 +90,7 @@ def test_a_log_recovered_with_a_stale_tail_breaks_g3(cluster):
     ]
     cluster.disks[2].synced = 2
     cluster.start(2)
-    assert "3@1 follows an entry from term 2" in cluster.violation_message("G3")
+    assert "3 of term 1 follows an entry from term 2" in cluster.violation_message("G3")
 
 
 def test_removing_entries_without_a_conflict_breaks_l4(cluster):
