@@ -23,7 +23,8 @@ from typing import TypeVar
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
 from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
-from learnetcd.stage.model import map_frames
+from learnetcd.stage.meters import with_commit_meters
+from learnetcd.stage.model import Meter, map_frames
 from learnetcd.stage.pictures.author_notes import AuthorNote
 from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.pictures.picture import describe_rows
@@ -80,7 +81,8 @@ class Spoilers:
             members = tuple(replace(member, notes=()) for member in members)
         if self.is_voting:
             members = tuple(replace(member, outdated=False) for member in members)
-        meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
+        meters = _meters_without_conflicts(frame) if self.conflicts else frame.meters
+        meters = tuple(meter for meter in meters if meter.kind not in self.meters)
         if "votes" in self.meters:
             frame = replace(frame, empty_meter=None)
         violation = "" if self.is_voting else frame.violation
@@ -111,6 +113,15 @@ def without_warnings(board: Board, *, is_voting: bool) -> Board:
 def _recolor(item: _Colored, tone: Tone) -> _Colored:
     """Give an item another tone if it is red."""
     return replace(item, tone=tone) if item.tone == "bad" else item
+
+
+def _meters_without_conflicts(frame: Frame) -> tuple[Meter, ...]:
+    """The same meters, but none says that its entry cannot commit."""
+    members = (replace(_member_without_conflicts(one), outdated=False) for one in frame.members)
+    indexes = {meter.owner: meter.index for meter in frame.meters if meter.kind == "commit"}
+    recounted = with_commit_meters(replace(frame, members=tuple(members)), indexes)
+    shown = {meter.id for meter in frame.meters}
+    return tuple(meter for meter in recounted.meters if meter.id in shown)
 
 
 def _member_without_conflicts(member: Member) -> Member:
