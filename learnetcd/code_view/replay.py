@@ -32,8 +32,9 @@ DECIDED_IN: dict[type[TraceEvent], str] = {
     replication.EntriesRemoved: "learnetcd.core.raft.replication:append_entries",
     replication.NextIndexMovedBack: "learnetcd.core.raft.replication:handle_append_rejection",
     storage.EntryApplied: "learnetcd.core.mvcc.mutations:put",
-    storage.MemberStarted: "learnetcd.core.raft.raft:Raft.__init__",
+    storage.MemberStarted: "learnetcd.core.member.recovery:recover",
     membership.ReadIndexGiven: "learnetcd.core.raft.reads:release_reads",
+    clients.RequestAnswered: "learnetcd.core.member.clients:respond_if_waiting",
     clients.LocalReadAnswered: "learnetcd.core.member.api_v3.v3_reads:submit",
 }
 """The functions that decide events whose `source` is another function."""
@@ -47,7 +48,7 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
     for symbol in (DECIDED_IN.get(type(event)), event.source):
         if not symbol:
             continue
-        if calls := _replay(timeline, step, member, type(event), symbol):
+        if calls := _replay(timeline, step, member, event, symbol):
             call, effect = calls[0]
             return view_of(call, name, effect=effect)
     return listing(name, event.source, reason="")
@@ -64,7 +65,7 @@ def code_of_call(timeline: Timeline, step: int, member: int, symbol: str) -> Cod
 
 
 def _replay(
-    timeline: Timeline, step: int, member: int, kind: type[TraceEvent] | None, symbol: str
+    timeline: Timeline, step: int, member: int, wanted: TraceEvent | None, symbol: str
 ) -> list[tuple[Call, ast.AST]]:
     """Replay a step, and return its calls of `symbol`, each with the last statement that it ran.
 
@@ -74,8 +75,10 @@ def _replay(
 
     def on_event(emitter: int, event: TraceEvent) -> None:
         # This runs during `world.decide` below, while `record` is filling `calls`.
-        if calls and emitter == member and type(event) is kind:
-            candidates.append((calls[-1], _latest_statement(calls[-1])))
+        if calls and emitter == member and type(event) is type(wanted):
+            # A step may apply several entries, and only one of them is wanted.
+            position = 0 if event == wanted else len(candidates)
+            candidates.insert(position, (calls[-1], _latest_statement(calls[-1])))
 
     world = timeline.world_at(step - 1).fork(tracer=on_event)
     module, _, function = symbol.partition(":")

@@ -51,7 +51,7 @@ def show_picture(controller: Controller, name: str) -> None:
 def follow_move(controller: Controller, before: Frame, after: Frame) -> None:
     """Deselect a member that is still down after a move, a message that has left, and any row."""
     selected = controller.selected
-    if selected and selected.kind == "row":
+    if selected and selected.kind in ("row", "stage"):
         controller.deselect()
     running = [member.id for member in (*before.members, *after.members) if member.up]
     if selected and selected.member and selected.member not in running:

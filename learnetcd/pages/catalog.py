@@ -52,7 +52,7 @@ def _build_more(subject: Subject, page: Page) -> None:
 
 SECTIONS = {
     "why": Section(
-        "Why", why.build, "explain what just happened, or the selection", "?", parent=""
+        "Why", why.build, "explain what just happened, or the selection", "?", "code", parent=""
     ),
     "code": Section("Code", code.build, "the code that just ran", "??", parent=""),
     "store": Section("Store", store.build, "keys, leases and watchers", "k", parent=""),

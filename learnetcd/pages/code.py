@@ -10,6 +10,7 @@ from learnetcd.controller.display import selected_source
 from learnetcd.controller.target import Target
 from learnetcd.core.tracing import TraceEvent, clients, replication, storage
 from learnetcd.pages.page import Code, Page
+from learnetcd.pages.stages import code_of_selected_stage
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.causes import HOUSEKEEPING
 from learnetcd.session.session import Session
@@ -22,7 +23,7 @@ LOOKBACK_STEPS = 300
 
 def build(subject: Subject, page: Page) -> None:
     """The function with its summary."""
-    code = _code_of(subject)
+    code = code_of_selected_stage(subject) or _code_of(subject)
     page.starts_over = True
     page.say(code.summary, "comment")
     if code.lines:
@@ -39,7 +40,7 @@ def _code_of(subject: Subject) -> CodeView:
         source = selected_source(controller)
         if source is not None:
             return source.code()
-    if selected is None or selected.kind == "row":
+    if selected is None or selected.kind in ("row", "stage"):
         return subject.code
     name = subject.name_of(subject.member)
     if selected.kind not in ("entry", "client") and subject.code.member == name:
@@ -71,15 +72,8 @@ def _latest_code(timeline: Timeline, subject: Subject, selected: Target) -> Code
 
 def _recent_events(timeline: Timeline, member: int, last: int) -> list[tuple[int, TraceEvent]]:
     """A member's events with their steps."""
-    traced: list[tuple[int, TraceEvent]] = []
-    first = max(0, last - LOOKBACK_STEPS)
-    world = timeline.world_at(first).fork(tracer=lambda who, event: traced.append((who, event)))
-    events = []
-    for step in range(first + 1, last + 1):
-        world.decide(timeline.decision(step))
-        events += [(step, event) for who, event in traced if who == member]
-        traced.clear()
-    return events
+    trace = timeline.trace(max(0, last - LOOKBACK_STEPS) + 1, last)
+    return [(world.step, event) for world, emitter, event in trace if emitter == member]
 
 
 def _is_about(event: TraceEvent, target: Target) -> bool:

@@ -1,7 +1,7 @@
 """Disk: the records of a member's WAL in words, and how far they are synced.
 
-    ✓ term 1, vote S2
-    ✓ entry 1 (term 1): x=1          just synced
+    ● term 1, vote S2
+    ● entry 1 (term 1): x=1          just synced
     ── fsync: a crash keeps what is above ──────
     ○ entry 2 (term 1): y=2  written, not synced
 
@@ -13,13 +13,16 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.controller.target import Target
+from learnetcd.core.raft.entry import Snapshot
 from learnetcd.figures.symbols import after_crash_text
 from learnetcd.pages.dump import dump
 from learnetcd.pages.page import Divider, Heading, Page, Row, Style
 from learnetcd.pages.subject import Subject
 from learnetcd.session.build_views.marks import entry_records
+from learnetcd.session.session import Session
 from learnetcd.session.views import MemberView, RecordView
 from learnetcd.stage.model import Frame
+from learnetcd.stage.pictures.contents import v2_contents, v3_contents
 from learnetcd.text import count
 
 MAX_RECORDS = 100
@@ -37,7 +40,8 @@ def build(subject: Subject, page: Page) -> None:
         if record.synced:
             note = news.get(_entry_id(record), "")
             row = _row(subject, record, "strong" if note else "")
-            page.add(replace(row, label="✓", label_style="good", note=note, note_style="good"))
+            page.add(replace(row, label="●", label_style="durable", note=note, note_style="good"))
+            _add_snapshot_keys(subject, record, page)
     if not page.blocks:
         page.add(Row("nothing is synced yet", "dim", depth=1))
     page.add(Divider("fsync: a crash keeps what is above"))
@@ -61,6 +65,21 @@ def build(subject: Subject, page: Page) -> None:
         page.add(Heading("Files"))
     for file in files:
         page.add(Row(file.name, note=file.about))
+
+
+def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None:
+    """If a record marks a snapshot, list the keys in its file. Attached servers report none."""
+    session = subject.session
+    position = record.position
+    if position is None or position.command is not None or not isinstance(session, Session):
+        return
+    with session.lock:
+        disk = session.history.timeline.world.disk(subject.member_view.id)
+        written = [one for _, one in disk.last_records(MAX_RECORDS) if isinstance(one, Snapshot)]
+    snapshot = next((one for one in written if one.index == position.index), None)
+    if snapshot is not None:
+        keys = ", ".join(v2_contents(snapshot.state) + v3_contents(snapshot.v3)) or "no keys"
+        page.add(Row(f"its file holds {keys}", depth=1, max_lines=MAX_OUTCOME_LINES))
 
 
 def _row(subject: Subject, record: RecordView, style: Style) -> Row:

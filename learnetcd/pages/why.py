@@ -6,6 +6,7 @@
     Raft §5.3
 
 Unless a row or a message is selected, the five parts of a member take the place of the causes.
+In the picture inside a member, the stages of its request come first.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from learnetcd.errors import UserError
 from learnetcd.pages import store
 from learnetcd.pages.causes import add_causes
 from learnetcd.pages.page import Clause, Heading, Page, Row
+from learnetcd.pages.stages import add_stages
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
 from learnetcd.stage.diagram.backdrop import Backdrop
@@ -24,13 +26,18 @@ from learnetcd.text import count
 
 LASTING_KINDS = ("entry", "client", "message", "lease")
 """The fate of such a selection unfolds as the run moves, so Why keeps explaining it."""
-UNEXPLAINED_KINDS = ("row", "record", "step")
+UNEXPLAINED_KINDS = ("row", "record", "step", "stage")
 
 
 def build(subject: Subject, page: Page) -> None:
     """The reason, followed by a row's causes or the member's parts."""
     page.starts_over = True
+    if subject.answer is None:
+        add_stages(subject, page)
     _add_explanation(subject.answer or _explain_selection(subject) or _explain_beat(subject), page)
+    board = subject.beat.board
+    if board and board.request:
+        return  # the stages have covered the member's parts
     if subject.selected and subject.selected.mark:
         add_causes(subject, subject.selected, page)
     elif subject.beat.verdicts is None:  # a table of logs does not say what its members know

@@ -81,8 +81,8 @@ def plan_log_compaction(world: World) -> list[Decision]:
     _compact_log(lookahead)
     leader = world_queries.leader_of_latest_term(world)
     index = world_queries.last_compacted(lookahead.world, leader)
-    note = Note(f"A snapshot has replaced {member_name(leader)}'s log up to entry {index}.")
-    return [*lookahead.decisions, note]
+    replaced = f"A snapshot has replaced {member_name(leader)}'s log up to entry {index}"
+    return [*lookahead.decisions, Note(f"{replaced}, a no-op added to trigger it.")]
 
 
 def plan_snapshot_transfer(world: World, member: int) -> list[Decision]:
@@ -116,10 +116,14 @@ def _compact_log(lookahead: Lookahead) -> None:
     # A snapshot is due when the applied entries exceed the threshold: here, at the no-op.
     last_index = world_queries.last_index(world, leader)
     threshold = last_index - world.member(leader).snapshot_index
-    lookahead.decide(ChangeSettings(f"snapshot_entries={threshold},keep_entries=0", leader))
+    # Recovery ignores a snapshot unless the commit index on disk has reached it.
+    eager = f"snapshot_entries={threshold},keep_entries=0,remember_commit_index=on"
+    lookahead.decide(ChangeSettings(eager, leader))
     lookahead.decide(AppendNoOp(leader))
     _run_until(lookahead, lambda: world_queries.last_compacted(world, leader) > last_index)
     usual = f"snapshot_entries={config.snapshot_entries},keep_entries={config.keep_entries}"
+    if not config.remember_commit_index:
+        usual += ",remember_commit_index=off"
     lookahead.decide(ChangeSettings(usual, leader))
 
 

@@ -327,11 +327,21 @@ class Timeline:
     def events(self, step: int) -> list[tuple[int, TraceEvent]]:
         """The trace events of that step, as (member, trace event)."""
         self.decision(step)  # it must exist
+        return [(member, event) for _, member, event in self.trace(step, step)]
+
+    def trace(self, first: int, last: int) -> Iterator[tuple[World, int, TraceEvent]]:
+        """Replay some steps, and yield (world, member, trace event) after each.
+
+        The world is the same object throughout, so it changes as the replay continues.
+        """
         traced: list[tuple[int, TraceEvent]] = []
-        before = self.world_at(step - 1)
-        replayed = before.fork(tracer=lambda member, event: traced.append((member, event)))
-        replayed.decide(self.decision(step))
-        return traced
+        before = self.world_at(first - 1)
+        world = before.fork(tracer=lambda member, event: traced.append((member, event)))
+        for step in range(first, last + 1):
+            world.decide(self.decision(step))
+            for member, event in traced:
+                yield world, member, event
+            traced.clear()
 
     def _rebuild_world(self, step: int, fill_back_cache: bool = False) -> World:
         """Rebuild the world at `step` by replaying from the nearest earlier one."""

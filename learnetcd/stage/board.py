@@ -181,6 +181,8 @@ class Board:
     """The picture in a few sentences, for screen readers."""
     subjects: tuple[str, ...] = ()
     """The IDs of parts that the beat is about even if they did not change (`pictures.focus`)."""
+    request: int = 0
+    """The ID of the request that it follows through a member, if it does."""
 
     @property
     def parts(self) -> tuple[Part, ...]:

@@ -441,6 +441,8 @@ class PictureSwitch:
 
     picture: str
     label: str
+    choices: tuple[str, ...] = ()
+    """All pictures of the run, if it has more than this one and the current one."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -57,7 +57,14 @@ from learnetcd.stage.model import (
     map_frames,
 )
 from learnetcd.stage.outline import Outline
-from learnetcd.stage.pictures.catalog import LABELS, LOGS, RAFT, next_picture, source_of_beats
+from learnetcd.stage.pictures.catalog import (
+    LABELS,
+    LOGS,
+    RAFT,
+    available_pictures,
+    next_picture,
+    source_of_beats,
+)
 from learnetcd.stage.pictures.log_table import with_row_names, with_table
 from learnetcd.stage.pictures.logs import with_log_grid
 from learnetcd.stage.spans import MAX_SKIPPED_STEPS, awaits_expiry, next_decisions, recorded_span
@@ -414,9 +421,11 @@ def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch:
         outline.own_picture,
         has_requests=bool(clients),
         has_programs=bool(clients.states),
-        has_recovery=outline.history.origin.scene is None and bool(outline.recovering_member()),
+        has_recovery=bool(outline.recovering_member()),
+        is_scene=outline.history.origin.scene is not None,
     )
-    return PictureSwitch(other, LABELS[other])
+    choices = available_pictures(outline.own_picture, has_requests=bool(clients))
+    return PictureSwitch(other, LABELS[other], choices)
 
 
 def _admits_request(session: Session) -> bool:

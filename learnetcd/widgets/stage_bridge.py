@@ -144,7 +144,7 @@ class StageBridge:
             case {"do": "show_loss"}:
                 self.keyboard.perform("show_loss")
             case {"do": "show", "picture": str(picture)}:
-                self.stage.show(picture)
+                key_defaults.show_picture(controller, picture)
             case {"do": "toggle", "target": str(target)}:
                 if not controller.warn_if_simulated_past("cut"):
                     _, *members = target.split()  # as in "link 1 3"

@@ -14,8 +14,8 @@ import re
 from typing import Any
 
 from learnetcd.stage import Beat, Stage, to_json
-from learnetcd.stage.model import PictureSwitch
-from learnetcd.stage.pictures.catalog import LABELS
+from learnetcd.stage.model import PictureSwitch, StageView
+from learnetcd.stage.pictures.catalog import LABELS, TITLES
 
 MAX_OTHER_BEATS = 300
 """The limit for a page's second picture. Raft's needs several beats for each beat of another."""
@@ -46,7 +46,15 @@ def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
         "has_left_scene": view.has_left_scene,
         "picture": view.picture,
         "switch": to_json(view.switch),
+        "pictures": _picture_titles(view),
     }
+
+
+def _picture_titles(view: StageView) -> dict[str, str]:
+    if view.switch is None:
+        return {}
+    names = {view.picture, view.switch.picture, *view.switch.choices}
+    return {name: title for name, title in TITLES.items() if name in names}
 
 
 def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:

@@ -36,11 +36,14 @@ def test_switching_pictures_keeps_the_run_and_the_step(page: Page):
     expect(view.stage.get_by_role("img", name=beat.board.description)).to_be_visible()
     expect(view.stage.locator(".board .value")).to_have_text(["<b>"])
 
-    view.press("Show Raft")
+    view.press("Pictures ▾")
+    view.press("Raft")
     expect(view.stage.locator(".member")).to_have_count(3)
-    view.press("Show the logs")
-    expect(view.button("Show the store")).to_be_focused()
+    view.press("Pictures ▾")
+    view.press("Logs")
+    expect(view.button("Pictures ▾")).to_be_focused()
     page.keyboard.press("Enter")
+    view.press("Store")
     expect(view.caption).to_have_text("Ann writes first.")
     assert view.session.view().step == step
     assert PAGE_ERRORS == []
@@ -49,13 +52,15 @@ def test_switching_pictures_keeps_the_run_and_the_step(page: Page):
 def test_exported_page_switches_pictures_without_python(page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.set_content(render_stage_page(session()))
-    for name in ("Next", "Next", "Show Raft", "Back"):
+    for name in ("Next", "Next", "Pictures", "Raft", "Back"):
         page.get_by_role("button", name=name).click()
     expect(page.locator(".member")).to_have_count(3)
     position = page.locator(".position").inner_text()
-    page.get_by_role("button", name="Show the store").click()
+    page.get_by_role("button", name="Pictures").click()
+    page.get_by_role("button", name="Store").click()
     expect(page.get_by_role("status")).to_have_text("Bob writes second.")
-    page.get_by_role("button", name="Show Raft").click()
+    page.get_by_role("button", name="Pictures").click()
+    page.get_by_role("button", name="Raft").click()
     expect(page.locator(".position")).to_have_text(position)
     assert PAGE_ERRORS == []
 
@@ -75,4 +80,21 @@ def test_request_is_animated_before_its_tile_appears_and_back_removes_both(page:
     expect(tiles).to_have_count(1)
     page.clock.run_for(3000)
     expect(tiles.or_(arrows)).to_have_count(0)
+    assert PAGE_ERRORS == []
+
+
+def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    run = Session.open(None, api="v3")
+    for command in ("elect S1", "put S1 color=green", "settle"):
+        run.act(command)
+    view = StagePage(page, run)
+    view.press("Pictures ▾")
+    page.screenshot(path="/tmp/team/lead/a.png")
+    view.press("Inside a member", "Why?")
+    view.panel.get_by_text("S1 commits it").click()
+    expect(view.stage.locator(".board [data-subject]")).to_have_text(["commit"])
+    page.screenshot(path="/tmp/team/lead/b.png")
+    view.press("Show its code")
+    expect(view.panel).to_contain_text("advance_commit")
     assert PAGE_ERRORS == []

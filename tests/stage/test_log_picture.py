@@ -56,7 +56,7 @@ def test_each_row_has_its_members_terms_and_commit_index_and_the_leaders_indexes
 def test_switching_reaches_the_logs_and_returns(scene):
     stage = Stage.open(scene, api="scene")
     pictures = [stage.view().picture]
-    for _ in range(3):
+    for _ in range(4):
         pictures.append(stage.show(stage.view().switch.picture).picture)
     assert {"logs", "raft", pictures[0]} <= set(pictures[1:])
     assert stage.show("logs").stops == stage.show("raft").stops

@@ -88,7 +88,7 @@ def test_why_explains_the_selection_in_place_of_the_beat():
 def test_the_disk_shows_an_entry_being_written_and_then_synced():
     controller = controller_after("elect S1", "settle")
     controller.do("put", "x=1")
-    assert "✓ entry 1 (term 1): x=1 just written and synced" in text_of("disk", controller)
+    assert "● entry 1 (term 1): x=1 just written and synced" in text_of("disk", controller)
     controller.select(Target("member", 2))
     controller.do("effect")
     _, _, unsynced = text_of("disk", controller).partition("fsync")
@@ -97,7 +97,7 @@ def test_the_disk_shows_an_entry_being_written_and_then_synced():
     controller.do("effect")
     controller.do("effect")
     synced, _, rest = text_of("disk", controller).partition("fsync")
-    assert "✓ entry 1 (term 1): x=1 just synced" in synced
+    assert "● entry 1 (term 1): x=1 just synced" in synced
     assert "would leave term 1, vote S1, x=1" in rest
     assert "wal/0000000000000000-0000000000000000.wal" in rest
 

@@ -35,6 +35,6 @@ To inspect the store, for example to hash its keys, use `member.v3.store`.
 
 Modules, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `member`,
 `clients`, `proposals`, `persistence`, `disk_wait`, `apply`, `execution`, `cluster`, `version`,
-`watches`, `snapshots`, `expiry`; for the v3 API `v3`, `leases` and the package `api_v3`; then
-`bootstrap`, `standalone`, `identity`.
+`watches`, `snapshots`, `recovery`, `expiry`; for the v3 API `v3`, `leases` and the package
+`api_v3`; then `bootstrap`, `standalone`, `identity`.
 """

@@ -189,6 +189,7 @@ def respond_if_waiting(
     member: Member, request_id: int, result: Result, effects: list[Effect]
 ) -> None:
     """Respond to a request if its client is still waiting on this member."""
+    # An entry carries its request's ID. Every member applies it, but only one has that ID here.
     waiting = member.waiting.pop(request_id, None)
     if waiting is not None:
         reply(member, request_id, waiting.request, result, effects)

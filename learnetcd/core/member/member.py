@@ -70,8 +70,9 @@ from learnetcd.core.member.inputs import (
     WallClockRead,
     WalSynced,
 )
+from learnetcd.core.member.recovery import recover
 from learnetcd.core.member.request import Handling
-from learnetcd.core.member.v3 import V3State, v3_store_from_snapshot
+from learnetcd.core.member.v3 import V3State
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.raft.config import Config
 from learnetcd.core.raft.configuration import ConfigChange
@@ -140,11 +141,10 @@ class Member:
         self.now_ms = started_at
         """The time of the last input."""
         self.tracer = guard_tracer(tracer)
-        self.raft = Raft(
-            member_id, config, stored, seed=seed, first_draw=first_draw, tracer=self.tracer
-        )
-        self.store = snapshots.store_from_snapshot(stored.snapshot, config)
-        self.v3 = V3State(v3_store_from_snapshot(stored.snapshot, config), cluster_id)
+        store, v3_store, raft = recover(member_id, config, stored, seed, first_draw, self.tracer)
+        self.raft: Raft = raft
+        self.store = store
+        self.v3 = V3State(v3_store, cluster_id)
         """The v3 store, with its leases and watchers."""
         self.applied_index = stored.snapshot.index
         """The index of the last entry applied to the store."""

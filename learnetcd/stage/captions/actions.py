@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.tracing.membership import ConfigurationChanged
+from learnetcd.core.tracing.replication import describe_entries
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.disks import disk_faults
@@ -10,7 +12,7 @@ from learnetcd.simulator.formatting import message_noun
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.clients import client_fault_caption
 from learnetcd.stage.captions.machines import machine_caption
-from learnetcd.stage.captions.phrases import Caption, messages_noun, say
+from learnetcd.stage.captions.phrases import Caption, describe_entry, messages_noun, say
 from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.frames.cluster import connected_components
 from learnetcd.stage.nouns import CaptionSubject
@@ -143,9 +145,16 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     verb = "stops" if crash.is_clean else "crashes"
     label = f"{who.name} {verb}"
     reason = faults.CRASH
+    lost = _describe_unsynced_entries(span, crash.member)
     if crash.is_removed:
         template = "{who} exits, because it has been removed from the cluster."
         reason = membership.EXIT
+    elif lost and _loses_quorum(span):
+        template = "{who} {verb} and loses {lost}. No majority is left."
+        reason = _no_quorum(span.after)
+    elif lost:
+        template = "{who} {verb} before its fsync, and loses {lost}."
+        reason = disks.UNSYNCED
     elif _loses_quorum(span):
         template = "{who} {verb}. No majority is left" + _consequence(span.after)
         reason = _no_quorum(span.after)
@@ -159,7 +168,18 @@ def _crash(crash: decisions.Crash, who: CaptionSubject, span: Span) -> Caption:
     else:
         template = "{who} crashes. Only the data on its disk survives."
     reason = reason.given(disks.describe_unsynced_loss(span.before, span.after, crash.member))
-    return say(template, reason, who=who, verb=verb, label=label)
+    return say(template, reason, who=who, verb=verb, lost=lost, label=label)
+
+
+def _describe_unsynced_entries(span: Span, member: int) -> str:
+    """The entries that a crash has taken from a sound disk, such as `x=1`; "" if none."""
+    lost = disks.lost_indexes(span.before, span.after, member)
+    if not lost or span.before.machine(member).disk_fault != disk_faults.SOUND:
+        return ""
+    log = GroundTruth(span.before).logs[member]
+    if len(lost) > 1 or lost[0] < log.first_index:
+        return describe_entries(lost[0], lost[-1])
+    return describe_entry(log.entry(lost[0]), span.before)
 
 
 def _restart(member: int, span: Span) -> Caption:
@@ -169,8 +189,8 @@ def _restart(member: int, span: Span) -> Caption:
         return say("{who} cannot restart from its disk.", NO_REASON, who=who)
     raft = world.member(member).raft
     role = "learner" if raft.configuration.is_learner(member) else "follower"
-    template = "{who} restarts as a {role}, with the term, vote and log from its disk."
-    reason = faults.RESTART
+    template = "{who} restarts as a {role}, " + _describe_recovery(raft.log)
+    reason = faults.RESTART.given(disks.describe_recovery(raft))
     if "vote-memory" in raft.config.rules.broken:
         template = "{who} restarts as a {role}, with its term and log, but no vote."
         reason = reason._replace(states=("vote-memory",))
@@ -178,6 +198,18 @@ def _restart(member: int, span: Span) -> Caption:
         template = "{who} restarts as a {role}, without the torn end of its WAL."
         reason = disks.torn_write(world, member)._replace(topic="restart")
     return say(template, reason, who=who, role=role, label=f"{who.name} restarts")
+
+
+def _describe_recovery(log: RaftLog) -> str:
+    """The end of a sentence about a restart."""
+    entries = describe_entries(log.first_index, log.last_index)
+    if not log.last_index:
+        return "with the term and vote from its WAL."
+    if not log.snapshot_index:
+        return f"and replays {entries} from its WAL."
+    if log.last_index == log.snapshot_index:
+        return f"and loads its snapshot up to entry {log.snapshot_index}."
+    return f"loads its snapshot, and replays {entries}."
 
 
 def _no_quorum(world: World) -> Reason:

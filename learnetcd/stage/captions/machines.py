@@ -32,7 +32,10 @@ REASONS: dict[type[decisions.Decision], Reason] = {
 
 NOTE_REASONS = {
     "PreVote is ": elections.PRE_VOTE,
-    "A snapshot has replaced ": replication.SNAPSHOT,
+    "A snapshot has replaced ": replication.SNAPSHOT.given(
+        "A member checks whether a snapshot is due only after it applies an entry, so this action "
+        "lowers the threshold and commits a no-op."
+    ),
     " defragments its database file": disks.FILE_SIZE,
 }
 """Some commands appear in a run only as a note, with these words."""

@@ -35,6 +35,26 @@ LABELS = {RAFT: "Show Raft", LOGS: "Show the logs"} | {
 }
 """The button that leads to each picture."""
 
+TITLES = {
+    RAFT: "Raft",
+    MEMBER.name: "Inside a member",
+    LOGS: "Logs",
+    STORE.name: "Store",
+    DISK.name: "Memory and disk",
+    HISTORY.name: "Requests over time",
+    DATABASE.name: "Database size",
+    KUBERNETES.name: "Kubernetes",
+}
+"""The names in the player's list of pictures."""
+
+
+def available_pictures(own: str, *, has_requests: bool) -> tuple[str, ...]:
+    """The pictures that have something to show in a run."""
+    names = {own, RAFT, LOGS, DISK.name}
+    if has_requests:
+        names |= {MEMBER.name, STORE.name, HISTORY.name, DATABASE.name}
+    return tuple(name for name in TITLES if name in names)
+
 
 def source_of_beats(picture: str) -> str:
     """The picture whose beats and captions a picture shows."""
@@ -48,14 +68,20 @@ def next_picture(
     has_requests: bool,
     has_programs: bool = False,
     has_recovery: bool = False,
+    is_scene: bool = False,
 ) -> str:
     """The picture that follows another, in a cycle that starts with the run's `own`."""
     cycle = [own, HISTORY.name, RAFT] if has_programs else [own, RAFT]
-    if has_recovery:
+    if has_recovery and not is_scene:
         cycle.append(DISK.name)
+    if has_requests and not is_scene:
+        cycle.append(MEMBER.name)
     if has_requests and own not in PICTURES:
         cycle.append(STORE.name)
-    cycle = list(dict.fromkeys([*cycle, LOGS]))
+    cycle.append(LOGS)
+    if has_requests:
+        cycle.append(MEMBER.name)  # a scene's own subject comes first
+    cycle = list(dict.fromkeys(cycle))
     if picture not in cycle:
         return RAFT
     return cycle[(cycle.index(picture) + 1) % len(cycle)]

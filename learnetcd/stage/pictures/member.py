@@ -1,14 +1,11 @@
 """The picture of a member's four parts, with one request on its way through them.
 
-    Ann            ----+                                      [ OK ]
-    HTTP server    [receive]                                  [respond]
-    store                                           [ x=1 ]
-    Raft                     [append]          [commit]
-    WAL                               [fsync]
-    S2                                [fsync]
-
-A linearizable read passes through Raft but not the WAL, and a local read through neither. How far a
-request has come is read from the members' state, so the picture needs no trace.
+Ann            ----+                                      [ OK ]
+HTTP server    [receive]                                  [respond]
+store                                           [ x=1 ]
+Raft                     [append]          [commit]
+WAL                               [fsync]
+S2                                [fsync]
 """
 
 from __future__ import annotations
@@ -16,365 +13,29 @@ from __future__ import annotations
 from collections.abc import Hashable
 from dataclasses import replace
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, ReadKind
-from learnetcd.core.raft.config import ReadOption
-from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
-from learnetcd.session.build_views.request_outcomes import entry_request_id, is_read
-from learnetcd.session.ground_truth import EntryStatus, GroundTruth
-from learnetcd.session.stale_reads import missed_change
+from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, TileStyle, Tone
-from learnetcd.stage.captions.phrases import Caption, describe_entry
-from learnetcd.stage.captions.requests import describe_absence, describe_request, describe_response
+from learnetcd.stage.board import Board, Card, Row, Text, Tile
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures import contents
-from learnetcd.stage.pictures.contents import as_notes, entry_tile_text, format_contents
+from learnetcd.stage.pictures.contents import as_notes, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
-from learnetcd.stage.pictures.wal import RECENT_RECORDS
-from learnetcd.stage.reasons import NO_REASON, Reason, disks, replication, safety
-from learnetcd.stage.reasons.requests import request_kind
-from learnetcd.stage.sentence import Actor, Noun, compose
-
-HTTP = "HTTP server"
-STORE = "store"
-RAFT = "Raft"
-WAL = "WAL"
-PARTS = {
-    HTTP: "talks to clients",
-    STORE: "holds the keys",
-    RAFT: "agrees on the order of writes",
-    WAL: "keeps the log on disk",
-}
-"""From the client's side down to the disk."""
-
-COLUMNS = ("1", "2", "3", "4", "5", "6")
-_RECEIVE, _DISPATCH, _REPLICATE, _COMMIT, _APPLY = range(5)
-"""The column of each phase of a write. Reads use them too, and a response takes the next one."""
-
-MAX_PEERS = 2
+from learnetcd.stage.pictures.request_path import (
+    APPLY_COLUMN,
+    COLUMNS,
+    PARTS,
+    STORE,
+    WAL,
+    RequestPath,
+    is_stale_read,
+)
+from learnetcd.stage.reasons import NO_REASON
 
 SLOW_DISK_MS = 50
 """The picture mentions an fsync that takes at least this long."""
-
-MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
-"""How far an entry has come on one member."""
-
-
-class RequestPath:
-    """The tiles and arrows of one request, as far as it has come.
-
-    Each tile is a *stage*, such as `append` or `fsync`. The methods that take the ID of the
-    `received` stage add the stages after it, and return the ID of the last. Later stages replace
-    the caption.
-    """
-
-    def __init__(self, situation: BeatContext) -> None:
-        """Choose the request and the member, and follow the request."""
-        self.situation = situation
-        self.world = situation.world
-        records = contents.recent_requests(self.world)
-        if situation.member:
-            records = [record for record in records if record.member == situation.member]
-        self.record = contents.current_request(situation, records)
-        leader = world_queries.leader_of_latest_term(self.world)
-        default_member = self.record.member if self.record else leader
-        self.id = contents.shown_member(situation, default_member)
-        self.name = member_name(self.id)
-        self.leader = leader
-        """The leader that has handled the request."""
-        self.tiles: list[Tile] = []
-        self.arrows: list[Arrow] = []
-        self.notes: dict[str, Text] = {}
-        """By row."""
-        self.is_overwritten = False
-        """Whether another entry has replaced the request's entry."""
-        self.caption = ""
-        """A sentence about the last stage that the request has reached."""
-        self.reason: Reason | None = None
-        """The reason for that stage, unless it is the reason for the request's state."""
-        if self.record is not None:
-            self._trace_request(self.record)
-
-    @property
-    def peers(self) -> list[int]:
-        """The other members that are shown, the leader first."""
-        others = [member for member in self.world.member_ids if member != self.id]
-        return sorted(others, key=lambda member: member != self.leader)[:MAX_PEERS]
-
-    def _trace_request(self, record: ClientRecord) -> None:
-        request = describe_request(record, self.world)
-        if record.is_connection_refused:
-            absence = describe_absence(self.world, record.member)
-            template = "{member} {absence}, so the connection for {request} is refused."
-            self.caption = compose(template, member=self.name, absence=absence, request=request)
-            return
-        response = contents.response_label(record)
-        row = contents.client_row(self.situation, record, response).id
-        stage = self._add_stage(HTTP, _RECEIVE, "receive", row)
-        template = "{member} receives {request}."
-        self.caption = compose(template, member=self.name, request=Noun(request, "entry", (stage,)))
-        is_answered = record.outcome in ("done", "refused")
-        is_local = request_kind(record.request) == "local-read"
-        if entry := _find_entry(self.world, record):
-            self.leader = _leader_of_term(self.situation, entry.term) or self.id
-            stage = self._trace_entry(stage, record, entry)
-        elif is_local and is_answered:
-            stage = self._trace_local_read(stage)
-        elif uses_read_index(record):
-            stage = self._trace_linearizable_read(stage, record)
-        elif not is_answered:
-            action = "forward" if self.leader else "wait"
-            stage = self._add_stage(RAFT, _DISPATCH, action, stage, is_done=False)
-        if record.answer:
-            self.reason = None
-        if is_answered:
-            self._add_response(stage, record, row, response)
-            if not is_local:
-                self.caption = self._describe_response(record, row, response)
-        elif record.outcome == "unknown":
-            self.caption = compose("The client gets no response to {request}.", request=request)
-
-    def _add_response(self, stage: str, record: ClientRecord, row: str, response: Text) -> None:
-        """Add the stages that take the response to the client's row."""
-        column = max(tile.first for tile in self.tiles) + 1
-        stage = self._add_stage(HTTP, column, "respond", stage)
-        tone: Tone = "bad" if is_stale_read(self.world, record) else response.tone
-        result = Tile(_stage_id(row, column), row, column, column, response.text, tone, "outline")
-        self._add_tile(result, stage)
-
-    def _describe_response(self, record: ClientRecord, row: str, response: Text) -> str:
-        client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
-        template = "{member} responds to {client}: {response}."
-        if response.style == "refusal":
-            template = "{member} rejects {client:'s} request: {response}."
-        result = response.text
-        if isinstance(record.request, V3Request) or response.style == "refusal":
-            result = describe_response(record)
-        return compose(template, member=self.name, client=client, response=result)
-
-    def _trace_entry(self, received: str, record: ClientRecord, entry: Entry) -> str:
-        appended = self._add_append(received)
-        write = Noun(describe_entry(entry, self.world), "entry", (appended,))
-        template = "{leader} appends {write} to its log and replicates it."
-        self.caption = compose(template, leader=member_name(self.leader), write=write)
-        self.reason = replication.APPEND
-        synced = self._add_fsyncs(appended, entry)
-        state = entry_state(self.world, self.id, entry)
-        if record.outcome == "done":
-            state = APPLIED  # even if the member has crashed since
-        if state < COMMITTED:
-            self._explain_missing_commit(entry, write)
-            return appended
-        committed = self._add_commit(synced, entry)
-        if state < APPLIED:
-            return committed
-        return self._add_stage(STORE, _APPLY, "apply", committed)
-
-    def _add_append(self, received: str) -> str:
-        if self.leader == self.id:
-            return self._add_stage(RAFT, _DISPATCH, "append", received)
-        forwarded = self._add_stage(RAFT, _DISPATCH, "forward", received)
-        return self._add_stage(member_name(self.leader), _DISPATCH, "append", forwarded)
-
-    def _add_fsyncs(self, appended: str, entry: Entry) -> list[str]:
-        """Add the members' fsync stages, and return those that count toward the commit."""
-        counted = []
-        at_commit = self._world_at_commit(entry)
-        for member in (self.id, *self.peers):
-            row = WAL if member == self.id else member_name(member)
-            state = entry_state(self.world, member, entry)
-            is_remote_leader = member == self.leader and member != self.id
-            if state == MISSING or is_remote_leader:
-                continue
-            stage = self._add_stage(row, _REPLICATE, "fsync", appended, is_done=state >= SYNCED)
-            may_count = member in at_commit.member_ids and state >= SYNCED
-            if may_count and entry_state(at_commit, member, entry) >= SYNCED:
-                counted.append(stage)
-        return counted
-
-    def _add_commit(self, synced: list[str], entry: Entry) -> str:
-        """Add the leader's commit, and then this member's if it follows. Return the last stage."""
-        is_leader = self.leader == self.id
-        leader_row = RAFT if is_leader else member_name(self.leader)
-        stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
-        write = Noun(describe_entry(entry, self.world), "committed", (stage,))
-        self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
-        self.reason = replication.COMMIT
-        if GroundTruth(self.world).risk:
-            self.caption = compose(
-                "A majority has acknowledged {write}, so it commits.", write=write
-            )
-        liars = [member for member in self.world.member_ids if disks.is_lying(self.world, member)]
-        if liars:
-            self.reason = disks.lying_disk(liars[0])
-        if is_leader:
-            return stage
-        return self._add_stage(RAFT, _APPLY, "commit", stage)
-
-    def _explain_missing_commit(self, entry: Entry, write: Noun) -> None:
-        """Say what has become of an entry that this member has not committed."""
-        world = self.world
-        members = world_queries.remaining_ids(world)
-        saved = sum(_is_on_disk(world, member, entry) for member in members)
-        status = GroundTruth(world).status(entry, self.id)
-        if status is EntryStatus.COMMITTED:
-            self.notes[RAFT] = Text(f"committed; {self.name} is unaware", "active")
-            template = "{member} does not know yet that {write} is committed."
-            self.caption = compose(template, write=write, member=self.name)
-            self.reason = replication.COMMIT_LEARNED
-        elif status is EntryStatus.LOST:
-            self.notes[RAFT] = Text("committed, but lost", "bad")
-            self.caption = compose(
-                "Although {write} was committed, the leader lacks it.", write=write
-            )
-            self.reason = safety.lost_commit(world)
-        elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not saved):
-            self.is_overwritten = True
-            raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
-            text = entry_tile_text(entry, world, self.id)
-            self.tiles[1] = replace(raft_stage, text=text, tone="bad", style="dashed")
-            self.notes[RAFT] = Text("overwritten, and never applied", "bad")
-            template = "Another entry replaces {write} before it is applied."
-            self.caption = compose(template, write=write)
-            self.reason = replication.OVERWRITE
-        else:
-            copies = f"on {saved} of {len(members)} disks"
-            self.notes[RAFT] = Text(f"not committed: {copies}", "active")
-            if status is EntryStatus.RULED_OUT:
-                self.caption = compose("A committed entry conflicts with {write}.", write=write)
-                self.reason = replication.RULED_OUT
-            elif saved:
-                template = "So far, {write} is {copies}, and not committed."
-                self.caption = compose(template, write=write, copies=copies)
-                self.reason = replication.uncommitted(world, self.leader, entry.index)
-
-    def _world_at_commit(self, entry: Entry) -> World:
-        """The first known world in which an entry is committed. Later fsyncs did not count."""
-        for world in self.situation.earlier:
-            if self.id in world.member_ids and entry_state(world, self.id, entry) >= COMMITTED:
-                return world
-        return self.world
-
-    def _trace_local_read(self, received: str) -> str:
-        for row in (RAFT, WAL, *map(member_name, self.peers)):
-            self.notes[row] = Text("not involved", "muted")
-        self.caption = f"{self.name} reads its own store, without Raft or the WAL."
-        return self._add_stage(STORE, _DISPATCH, "read", received)
-
-    def _trace_linearizable_read(self, received: str, record: ClientRecord) -> str:
-        member = self.world.machine(self.id).member
-        is_answered = record.outcome in ("done", "refused")
-        is_confirmed = is_answered or bool(member and record.request_id in member.fresh_reads)
-        self.notes[WAL] = Text("not involved", "muted")
-        self.caption = f"Before it reads, {self.name} asks which entries are committed."
-        asked = self._add_stage(RAFT, _DISPATCH, "ask", received, is_done=is_confirmed)
-        replies = [
-            self._add_stage(member_name(peer), _REPLICATE, "confirm", asked, is_done=is_confirmed)
-            for peer in self._confirming_peers()
-        ]
-        if not is_confirmed:
-            return asked
-        sources = replies or [asked]
-        stage = self._add_stage(RAFT, _COMMIT, "catch up", *sources, is_done=is_answered)
-        self.caption = f"{self.name} waits until its store has every committed entry."
-        if is_answered:
-            stage = self._add_stage(STORE, _APPLY, "read", stage)
-        return stage
-
-    def _confirming_peers(self) -> list[int]:
-        """The peers that confirm a read. A follower asks the leader, which asks its followers."""
-        if self.leader != self.id:
-            return [peer for peer in self.peers if peer == self.leader]
-        if self.world.config(self.id).read_option is ReadOption.LEASE:
-            return []
-        reachable = world_queries.reachable_voters(self.world, self.id)
-        return [peer for peer in self.peers if peer in reachable]
-
-    def _add_stage(
-        self, row: str, column: int, text: str, *sources: str, is_done: bool = True
-    ) -> str:
-        """Add a stage with arrows from the stages before it, and return its ID."""
-        tone: Tone = "good" if text in ("commit", "apply") else "active"
-        style: TileStyle = "filled" if is_done else "outline"
-        tile = Tile(_stage_id(row, column), row, column, column, text, tone, style)
-        self._add_tile(tile, *sources)
-        return tile.id
-
-    def _add_tile(self, tile: Tile, *sources: str) -> None:
-        self.tiles.append(tile)
-        # Raft starts several stages in parallel, whose arrows share one vertical line.
-        fans_out = tile.first == _REPLICATE and sources == (_stage_id(RAFT, _DISPATCH),)
-        for source in sources:
-            id_ = f"{source} to {tile.id}"
-            self.arrows.append(Arrow(id_, source, tile.id, starts_vertically=fans_out))
-
-
-def _stage_id(row: str, column: int) -> str:
-    return f"{row} {column}"
-
-
-def is_stale_read(world: World, record: ClientRecord) -> bool:
-    """Whether a read has missed a write that was already acknowledged."""
-    return missed_change(world, record) is not None
-
-
-def uses_read_index(record: ClientRecord) -> bool:
-    """Whether a request is a linearizable read that bypasses the log."""
-    request = record.request
-    if isinstance(request, V3Request):
-        return isinstance(request.message, RangeRequest | TxnRequest) and is_read(request)
-    return isinstance(request, KeyRequest) and is_read(request) and request.read is ReadKind.INDEX
-
-
-def entry_state(world: World, member: int, entry: Entry) -> int:
-    """How far an entry has come on a member."""
-    running = world.machine(member).member
-    if running is None:
-        stored = world_queries.stored_state(world, member)
-        return SYNCED if entry in stored.entries[-RECENT_RECORDS:] else MISSING
-    log = running.raft.log
-    if entry.index >= log.snapshot_index and not log.matches(entry.index, entry.term):
-        return MISSING
-    if entry.index <= running.applied_index:
-        return APPLIED
-    if entry.index > log.durable_index:
-        return WRITTEN
-    return COMMITTED if entry.index <= log.commit_index else SYNCED
-
-
-def _is_on_disk(world: World, member: int, entry: Entry) -> bool:
-    if entry_state(world, member, entry) < SYNCED:
-        return False
-    return not disks.is_lying(world, member) or disks.is_saved(world, member, entry.index)
-
-
-def _is_replaced(world: World, member: int, entry: Entry) -> bool:
-    if not world.alive(member):
-        return False
-    term = world.member(member).raft.log.term_at(entry.index)
-    return term is not None and term > entry.term
-
-
-def _find_entry(world: World, record: ClientRecord) -> Entry | None:
-    """Find a request's entry in the WALs, which still hold it after it has been overwritten."""
-    for member in world.member_ids:
-        for _, written in reversed(world.disk(member).last_records(RECENT_RECORDS)):
-            if isinstance(written, Entry) and entry_request_id(written) == record.request_id:
-                return written
-    return None
-
-
-def _leader_of_term(situation: BeatContext, term: int) -> int | None:
-    """The leader of a term, if any member of a recent world knows it."""
-    for world in (situation.world, *reversed(situation.earlier)):
-        for member in world_queries.running_members(world):
-            if member.raft.term == term and member.raft.leader in situation.world.member_ids:
-                return member.raft.leader
-    return None
 
 
 def draw(situation: BeatContext) -> Board:
@@ -385,8 +46,9 @@ def draw(situation: BeatContext) -> Board:
     if _shows_store_contents(path):
         member = path.world.member(path.id)
         keys = format_contents(contents.store_contents(member), contents.TILE_LENGTH)
-        tiles.append(Tile("contents", STORE, _APPLY, _APPLY, keys, "plain"))
-    return build_board("step", COLUMNS, [*rows, *tiles, *path.arrows])
+        tiles.append(Tile("contents", STORE, APPLY_COLUMN, APPLY_COLUMN, keys, "plain"))
+    board = build_board("step", COLUMNS, [*rows, *tiles, *path.arrows])
+    return replace(board, request=path.record.request_id) if path.record else board
 
 
 def _client_row(path: RequestPath) -> Row:
@@ -496,4 +158,4 @@ def progress(world: World, member: int) -> Hashable:
     return tuple((record.request_id, record.outcome) for record in records), durable
 
 
-MEMBER = Picture("member", "Show the member", draw, describe, progress)
+MEMBER = Picture("member", "Look inside", draw, describe, progress)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from learnetcd.core.raft.raft import Raft
 from learnetcd.core.tracing import join_member_names, member_name
 from learnetcd.core.tracing.replication import describe_entries
 from learnetcd.session.ground_truth import GroundTruth
@@ -122,6 +123,22 @@ def lost_indexes(before: World, after: World, member: int) -> range:
     while kept >= first and old.term_at(kept) != new.term_at(kept):  # overwritten
         kept -= 1
     return range(kept + 1, old.last_index + 1)
+
+
+def describe_recovery(raft: Raft) -> str:
+    """Say what a member that has just restarted has found on its disk."""
+    log = raft.log
+    vote = f" and its vote for {member_name(raft.vote)}" if raft.vote else ""
+    sentences = [f"{member_name(raft.id)} has read term {raft.term}{vote} from its WAL."]
+    if log.snapshot_index:
+        sentences.append(f"Its store starts from the snapshot up to entry {log.snapshot_index}.")
+    if log.commit_index > log.snapshot_index:
+        entries = describe_entries(log.first_index, log.commit_index)
+        sentences.append(f"It applies {entries} again, which the WAL marks as committed.")
+    if log.last_index > log.commit_index:
+        entries = describe_entries(log.commit_index + 1, log.last_index)
+        sentences.append(f"It applies {entries} only once it learns of a commit.")
+    return " ".join(sentences)
 
 
 def failed_write(world: World, member: int) -> Reason:

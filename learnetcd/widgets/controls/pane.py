@@ -76,6 +76,8 @@ class Pane:
         if selected is None or (selected.kind == "member" and self.name != "why"):
             return []
         offers = [offer("Deselect", do="select")]
+        if selected.kind == "stage" and self.name == "why":
+            offers.insert(0, offer("Show its code", do="tab", words="code"))
         if self.name not in ("why", "code", "record"):
             offers.insert(0, offer("Explain", do="tab", words="why"))
         return offers
@@ -86,7 +88,7 @@ def _is_about_request(subject: Subject) -> bool:
     if subject.controller is None:
         return False
     if subject.selected:
-        return subject.selected.kind == "client"
+        return subject.selected.kind in ("client", "stage")
     return bool(subject.beat.after.clients)
 
 

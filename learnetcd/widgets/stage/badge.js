@@ -1,4 +1,4 @@
-// The badge: the cluster in miniature, on the button that switches between Raft and the other picture.
+// The badge: the cluster in miniature, on the button that lists the pictures.
 
 import { button, cross, html, line, patch, shape } from "./shapes.js";
 
@@ -10,11 +10,13 @@ export class Badge {
   constructor(onPress) {
     this.element = button("", onPress, "plain switch");
     this.element.append(this.#icon, this.#label);
+    this.element.ariaHasPopup = "dialog";
     this.element.hidden = true;
   }
 
-  /** Without a label, the badge only shows the cluster. @type {(beat: Beat, label: string) => void} */
-  show({ board, after }, label) {
+  /** Without another picture, the badge only shows the cluster. @type {(beat: Beat, script: Script) => void} */
+  show({ board, after }, script) {
+    const label = picturesOf(script).length > 1 ? "Pictures ▾" : "";
     this.#label.textContent = label;
     const hidesRing = Boolean(board || after.log_grid);
     this.#icon.hidden = !hidesRing || after.members.length === 1; // one dot would not read as a cluster
@@ -22,6 +24,18 @@ export class Badge {
     if (hidesRing) patch(this.#icon, [miniature(after)]);
   }
 }
+
+/** A button for each picture. @type {(script: Script, choose: (picture: string) => void) => HTMLElement[]} */
+export const pictureMenu = (script, choose) =>
+  picturesOf(script).map(([picture, title]) => {
+    const item = button(title, () => choose(picture));
+    item.ariaCurrent = String(picture === script.picture);
+    return item;
+  });
+
+/** The names and the titles. A page without Python carries at most two pictures. @param {Script} script */
+const picturesOf = ({ pictures = {}, picture, other, interactive }) =>
+  Object.entries(pictures).filter(([name]) => interactive || name === picture || name === other?.picture);
 
 /** @type {(frame: Frame) => Shape} */
 function miniature({ members, links }) {

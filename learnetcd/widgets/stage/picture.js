@@ -69,6 +69,8 @@ function breaksWord({ blocks }, board) {
 
 export class Picture {
   element = div("picture");
+  /** The tile of the selected stage, which takes the place of the beat's subjects. */
+  selectedTile = "";
   #canvas = this.element.appendChild(html("div"));
   #targets = new FocusGroup(this.#canvas, "[data-target]");
   /** @type {string[]} */
@@ -250,7 +252,7 @@ export class Picture {
   /** Mark the beat's subjects, the elements that recede, and those that the reader points at. */
   highlight(pointed = this.#pointed) {
     this.#pointed = pointed;
-    const subjects = this.#shown?.beat.subjects ?? [];
+    const subjects = this.selectedTile ? [this.selectedTile] : (this.#shown?.beat.subjects ?? []);
     for (const element of this.#canvas.querySelectorAll("[data-element]")) {
       const id = element.getAttribute("data-element") ?? "";
       const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));

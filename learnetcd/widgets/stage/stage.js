@@ -6,7 +6,7 @@
 //
 // The stage moves through the beats that it has without waiting for Python, and tells Python where it is.
 
-import { Badge } from "./badge.js";
+import { Badge, pictureMenu } from "./badge.js";
 import { Caption } from "./caption.js";
 import { clamp } from "./geometry.js";
 import { Goals } from "./goals.js";
@@ -72,7 +72,7 @@ export class Stage {
     for (const box of [this.element, this.element.parentElement])
       box?.style.setProperty("--board-height", `${height}px`);
   });
-  #badge = new Badge(() => this.#press(() => this.#switchPicture()));
+  #badge = new Badge(() => this.#press(() => this.#listPictures()));
   #pane;
   #picker = new Picker({
     send: (command) => (command.do === "choose" ? this.#act(command) : this.#send?.(command)),
@@ -249,6 +249,7 @@ export class Stage {
     this.#picture.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
+    this.#picture.selectedTile = script.selected?.kind === "stage" ? script.selected.name : "";
     this.#picture.choices = script.choices ?? [];
     if (isSame && isSameRun) {
       this.number = script.number - this.#behind;
@@ -430,11 +431,18 @@ export class Stage {
     this.#send?.({ do: "seek", step: this.script?.stops[number].step });
   }
 
-  /** Show the same run and step in the other picture. */
-  #switchPicture() {
+  #listPictures() {
+    if (!this.script) return;
+    const items = pictureMenu(this.script, (picture) => this.#switchPicture(picture));
+    this.#popup.open("Pictures", items, this.#badge.element);
+  }
+
+  /** Show the same run and step in another picture. @param {string} picture */
+  #switchPicture(picture) {
     const { script } = this;
-    if (!script?.switch) return;
-    if (this.#send) return this.#send({ do: "show", picture: script.switch.picture });
+    this.#popup.close();
+    if (!script || picture === script.picture) return;
+    if (this.#send) return this.#send({ do: "show", picture });
     const { other } = script;
     if (!other) return;
     const step = this.#switchedAt ?? script.stops[this.number].step;
@@ -532,8 +540,7 @@ export class Stage {
     this.#next.ariaDisabled = String(isOver && !this.#poster);
     this.#next.textContent = this.#poster ? "Step through" : "Next";
     this.element.classList.toggle("poster", Boolean(this.#poster));
-    const canSwitch = this.script.interactive || this.script.other;
-    if (this.beat) this.#badge.show(this.beat, (canSwitch && this.script.switch?.label) || "");
+    if (this.beat) this.#badge.show(this.beat, this.script);
     this.element.classList.toggle("has-pane", Boolean(this.#pane.name));
     if (this.beat) this.#pane.show(this.script, this.beat, this.beat.code ?? this.script.code?.[this.number]);
     const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";

@@ -283,6 +283,8 @@ interface Script {
   /** The name of the picture, such as `raft` or `store`. */
   picture?: string;
   /** The button that shows the same run in another picture. */
+  /** The title of each picture, by its name. */
+  pictures?: Record<string, string>;
   switch?: { picture: string; label: string } | null;
   /** The script of that picture, for a page without Python. */
   other?: Script;

@@ -259,7 +259,7 @@ class Commands:
 
     def select(self, target: Target) -> None:
         """Select a part of the run, so that `?` explains it and keys act on it."""
-        if target.kind == "member":
+        if target.kind in ("member", "stage"):
             self.player.select(target)
         elif target.kind == "message":
             name = message_id(*target.link, target.index, target.copy)
@@ -271,7 +271,7 @@ class Commands:
     def activate(self, target: Target) -> None:
         """Act on a row of the pane: take a step, go to one, deliver a message, or explain it."""
         if not self.controller.activate(target):
-            self.app.open_tab("why")
+            self.app.open_tab("code" if target.kind == "stage" else "why")
 
     def press(self, name: str) -> None:
         """Act as if a key was pressed."""

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING
 from learnetcd.controller.acts import what_if
 from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd.session.session import Session
+from learnetcd.stage import StageView
+from learnetcd.stage.occurrences import Transit
 from learnetcd_tui.stage import keys
 from learnetcd_tui.stage.state import KeyHint, StageState
 
@@ -24,6 +26,7 @@ CONSOLE_KEYS = (
 PAST = KeyHint("v", "v", "past")
 PRESENT = KeyHint("v", "v", "present")
 END = KeyHint("end", "End", "the end")
+STAGES = KeyHint("question_mark", "?", "back to the stages")
 LOSS = KeyHint("Y", "Y", "show me a loss")
 
 
@@ -39,6 +42,8 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         return (*hints, *pane, keys.SELECT, keys.QUIT)
     if state.is_playing:
         hints.append(keys.PAUSE)
+    if state.selected_stage and app.tab == "code":
+        return (STAGES, keys.DESELECT, *hints, keys.MENU)
     if state.selected:
         return _selection_footer(state, hints, pane)
     hints = _lesson_keys(app) + hints
@@ -46,8 +51,9 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         hints.append(LOSS)
     view = state.view
     has_pictures = view.beat.board or view.beat.after.log_grid or app.player.stage.chosen_picture
+    offers_switch = has_pictures or _invites_to_switch(view)
     cluster = keys.cluster_keys(state, app.player.target_member, has_prompt=app.has_prompt)
-    if view.switch and (has_pictures or view.switch.picture == "disk"):
+    if view.switch and offers_switch:
         if not (app.tab or app.is_guided):  # Tab's hint would crowd out the way to undo a fault
             hints += [key for key in cluster if key.name in keys.REPAIR_KEYS][:1]
             cluster = [key for key in cluster if key not in hints]
@@ -56,7 +62,7 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
         cluster.remove(keys.PLAY)
     if state.selected_member and not app.tab:
         cluster.insert(3, keys.DESELECT)
-    hints += pane + cluster if app.tab or has_pictures else cluster[:2] + pane + cluster[2:]
+    hints += pane + cluster if app.tab or offers_switch else cluster[:2] + pane + cluster[2:]
     return (*hints, keys.MENU, keys.QUIT)
 
 
@@ -88,6 +94,15 @@ def _selection_footer(
     pane = [key for key in pane if key != keys.CLOSE]
     actions = keys.selection_keys(state)
     return *actions[:3], *pane[:1], keys.DESELECT, *moves, *actions[3:], keys.MENU
+
+
+def _invites_to_switch(view: StageView) -> bool:
+    """Whether the next picture shows what has just happened: a recovery, or a whole request."""
+    picture = view.switch.picture if view.switch else ""
+    has_response = any(
+        isinstance(item, Transit) and item.kind == "response" for item in view.beat.occurrences
+    )
+    return picture == "disk" or (picture == "member" and has_response)
 
 
 def _lesson_keys(app: Application) -> list[KeyHint]:

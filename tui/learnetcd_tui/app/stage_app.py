@@ -287,7 +287,11 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def move_selection(self, by: int) -> None:
         """Select the next member or message, or scroll a pane that hides the messages."""
-        if self._pane and self.is_pane_open and self.main_screen.is_picture_covered:
+        if self._pane and self.tab == "why" and self._pane.has_rows:  # a request's stages
+            if stage := self._pane.move_highlight(by):
+                self.player.select(stage)
+                self._pane.focus_content()
+        elif self._pane and self.is_pane_open and self.main_screen.is_picture_covered:
             self._pane.scroll_content(by * SCROLL_ROWS)
         else:
             self.player.select_neighbor(by)
@@ -364,10 +368,11 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         self.toggle_tab("more")
 
     def cycle_explanation(self) -> None:
-        """Go from Why to Code, and then close the pane."""
+        """Go from Why to Code, and then close the pane, or return to a request's stages."""
         if self.main_screen.parts.pane and not self.tab:
             self.player.notice = "The reason is on the right. Press ? again for the code."
-        if self.tab == "code":
+        is_at_stage = self.player.selected is not None and self.player.selected.kind == "stage"
+        if self.tab == "code" and not is_at_stage:
             self.close_pane()
         else:
             self.open_tab("code" if self.tab == "why" else "why")

@@ -96,7 +96,7 @@ def cluster_keys(state: StageState, member: int, *, has_prompt: bool) -> list[Ke
 def selection_keys(state: StageState) -> list[KeyHint]:
     """The keys that act on the selected member or message."""
     frame = state.view.beat.after
-    if state.row_caption:
+    if state.row_caption or state.selected_stage:
         return [SELECT]
     for message in frame.messages:
         if message.id == state.selected_message:

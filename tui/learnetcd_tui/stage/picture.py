@@ -79,7 +79,8 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
     progress = 1.0
     if state.elapsed_s is not None:
         progress = state.elapsed_s / (duration_s(beat) or 1)  # a beat without arrows takes no time
-    lines = draw_board(beat.board, board_width, height, beat.board_before, progress, beat.subjects)
+    subjects = (state.selected_stage,) if state.selected_stage else beat.subjects
+    lines = draw_board(beat.board, board_width, height, beat.board_before, progress, subjects)
     indent = " " * ((width - board_width) // 2)
     return [Line(indent).append(line) for line in lines]
 

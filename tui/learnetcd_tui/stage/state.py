@@ -69,6 +69,11 @@ class StageState:
         return self.selected.name if self.selected and self.selected.kind == "flight" else ""
 
     @property
+    def selected_stage(self) -> str:
+        """The ID of the tile of the selected stage of a request; empty for any other selection."""
+        return self.selected.name if self.selected and self.selected.kind == "stage" else ""
+
+    @property
     def selected_mark(self) -> str:
         """The ID of what is selected in the diagram, or ""."""
         if self.selected and self.selected.kind in ("flight", "row"):

@@ -142,6 +142,19 @@ class DetailsPane(Widget):
         """Give the page the focus."""
         self.screen.set_focus(self._body)
 
+    @property
+    def has_rows(self) -> bool:
+        """Whether the page has rows that can be selected."""
+        return self._list.display
+
+    def move_highlight(self, by: int) -> Target | None:
+        """Highlight the next or the previous row, and return its target."""
+        if by > 0:
+            self._list.action_cursor_down()
+        else:
+            self._list.action_cursor_up()
+        return self._list.target
+
     def scroll_content(self, rows: int) -> None:
         """Scroll the page; positive `rows` are down."""
         self._body.scroll_relative(y=rows, animate=False, immediate=True)
@@ -238,7 +251,7 @@ class DetailsPane(Widget):
             if self.section in ABOUT_A_MEMBER and len(members) > 1:
                 keys.append(f"1-{len(members)}: member")
             if self._list.display:
-                keys.append("j: select a row")
+                keys.append("↑↓: select a row" if self.section == "why" else "j: select a row")
             elif self._is_cut_off:
                 keys.append("j: scroll")
         if self.border_subtitle != (text := "  ".join(keys)):
