@@ -115,7 +115,7 @@ def _shown_client(subject: Subject) -> ClientView | None:
     """Without a selection, skip the requests with which members write their own keys."""
     clients = subject.cluster.clients
     for client in clients:
-        if Target("client", index=client.id) == subject.selected:
+        if client.id in (subject.selected_index("client"), subject.selected_index("stage")):
             return client
     return next((client for client in reversed(clients) if client.exchange().curl), None)
 

@@ -90,11 +90,9 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
         run.act(command)
     view = StagePage(page, run)
     view.press("Pictures ▾")
-    page.screenshot(path="/tmp/team/lead/a.png")
     view.press("Inside a member", "Why?")
     view.panel.get_by_text("S1 commits it").click()
     expect(view.stage.locator(".board [data-subject]")).to_have_text(["commit"])
-    page.screenshot(path="/tmp/team/lead/b.png")
     view.press("Show its code")
     expect(view.panel).to_contain_text("advance_commit")
     assert PAGE_ERRORS == []

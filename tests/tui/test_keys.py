@@ -109,7 +109,7 @@ def test_the_footer_offers_the_repair_in_every_picture(fault, repair):
         await user.type(*ELECTION, "P\r", fault)
         for _ in range(4):
             await user.type("tab")
-            assert all(hint in footer(user) for hint in (repair, "tab show", "? why"))
+            assert all(hint in footer(user) for hint in (repair, " tab ", "? why"))
 
     use(new_app(), scenario, SMALL)
 

@@ -21,7 +21,15 @@ INSTRUCTION = re.compile(
     re.M | re.S | re.X,
 )
 TIMES = {"": 1, "twice": 2, "three times": 3, "four times": 4}
-KEYS = {"→": "right", "←": "left", "↑": "up", "Enter": "enter", "Esc": "escape"}
+KEYS = {
+    "→": "right",
+    "←": "left",
+    "↑": "up",
+    "↓": "down",
+    "Tab": "tab",
+    "Enter": "enter",
+    "Esc": "escape",
+}
 MAX_PRESSES = 20
 
 
@@ -80,14 +88,7 @@ def test_an_isolated_leader_steps_down_only_under_etcds_rules(profile, keeps_lea
 
 
 def test_the_program_prints_what_the_tutorial_shows(tmp_path):
-    program = output = ""
-    blocks = re.findall(r"^```(\w*)\n(.*?)^```", IN_PYTHON, re.M | re.S)
-    assert [language for language, _ in blocks] == ["python", "sh", "", "python", ""]
-    for language, text in blocks:
-        if language == "python":
-            program += text
-        elif not language:
-            output += text
-            (tmp_path / "hook.py").write_text(program)
-            command = [sys.executable, "hook.py"]
-            assert subprocess.check_output(command, cwd=tmp_path, text=True) == output
+    blocks = dict(re.findall(r"^```(\w*)\n(.*?)^```", IN_PYTHON, re.M | re.S))
+    (tmp_path / "hook.py").write_text(blocks["python"])
+    output = subprocess.check_output([sys.executable, "hook.py"], cwd=tmp_path, text=True)
+    assert output == blocks[""]

@@ -137,9 +137,12 @@ class Keyboard:
         return choices
 
     def _menu_choices(self, filter_name: str, typed: str) -> list[Choice]:
+        items = Menu(self._controller, filter_name).find(typed)
+        if not typed:  # the player has a list of its pictures
+            items = [one for one in items if not (isinstance(one, Place) and one.kind == "picture")]
         return [
             Choice(item.text, partial(self._perform_item, item), item.command, item.group.value)
-            for item in Menu(self._controller, filter_name).find(typed)
+            for item in items
             if item.key is None or item.key.label not in LEFT_TO_BROWSER + HANDLED_BY_PLAYER
         ]
 
@@ -168,7 +171,7 @@ class Keyboard:
             case "picture" if place.name == "raft":  # which the menu calls the sequence diagram
                 self._pane.open(DIAGRAM)
             case "picture":
-                self._controller.stage.show(place.name)
+                key_defaults.show_picture(self._controller, place.name)
             case "scene":
                 self.perform("play", place.name)
             case action:

@@ -249,7 +249,7 @@ export class Stage {
     this.#picture.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
-    this.#picture.selectedTile = script.selected?.kind === "stage" ? script.selected.name : "";
+    this.#picture.selectedTile = script.selected?.kind === "stage" ? (script.selected.name ?? "") : "";
     this.#picture.choices = script.choices ?? [];
     if (isSame && isSameRun) {
       this.number = script.number - this.#behind;
@@ -702,6 +702,7 @@ export class Stage {
 
   /** A click on the picture. @param {Element} clicked */
   #select(clicked) {
+    if (this.#badge.element.contains(clicked)) return; // it has just opened its own menu
     const thing = clicked.closest("[data-target]");
     const target = thing?.getAttribute("data-target");
     if (!thing || !target || !this.beat) return this.#popup.close();

@@ -59,9 +59,11 @@ def scrolled_rows(state: StageState, height: int) -> int:
 
 
 def brief_height(state: StageState, screen_height: int) -> int:
-    """The rows that the picture keeps if a text takes its place: at least the cards."""
+    """The rows that the picture keeps if a text takes its place: for a cluster, the cards."""
     if shows_rows_above_why(state):
         return max(CARD_ROWS, screen_height - ROWS_AROUND_WHY)
+    if state.selected_stage and not state.shows_why:
+        return 0  # its code needs the room
     beat = state.view.beat
     return MIN_BOARD_ROWS if beat.board or beat.after.log_grid else CARD_ROWS
 
