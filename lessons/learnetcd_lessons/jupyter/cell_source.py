@@ -21,7 +21,9 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from types import FunctionType, ModuleType
 
-from learnetcd_lessons.content.source_file import split_lines
+from learnetcd_lessons.checks.exercise import Method
+from learnetcd_lessons.content.definitions import module_text
+from learnetcd_lessons.content.source_file import SourceFile, split_lines
 from learnetcd_lessons.content.syntax import Function, attributes_of_self, defined_and_used_names
 
 NOTEBOOK_ONLY = {"get_ipython", "lesson", "display"}
@@ -78,6 +80,23 @@ def make_standalone(
         return program, ""
     remark = f"The check runs outside the notebook. Define {', '.join(missing)} in the same cell."
     return program, remark
+
+
+def decorated_methods(exercise: Method, namespace: Namespace) -> dict[str, object]:
+    """Return the functions that `@method_of` has moved into the class, leaving their names None."""
+    members = getattr(namespace.get(exercise.class_name), "__dict__", {})
+    return {name: members[name] for name in members.keys() & namespace if namespace[name] is None}
+
+
+def make_method_standalone(exercise: Method, cell: str, namespace: Namespace) -> tuple[str, str]:
+    """Return the file for a cell, and a remark. It takes from other cells what our module lacks."""
+    ours = SourceFile(module_text(exercise.module), exercise.class_name)
+    provided = {*ours.globals, "method_of"}
+    everything = {**namespace, **decorated_methods(exercise, namespace)}
+    own = {name: value for name, value in everything.items() if name not in provided}
+    functions = {name for name, value in own.items() if inspect.isfunction(value)}
+    methods = functions - ours.members.keys() - attributes_of_self(ours.class_)
+    return make_standalone(cell, own, methods)
 
 
 def _collect_definitions(

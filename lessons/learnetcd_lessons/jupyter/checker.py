@@ -41,7 +41,7 @@ from learnetcd_lessons.grading.run_grader import (
     grade_run,
     matching_initial_run,
 )
-from learnetcd_lessons.jupyter import cell_source, method_cell, workspace
+from learnetcd_lessons.jupyter import cell_source, workspace
 from learnetcd_lessons.jupyter.cell_output import CellOutput, FailureOutput
 from learnetcd_lessons.terminal.pages import WorkSaver, save_failure_warning, with_note
 
@@ -83,7 +83,7 @@ class Checker:
             return CellOutput(NEEDS_UNIX)
         if isinstance(exercise, Method) and mine is None:
             notebook = sys._getframe(1).f_globals
-            mine = method_cell.decorated_methods(exercise, notebook).get(exercise.function)
+            mine = cell_source.decorated_methods(exercise, notebook).get(exercise.function)
         match exercise:
             case MakeIt() | BreakIt():
                 return self._check_cluster(exercise, mine)
@@ -132,7 +132,7 @@ class Checker:
             return CellOutput(str(error))
         namespace = cell_source.namespace_of(function)
         if isinstance(exercise, Method):
-            text, remark = method_cell.make_standalone(exercise, cell, namespace)
+            text, remark = cell_source.make_method_standalone(exercise, cell, namespace)
         else:
             text, remark = cell_source.make_standalone(cell, namespace)
         verdict, note = self.check_cell(exercise, cell, text)
