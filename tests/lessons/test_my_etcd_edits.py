@@ -156,7 +156,7 @@ class Student:
 
 
 @pytest.mark.outside
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", [0, 1, 2, 10])
 def test_answers_mix_with_edits_formatters_editors_and_git(seed, raft):
     student = Student(raft, seed)
     edits = [student.comment, student.add_code, student.reformat, student.answer_over_an_edit]

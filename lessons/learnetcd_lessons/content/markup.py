@@ -28,4 +28,4 @@ def hints_html(hints: Sequence[str]) -> str:
 
 def heading_html(title: str, label: str) -> str:
     """Return an exercise's title, which is Markdown, with its label quietly beside it."""
-    return f'{title} <small style="font-weight: normal">Exercise {label}</small>'
+    return f'{title} <small style="font-weight: normal; font-size: 75%">(exercise {label})</small>'

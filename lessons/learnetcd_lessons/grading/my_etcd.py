@@ -151,6 +151,8 @@ def _complete(path: Path, state: _State, *, may_upgrade: bool) -> dict[str, str]
         return dict.fromkeys(pending, str(error))
     if is_untouched:
         state.checksums[path.name] = folder.checksum(text)
+    elif text != before:
+        state.checksums.pop(path.name, None)  # going back to that text is now an edit, too
     return reasons
 
 
