@@ -288,7 +288,7 @@ def test_timers_drain_and_then_arrows_grow_while_no_row_moves():
 def test_a_selected_message_is_described_below_the_caption():
     player = Player(played(1))
     player.select(Target("flight", name="2-1-1-0"))
-    assert draw_caption(player.state())[-1].text.startswith("S2 → S1: RequestVote")
+    assert draw_caption(player.state())[-1].text == "The message from S2 to S1 is selected."
 
 
 def test_wide_and_control_characters_in_a_value_keep_the_rows_aligned():

@@ -121,7 +121,7 @@ def test_a_modifier_on_its_own_is_not_a_key():
         (KITTY["keypad +"], "Speed: 2x"),
         (KITTY["keypad /"], "Actions"),
         (KITTY["K without text"], "crashed"),
-        ("？", "Inside S1"),
+        ("？", "? Why"),
         ("。", "candidate"),
         ("「", "does nothing here"),
     ],

@@ -94,8 +94,7 @@ def test_compare_reads_shows_the_three_results_of_v2_and_their_costs():
     app = open_app("stale-read", api="v2")
     before = app.controller.session.digest()
     rows = screen_after(app, "1Rx", "enter", size=SMALL).splitlines()
-    column = next(row.index("Inside S1") for row in rows if "Inside S1" in row)
-    text = text_of("\n".join(row[:column] for row in rows))
+    text = text_of("\n".join(row[:-2] for row in rows))  # without the scroll bar
     assert "local: 1, after 0 ms, which is stale: misses c2's put x=2. Cost: nothing." in text
     assert "quorum: no response within 5 s. Cost: 2 messages, 1 log entry, 1 disk write." in text
     assert "index: no response within 5 s. Cost: 2 messages." in text

@@ -27,6 +27,7 @@ from learnetcd_tui.stage.state import StageState
 
 if TYPE_CHECKING:
     from learnetcd.pages import Subject
+    from learnetcd.session.explain.subjects import Explanation
     from learnetcd_tui.app.incident import Incident
     from learnetcd_tui.console import Console
     from learnetcd_tui.lesson_page import LessonPage
@@ -115,7 +116,16 @@ class Application(StageApp[SessionPlayer]):
             state = replace(state, hint="")
         elif self.guide is not None and not self.shows_page:
             state = replace(state, hint=self.guide.verdict.partition("\n")[0] or state.hint)
-        return replace(state, keys=footer_keys(self, state))
+        return replace(state, keys=footer_keys(self, state), has_answer=self._answer is not None)
+
+    @property
+    def _answer(self) -> Explanation | None:
+        """The answer to the latest question, until the step or the selection changes."""
+        controller = self.controller
+        if controller.explanation is None:
+            return None
+        is_current = self._asked_at == (controller.session.view().step, controller.selected)
+        return controller.explanation if is_current else None
 
     def _follow_incident(self) -> None:
         """A new incident opens the prompt, unless a lesson has the keys."""
@@ -165,14 +175,12 @@ class Application(StageApp[SessionPlayer]):
         return self._lesson_page is not None and self._lesson_page.display
 
     def pane_subject(self, state: StageState) -> Subject:
-        """The current beat and the selection. An answer stays until either changes."""
+        """The current beat and the selection."""
         from learnetcd.pages import Subject  # lazy: the first frame has no pane
 
         controller = self.controller
         subject = Subject.of(controller, None if self.incident else state.view)
-        is_current = self._asked_at == (controller.session.view().step, controller.selected)
-        answer = controller.explanation if is_current else None
-        return replace(subject, answer=answer, has_keys=True)
+        return replace(subject, answer=self._answer, has_keys=True)
 
     # --- input ----------------------------------------------------------------------------------
 

@@ -71,7 +71,7 @@ def brief_height(state: StageState, screen_height: int) -> int:
 def shows_rows_above_why(state: StageState) -> bool:
     """Whether Why is open, and explains rows of the diagram."""
     beat = state.view.beat
-    return state.shows_why and not (beat.board or beat.after.log_grid)
+    return state.shows_why and not (state.has_answer or beat.board or beat.after.log_grid)
 
 
 def _draw_centered_board(state: StageState, width: int, height: int) -> list[Line]:
