@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd import TinyCluster, events
-from learnetcd.cli import main
+from learnetcd.cli import check_tiny, main
 from tests.raft_lab.designs import edit
 from tests.tiny_cluster.copies import copy_with
 
@@ -213,7 +213,8 @@ def test_the_timers_run_at_the_speed_of_the_copy(factor, tmp_path):
     assert mine.now_ms == round(ours.now_ms * factor)
 
 
-def test_the_check_does_not_blame_a_member_for_its_own_wal(tmp_path, capsys):
+def test_the_check_does_not_blame_a_member_for_its_own_wal(tmp_path, capsys, monkeypatch):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # this is about the search
     copy = copy_with(tmp_path, "member.py", {STEP: f"{STEP}; self.wal.path"})
     assert main(["check", "tiny", str(copy), "--seeds", "1"]) == 2
     assert "lacks `Wal.path`" in capsys.readouterr().err
