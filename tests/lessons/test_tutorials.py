@@ -19,9 +19,9 @@ from learnetcd_lessons.content.lesson import Cell, Prose
 from learnetcd_lessons.content.unnumbered import FAULT_TEST, PAGES, TUTORIALS
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.jupyter import notebook
-from learnetcd_lessons.jupyter.own_commands import print_commands
 from learnetcd_lessons.terminal.cell_runner import run_cell
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
+from learnetcd_lessons.terminal.own_commands import print_commands
 from tests.paths import ROOT
 
 EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
