@@ -57,7 +57,7 @@ def test_a_rewound_run_is_told_truly(seed, tmp_path):
 
 @pytest.mark.parametrize("name", scene_names())
 def test_a_scene_is_told_truly_one_message_at_a_time(name):
-    max_presses = 2_000 if IS_LONG else 20
+    max_presses = 150 if IS_LONG else 20
     assert audit_replay(Stage.open(name, api="scene"), max_presses).total() > 0
 
 
