@@ -72,7 +72,8 @@ def code_of_beat(
 
     `pictured` is the member whose disk or parts the picture shows, if the scene names one.
     """
-    if beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend") and steps:
+    is_routine = beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend")
+    if steps and (is_routine or not any(step.events for step in steps)):
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
             symbol = f"learnetcd.core.raft.{handler}"

@@ -125,7 +125,9 @@ def _network_action(step: Step, span: Span) -> Caption | None:
             return None
 
 
-def _message_action(decision: decisions.MessageDecision, span: Span) -> Caption:
+def _message_action(
+    decision: decisions.Hold | decisions.Release | decisions.Duplicate, span: Span
+) -> Caption:
     template = "{sender:'s} {message} to {receiver} is delayed."
     if isinstance(decision, decisions.Release):
         template = "{sender:'s} delayed {message} continues to {receiver}."

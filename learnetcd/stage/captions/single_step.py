@@ -49,14 +49,15 @@ def step_text(
     texts = {chain: _chain_text(chain.span, client_names) for chain in told}
     most_important = _main_cause([step for chain in told for step in chain.steps])
     main = next((chain for chain in told if most_important in chain.steps), leading)
+    has_only_fsyncs = most_important is None and leading.steps[0].has(storage.LogSynced)
     for chain in reversed(chains):
         if not chain.steps[0].is_lost and (reworded := reword(texts[main], chain.span)):
             main = chain
             texts[main] = reworded
+            has_only_fsyncs = False
             break
-    else:
-        if most_important is None and leading.steps[0].has(storage.LogSynced):
-            return _fsyncs_text(texts[leading], chains)
+    if has_only_fsyncs:
+        return _fsyncs_text(texts[leading], chains)
     texts[leading] = _with_arrival(texts[leading], leading.steps[0])
     return texts[main]._replace(caption=_join(_sentences(chains, texts, leading, main)))
 
@@ -101,7 +102,7 @@ def _has_news(chain: Chain) -> bool:
 
 
 def _tells_its_fsync(chain: Chain, texts: Mapping[Chain, BeatText]) -> bool:
-    return chain in texts and texts[chain].kind in ("routine", "commit")
+    return chain in texts and texts[chain].topic in ("sync", "lying-disk", "commit")
 
 
 def _chain_text(span: Span, client_names: Mapping[int, str]) -> BeatText:

@@ -28,7 +28,7 @@ ENTRY_STATES: dict[Mark, EntryState] = {
 
 
 def build_member(
-    view: MemberView, first: int, last: int, diverges_at: int, copies: Copies | None
+    view: MemberView, first: int, last: int, diverges_at: int, copies: Copies | None = None
 ) -> Member:
     """A member with its entries from `first` to `last`, and those where the logs diverge."""
     entries = view.entries(first, last)

@@ -352,7 +352,8 @@ export class Stage {
     const left = this.beat;
     if (!left || !this.#canGoBack) return;
     const { is_single_step, interactive, number } = this.script ?? {};
-    if (is_single_step && interactive && number === this.number) return this.#send?.({ do: "key", words: "," });
+    if (is_single_step && interactive && number === this.number)
+      return this.#send?.({ do: "key", words: "," });
     this.seek(this.number - 1);
     const { beat } = this;
     if (beat && beat !== left)

@@ -122,7 +122,7 @@ CONCERNS = [
     Concern("a leader stays until", "nothing more"),
     Concern("Without the rule", "safety rule", "SetRule"),
     # Membership
-    Concern("A membership change is", "membership|promote|add|remove|change|[+-]S|OK"),
+    Concern("A membership change is", "membership|promote|add|remove|change|joint|[+-]S|OK"),
     Concern("A removed member", "removed", "Crash Submit"),
     Concern("its own removal", "no longer a voter", "LeaderSteppedDown"),
     Concern("must not overlap", "no-op instead", "ChangeRefused"),
