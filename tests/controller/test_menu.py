@@ -146,6 +146,13 @@ def test_the_menu_says_why_membership_cannot_change(faults):
     assert find_items("add a learner", menu_items(controller)) == [NO_MAJORITY_ITEM]
 
 
+def test_two_of_five_members_can_be_cut_off_without_typing():
+    controller = with_leader(5)
+    assert "partition 12|345" in offered(controller)
+    run(controller, "partition 12|345")
+    assert sorted(controller.stage.view().beat.after.groups) == [(1, 2), (3, 4, 5)]
+
+
 def test_changing_one_link_leaves_the_others_alone():
     controller = with_leader()
     run(controller, "disconnect 2>3", "isolate S1", "connect S1 S2")

@@ -50,6 +50,7 @@ def _command_items(session: Session, key: str) -> Iterator[MenuItem]:
     for member in remaining_ids(world):
         yield from members.member_items(world, member)
         yield from network.link_items(world, member)
+        yield from network.partition_items(world, member)
         yield from cluster.request_items(world, member, session.user_api, key)
     yield from network.message_items(world)
     yield network.unreliable_network_item(world)

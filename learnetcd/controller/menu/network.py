@@ -89,6 +89,20 @@ def link_items(world: World, member: int) -> Iterator[MenuItem]:
             yield item(f"delay {one_way} 50 80", f"slow down {link}", "delay latency network")
 
 
+def partition_items(world: World, member: int) -> Iterator[MenuItem]:
+    """Cut off a member together with one peer. With three members, that would isolate the third."""
+    members = world_queries.remaining_ids(world)
+    if len(members) < 4 or max(members) > 9:  # a partition names each member by one digit
+        return
+    for peer in members:
+        if peer == member:
+            continue
+        others = "".join(str(other) for other in members if other not in (member, peer))
+        text = f"separate {member_phrase(world, member)} and {member_name(peer)} from the others"
+        command = f"partition {member}{peer}|{others}"
+        yield MenuItem(Group.NETWORK, command, text, "partition two minority", member=member)
+
+
 def unreliable_network_item(world: World) -> MenuItem:
     """Start or stop losing messages at random."""
     if any(world.network.fault_rates):
