@@ -331,6 +331,7 @@ def test_a_lecturer_leaves_the_cluster_running_with_the_mouse(lecture: LectureAp
     wait_until(lambda: not session.view().cuts)
 
     click("Return to the lecture")
+    expect(page.locator("#panel")).to_be_visible()
     expect(page.locator(".member")).to_have_count(3)
     click("S1, ")
     expect(page.locator(".popup")).to_be_visible()

@@ -59,7 +59,7 @@ def with_put(page, text="x=1", theme="light"):
         stage.next()
     view = StagePage(page, stage.session, theme)
     view.stage.press("P")
-    view.stage.get_by_role("combobox").fill(text)
+    view.stage.get_by_role("combobox").first.fill(text)
     view.type("Enter")
     return view
 

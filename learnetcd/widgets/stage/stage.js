@@ -60,6 +60,8 @@ export class Stage {
   #awaitsEffect = false;
   /** A width at which a board did not fit beside the pane. */
   #crampedWidth = 0;
+  /** Undo may return to a longer run, which must not be played as if it were new. */
+  #isUndoing = false;
   #timer = 0;
   #onMenu;
   #send;
@@ -112,6 +114,7 @@ export class Stage {
     "Undo",
     () => {
       this.#focus();
+      this.#isUndoing = true;
       this.#press(() => this.#send?.({ do: "undo" }));
     },
     "plain",
@@ -258,7 +261,7 @@ export class Stage {
       if (!this.#picture.isMoving && !this.#behind) this.#settle();
     } else {
       // If Python has gone a few beats ahead, they are played in order.
-      const isSameView = isSameRun && old.picture === script.picture;
+      const isSameView = isSameRun && old.picture === script.picture && !this.#isUndoing;
       const isAhead = shown !== undefined && beat.last > shown.last && isSameView;
       // Of several typed lines, only the last one is played.
       const typedAt = (script.prompt?.received !== old?.prompt?.received && script.prompt?.typed_at) || 0;
@@ -272,6 +275,7 @@ export class Stage {
       const hasBegun = old?.is_single_step && (this.#beatAt(this.#seen)?.first ?? 0) <= (shown?.last ?? 0);
       this.#enter(this.#seen, isAhead && !hasBegun, script.number - this.#seen);
     }
+    this.#isUndoing = false;
     const isBusy = this.#behind > 0 || this.#picture.isMoving;
     if (!isBusy) this.#goals.show(script.goals ?? []); // otherwise, once the picture has got there
     this.#prompt.show(script.prompt ?? {}, isBusy);
