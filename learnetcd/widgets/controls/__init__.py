@@ -1,4 +1,4 @@
 """What the player shares with the TUI besides the run: the tabs, the lists and the keys.
 
-Modules, in reading order: `diagram`, `pane`, `picker`, `keyboard`.
+Modules, in reading order: `diagram`, `pane`, `picker`, `keyboard`, `undo`, `run_clicks`.
 """

@@ -36,6 +36,7 @@ export class Scrubber {
     const marks = marked.slice(-40).map(({ label, index }) => {
       const mark = html("span", {}, html("span", {}, index <= seen ? label : ""));
       mark.style.setProperty("--at", percent(index));
+      mark.classList.toggle("late", index > 0.9 * last); // its words keep clear of the time
       mark.dataset.distance = String(Math.abs(index - number));
       return mark;
     });
