@@ -375,6 +375,8 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
             presenter.act("next")
             beat = presentation.spoilers.remove_from_beat(presenter.controller.stage.view().beat)
             expect(page.locator(".sentence > p").first).to_have_text(beat.caption)
+            has_question = presentation.room.screen["kind"] == "question"  # it arrives separately
+            expect(page.locator("#panel")).to_be_visible(visible=has_question)
             page.evaluate(LAID_OUT)
             places.add(page.evaluate(PLACES))
             if presentation.is_voting:  # nothing has been overwritten yet

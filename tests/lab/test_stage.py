@@ -297,7 +297,7 @@ def test_the_keyboard_alone_can_step_explain_and_crash(still_page: Page):
     still_page.keyboard.press("Enter")
     expect(view.button("S2, crashed, term 1")).to_be_focused()
     still_page.keyboard.press("C")  # a key of the terminal that prompts for text
-    expect(still_page.get_by_role("combobox", name="Partition")).to_be_focused()
+    expect(still_page.get_by_role("combobox", name="Type groups")).to_be_focused()
 
 
 def test_python_and_the_scrubber_stay_at_the_same_step(still_page: Page):
@@ -446,9 +446,7 @@ def test_a_change_of_the_past_offers_undo_instead_of_naming_keys(page: Page):
     stage = Stage.open("first-leader", api="scene")
     stops = len(stage.seek(4).stops)
     view = StagePage(page, stage.session.full())
-    expect(view.stage.locator(".meter")).to_contain_text(
-        "S2 counts votes in term 1: 2 of 3, elected"
-    )
+    expect(view.stage.locator(".meter")).to_contain_text("S2 counts votes in term 1: elected")
     expect(view.button("Undo")).to_be_hidden()
     view.stage.locator(".member.leader").click()
     view.press("Crash S2", "Next")
