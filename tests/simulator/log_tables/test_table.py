@@ -203,3 +203,23 @@ def test_a_member_that_was_down_is_running(row):
 
 def test_logs_that_start_in_the_same_column_start_at_the_same_index():
     assert parse_table("Alice: 1 1 2\nBob:   1 1\nEve: 1 1").rows == ((1, 1, 2), (1, 1), (1, 1))
+
+
+@pytest.mark.parametrize("title", ["Explanation", "Proof", "DISCUSSION", "Assumptions", "why"])
+@pytest.mark.parametrize("logs", ["S1: 1 1 2\nS2: 1 1\nS3: 1", "(a) 1 2\n(b) 1", "1 2\n1\n1"])
+def test_the_title_of_the_next_section_does_not_become_a_member(logs, title):
+    with pytest.raises(UserError, match="member or a title"):
+        parse_table(f"{logs}\n{title}:")
+
+
+@pytest.mark.parametrize(
+    ("text", "log"),
+    [
+        ("Leader: 1 1 2 2\nS2: 1   1\nS3: 1", (1, 1)),
+        ("Ann: 1 1 2\nBo: 1   2\nEve: 1", (1, 2)),
+        ("Leader: 1 1 2 2\nS2:     1   1\nS3:     1", (1, 0, 1)),
+        ("Alice: 1 1 2\nBob: 1   2\nEve: 1", (1, 0, 2)),
+    ],
+)
+def test_a_gap_is_a_hole_only_in_aligned_rows(text, log):
+    assert parse_table(text).rows[1] == log

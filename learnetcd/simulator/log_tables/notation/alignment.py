@@ -10,6 +10,7 @@ import re
 
 from learnetcd.simulator.log_tables.notation.rows import Row
 
+LETTER_OR_DIGIT = re.compile(r"[^\W_]")
 PART_OF_NAME = re.compile(r"[^\W_]|:")
 
 
@@ -20,6 +21,8 @@ def insert_holes(rows: list[Row], heading: Row | None) -> None:
     if not rows or not all(row.spans for row in rows):
         return
     if _follow_their_names(rows):
+        if not _find_columns(rows, LETTER_OR_DIGIT):
+            return  # as typed, they are not aligned, so a wide gap is only a gap
         heading = None
         _align_first_entries(rows)
     columns = _find_columns([heading, *rows]) if heading else []
@@ -60,7 +63,7 @@ def _insert_first_cells(rows: list[Row]) -> None:
             row.words.insert(0, "-")
 
 
-def _find_columns(rows: list[Row]) -> list[range]:
+def _find_columns(rows: list[Row], part_of_name: re.Pattern[str] = PART_OF_NAME) -> list[range]:
     """The stretches of text that the words share, or none if the rows are not aligned."""
     columns: list[range] = []
     for span in sorted((span for row in rows for span in row.spans), key=lambda span: span.start):
@@ -71,7 +74,7 @@ def _find_columns(rows: list[Row]) -> list[range]:
     for row in rows:
         if len({_column_of(span, columns) for span in row.spans}) < len(row.words):
             return []
-        if row.spans and PART_OF_NAME.search(row.text[columns[0].start : row.spans[0].start]):
+        if row.spans and part_of_name.search(row.text[columns[0].start : row.spans[0].start]):
             return []  # its name reaches into the columns
     return columns
 

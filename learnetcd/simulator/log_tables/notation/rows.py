@@ -14,7 +14,15 @@ DOWN = re.compile(r"(?<![\w=])(?:is )?(?:down|crashed|dead|offline|failed)\b(?![
 DOUBT = re.compile(r"\b(?:not|never|was|if|back|stepped|steps|restart\w*|recover\w*)\b", re.I)
 """Beside a word such as `down`, these may mean that the member is running."""
 WAS_DOWN = re.compile(r"\(was (?:down|dead|offline)\)", re.I)
-BARE_NAME = re.compile(r"(?!(?:answer|solution|note|hint|legend|reason)s?:)\w+:", re.I)
+SECTION_TITLE = re.compile(
+    r"""(?: \w{3,}(?:tion|sion|sis|ment)   # explanation, discussion, analysis, comment
+      | answer|caveat|claim|context|detail|explain|given|goal|hint|history|justify|key|legend|note
+      | outcome|output|proof|rationale|reason|remark|result|scenario|source|step|summary|task
+      | timeline|tip|verdict|where|why|choice|option|reasoning|warning
+    )s?""",
+    re.IGNORECASE | re.VERBOSE,
+)
+"""Only the word itself tells `Proof:` from `Dave:`, a member with an empty log."""
 REMARK = re.compile(
     r"""(?<=[ |])(?:<-+|←|\#)[ ]*[a-z][^@|]*$             # 10 11 12  <- log entry
       | \([a-z, ]*(?:leader|follower|candidate)[, ]*\)(?=[ |]*$)   # 1 4 4 (leader)
@@ -66,7 +74,9 @@ class Row:
     @property
     def is_bare_name(self) -> bool:
         """Whether it is only a name and a colon, and so an empty log if it follows other logs."""
-        return bool(BARE_NAME.fullmatch(self.text.strip())) and not self.is_detached
+        if self.is_detached or SECTION_TITLE.fullmatch(self.name):
+            return False
+        return bool(re.fullmatch(r"\w+:", self.text.strip()))
 
     @property
     def has_entries(self) -> bool:
