@@ -273,7 +273,8 @@ class Controller:
             return
         if self.session is session:
             self.highlight_new_sentences(before)
-            self._report_new_branch(branch_count)
+            if action != "undo":
+                self._report_new_branch(branch_count)
         if self.predictions_enabled and self.session.view() != before and action != "predict":
             prediction.show_next_question(self)
         self._reselect_if_member_is_gone()

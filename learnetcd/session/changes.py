@@ -74,7 +74,7 @@ def plan_next_change(world: World, recorded: Iterable[Decision] = ()) -> tuple[l
         deadline = replay_deadline if lookahead.is_replaying else free_deadline
         if lookahead.world.now >= deadline:
             break
-        is_action = _is_action(lookahead.world, decision)
+        is_action = is_intervention(lookahead.world, decision)
         lookahead.decide(decision)
         if is_action or member_summaries(lookahead.world) != before:
             finish_current_millisecond(lookahead, set(lookahead.world.member_ids))
@@ -85,7 +85,7 @@ def plan_next_change(world: World, recorded: Iterable[Decision] = ()) -> tuple[l
     return lookahead.decisions, ""
 
 
-def _is_action(world: World, decision: Decision) -> bool:
+def is_intervention(world: World, decision: Decision) -> bool:
     """Whether a decision is an intervention, which would not have happened by itself."""
     return not isinstance(decision, PassTime) and not world_queries.is_automatic(world, decision)
 

@@ -15,10 +15,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import Protocol
 
+from learnetcd.core.tracing import discard
 from learnetcd.errors import UserError
 from learnetcd.progress import CancelledError
+from learnetcd.session.changes import is_intervention
 from learnetcd.session.run_tree import History, Position
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.step_sizes import StepSize
@@ -87,7 +90,12 @@ class Cursor:
         """The current position, as a value that `go_to` can return to."""
         timeline = self.timeline
         return Position(
-            self.history_index, timeline.branch, timeline.step, self.later_ms, self.follows
+            self.history_index,
+            timeline.branch,
+            timeline.step,
+            self.later_ms,
+            self.follows,
+            timeline.length,
         )
 
     @property
@@ -200,8 +208,36 @@ class Cursor:
         is_ahead = is_same_branch and undone.step > start.step
         if resumes and not is_ahead:
             return
+        if resumes and self._has_action(start.branch_length, undone.step):
+            self._branch_before_new_steps(start)
+            return
         # Going forward must not repeat the undone move; only `redo` does that.
         self.follows = False
+
+    def _has_action(self, after: int, last: int) -> bool:
+        """Whether any of these steps, which lie ahead, would not have happened by itself."""
+        if last <= after:
+            return False
+        world = self.world.fork(tracer=discard)
+        for decision in self.timeline.decisions_between(world.step, last):
+            if world.step >= after and is_intervention(world, decision):
+                return True
+            world.decide(decision)
+        return False
+
+    def _branch_before_new_steps(self, start: Position) -> None:
+        """Continue on a copy of the branch as it was at `start`.
+
+        Clearing `follows` is not enough, because the next step back or undo sets it again.
+        """
+        self.timeline.seek(start.branch_length)
+        self.branch_here("undo")
+        branch = self.timeline.branch
+        for index, earlier in enumerate(self.undo_stack):
+            is_same_branch = (earlier.history, earlier.branch) == (start.history, start.branch)
+            if is_same_branch and earlier.step <= start.branch_length:
+                self.undo_stack[index] = replace(earlier, branch=branch)
+        self.go_to(replace(start, branch=branch))
 
     def redo(self) -> None:
         """Redo the last undone move."""

@@ -50,6 +50,8 @@ class Position:
     """The time that has elapsed in the display since the last decision."""
     follows: bool = True
     """Whether *forward* repeats the recorded steps ahead."""
+    branch_length: int = field(default=0, compare=False)
+    """The length of the branch when the cursor was here, which tells what a move has added."""
 
 
 class FreeRun(NamedTuple):

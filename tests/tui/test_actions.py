@@ -59,6 +59,24 @@ def test_stepping_back_and_forward_retraces_the_same_steps():
     assert KeyDriver(". . . , , . .").states == KeyDriver(". . .").states
 
 
+@pytest.mark.parametrize("action", ["K", "T", "P x=1"])
+@pytest.mark.parametrize("detour", ["z ,", "z z", "z y z ,", "n z z ,", "K z z z"])
+def test_an_undone_action_never_happens_later(action: str, detour: str):
+    driver = KeyDriver("n n n 1", action, "2", detour)
+    untouched = KeyDriver("n n n")
+    for one in (driver, untouched):
+        one.controller.session.run_until("time 3 s")
+    assert driver.states == untouched.states
+
+
+def test_undone_actions_can_be_redone():
+    assert KeyDriver("n n n 1 K 2 K z z z y y y").states == KeyDriver("n n n 1 K 2 K").states
+
+
+def test_undoing_a_step_starts_no_branch():
+    assert len(KeyDriver("n n n z z").controller.session.branches()) == 1
+
+
 def test_redo_brings_back_what_undo_took():
     assert KeyDriver("n n z y").states == KeyDriver("n n").states
 

@@ -34,3 +34,9 @@ def test_a_scene_goes_on_after_an_action_is_undone():
         return app.controller.session.digest()
 
     assert end_after("K", "z") == end_after()
+
+
+def test_stepping_back_does_not_bring_an_undone_crash_back():
+    app = new_app()
+    screen_after(app, *ELECTION, "K", "z", "left", "right", "right")
+    assert all(member.alive for member in app.controller.session.view().members)

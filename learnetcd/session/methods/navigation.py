@@ -121,7 +121,8 @@ class NavigationMethods(SessionState):
     def undo(self, *, resumes: bool = False) -> None:
         """Undo the last move. Nothing is lost, and `redo` restores it.
 
-        With `resumes`, going forward follows the recorded steps that the move had left.
+        With `resumes`, going forward follows the recorded steps that the move had left. An
+        undone action is then left on another branch, where no `seek` can reach it.
         """
         self._cursor.undo(resumes=resumes)
 

@@ -68,8 +68,13 @@ class UndoButton:
         """Forget the last action if `z` has returned to where it was taken."""
         if self.is_enabled:
             cursor, start, was_at_end = self._actions[-1]
-            is_only_rewound = was_at_end and cursor.steps_ahead > 0
-            if cursor.position in (start, replace(start, follows=False)) and not is_only_rewound:
+            here = cursor.position
+            if was_at_end:  # `z` may have started a branch, whereas Back leaves the action ahead
+                is_at_start = (here.history, here.step) == (start.history, start.step)
+                is_undone = is_at_start and not cursor.steps_ahead
+            else:
+                is_undone = here in (start, replace(start, follows=False))
+            if is_undone:
                 self._actions.pop()
 
     def clear(self) -> None:
