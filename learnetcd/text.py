@@ -13,14 +13,17 @@ Left out: encoding detection. A file that is not UTF-8 is rejected with advice o
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import wraps
 from io import BytesIO
 from pathlib import Path
 from typing import ParamSpec, TypeVar
+from unicodedata import category
 
 from learnetcd.errors import UserError
+from learnetcd.graphemes import EMOJI, NON_JOINER, graphemes, head
 from learnetcd.input_limits import FILE_LIMITS, MIB, TEXT_FILE, check_first_line
 
 UTF_16_MARKS = (b"\xff\xfe", b"\xfe\xff")
@@ -173,7 +176,7 @@ def join_truncated(items: Sequence[Item], limit: int, describe: Callable[[Item],
 
 def shorten(text: str, length: int) -> str:
     """Limit text to a number of characters, the last of which is then an ellipsis."""
-    return text if len(text) <= length else text[: max(0, length - 1)] + "…"
+    return text if len(text) <= length else head(text, max(0, length - 1)) + "…"
 
 
 def shorten_message(message: str) -> str:
@@ -183,8 +186,37 @@ def shorten_message(message: str) -> str:
     return f"{message[:200]}…{message[-1_000:]}"
 
 
+def split_at_spaces(text: str) -> list[str]:
+    """Like `str.split`, except that a no-break or full-width space stays within its word."""
+    return re.findall(r"\S+", text, re.ASCII)
+
+
 def printable(text: str) -> str:
-    r"""Return text as a single line, with all control characters escaped (`\x1b`)."""
+    r"""Return text as a single line, with control and invisible characters escaped (`\x1b`).
+
+    Every kind of space stays, as do the joiners within an emoji or a Persian word.
+    """
+    if text.isprintable() or text.isascii():
+        return strictly_printable(text)
+    return "".join(map(_escape_grapheme, graphemes(text)))
+
+
+def is_displayable(grapheme: str) -> bool:
+    """Whether a grapheme can be shown as itself."""
+    if grapheme.isprintable() or EMOJI.fullmatch(grapheme):
+        return True
+    first = grapheme[0]
+    if first.isalpha() and not first.isascii():
+        return grapheme.removesuffix(NON_JOINER).isprintable()
+    return grapheme == first and category(first) == "Zs"
+
+
+def _escape_grapheme(grapheme: str) -> str:
+    return grapheme if is_displayable(grapheme) else strictly_printable(grapheme)
+
+
+def strictly_printable(text: str) -> str:
+    """Also escape unusual spaces and all joiners, for text that scenes and programs compare."""
     if text.isprintable():
         return text
     return "".join(map(_escape_as_in_python, text))
@@ -238,10 +270,10 @@ SAFE_CONTROL_CHARACTERS = "\n\t\x00\x01\x02\x03\x04\x06"
 def escape_terminal_codes(text: str) -> str:
     """Escape only the characters that a terminal interprets. `replay` uses this for its output."""
 
-    def escape(character: str) -> str:
-        return character if character in SAFE_CONTROL_CHARACTERS else printable(character)
+    def escape(grapheme: str) -> str:
+        return grapheme if grapheme in SAFE_CONTROL_CHARACTERS else printable(grapheme)
 
-    return "".join(map(escape, text))
+    return "".join(map(escape, graphemes(text)))
 
 
 def returns_printable(function: Callable[Params, str]) -> Callable[Params, str]:

@@ -35,7 +35,7 @@ A module belongs to the box with the longest name that its path begins with.
 
 IMPORTABLE_BY_ALL = {
     *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
-    *("garbage_collection", "progress", "resource_limits", "text", "search", ""),
+    *("garbage_collection", "graphemes", "progress", "resource_limits", "text", "search", ""),
     *("platforms", "source_lookup", "trace_function", "transcript_format"),
     *("versions", "yaml_files", "input_limits"),
 }

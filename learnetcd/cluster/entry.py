@@ -11,7 +11,7 @@ from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.simulator.formatting import change_text, command_text
-from learnetcd.text import bytes_to_text
+from learnetcd.text import bytes_to_text, strictly_printable
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ def decode_entry(entry: raft.Entry) -> Entry:
         key = bytes_to_text(request.key)
     if isinstance(request, PutRequest):
         value = bytes_to_text(request.value)
-    return Entry(entry.index, entry.term, str(command), key, value)
+    return Entry(entry.index, entry.term, strictly_printable(str(command)), key, value)
 
 
 def decode_change(pair: KeyValue) -> Change:

@@ -22,7 +22,7 @@ from learnetcd.errors import (
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cancel
 from learnetcd.simulator.formatting import request_text
-from learnetcd.text import bytes_to_text
+from learnetcd.text import bytes_to_text, strictly_printable
 
 if TYPE_CHECKING:
     from learnetcd.cluster.member import Member
@@ -52,7 +52,7 @@ class Request(Generic[Result]):
     @property
     def command(self) -> str:
         """What it asks for, such as `put x=1`."""
-        return request_text(self._sent.request)
+        return strictly_printable(request_text(self._sent.request))
 
     @property
     def member(self) -> Member:

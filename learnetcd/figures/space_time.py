@@ -101,7 +101,7 @@ class Diagram:
         self.rows = rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
         self.gap = max(MIN_GAP, min(MAX_GAP, gap))
-        self._marker_texts = {marker.text for marker in self.span.signs if marker.member}
+        self._marker_texts = {marker.text_with_parts for marker in self.span.signs if marker.member}
         longest = max((width_of(text, SMALL) for text in self._marker_texts), default=0)
         self.edge = max(EDGE, min(self.gap / 2, longest / 2 + 12))
         lines_width = AXIS + self.gap * (len(self.span.members) - 1) + 2 * self.edge
@@ -243,8 +243,8 @@ class Diagram:
         if message.label in FAINT_MESSAGES or not message.ended_step:
             return Markup()
         x, y = self._end(message)
-        neighbors = (other.label for other in self.span.messages)
-        text = truncate_to_width(message.label, self.gap - 24, SMALL, neighbors)
+        neighbors = (other.label_with_parts for other in self.span.messages)
+        text = truncate_to_width(message.label_with_parts, self.gap - 24, SMALL, neighbors)
         if message.fate == "lost":
             return draw_backed_text(x, y + 0.36 * ROW, text, "fault", "middle", SMALL)
         side = self._sender_side(message)
@@ -295,7 +295,7 @@ class Diagram:
 
 def pill_text(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> str:
     """Return a marker's text, shortened to extend at most `edge` to either side of its line."""
-    return truncate_to_width(sign.text, 2 * edge - 24, SMALL, neighbors)
+    return truncate_to_width(sign.text_with_parts, 2 * edge - 24, SMALL, neighbors)
 
 
 def pill_width(sign: MarkerView, edge: float = EDGE, neighbors: Iterable[str] = ()) -> float:

@@ -14,13 +14,13 @@ becomes an ellipsis.
 from __future__ import annotations
 
 import re
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterable, Iterator
 from enum import IntEnum, auto
 from functools import lru_cache
 from itertools import groupby
-from unicodedata import category, east_asian_width
 
+from learnetcd.graphemes import boundaries, grapheme_width, graphemes
 from learnetcd.labels.label import ELLIPSIS, Label, Part
 from learnetcd.text import printable
 
@@ -56,8 +56,7 @@ def width_in_cells(text: str) -> int:
     """The width of text in a monospaced font: two cells for `名`, and none for an accent."""
     if text.replace(ELLIPSIS, "").isascii():
         return len(text)
-    spacing = [character for character in text if category(character) not in ("Mn", "Me")]
-    return len(spacing) + sum(east_asian_width(character) in ("W", "F") for character in spacing)
+    return sum(map(grapheme_width, graphemes(text)))
 
 
 def fit_label(
@@ -91,9 +90,9 @@ def forms_by_label(labels: Collection[str], min_width: int = 0) -> dict[str, lis
 
 
 def _without_end(text: str, width: float, measure: Measure) -> str:
-    ends = range(len(text))
+    ends = boundaries(text)[:-1]
     fitting = bisect_right(ends, width, key=lambda end: measure(text[:end] + ELLIPSIS))
-    return text[: fitting - 1] + ELLIPSIS if fitting else ""
+    return text[: ends[fitting - 1]] + ELLIPSIS if fitting else ""
 
 
 @lru_cache(maxsize=4096)
@@ -139,6 +138,7 @@ def _choices(parts: tuple[Part, ...], neighbors: frozenset[tuple[Part, ...]]) ->
     # Labels with different keys already differ. A value without a key may belong to any.
     rivals = [other for other in others if not label.key or other.key in (label.key, "")]
     values = _texts(rivals, "value")
+    cuts = boundaries(label)
     choices = []
     start = 0
     for is_own, group in groupby(parts, lambda part: part.role == "words"):
@@ -151,7 +151,7 @@ def _choices(parts: tuple[Part, ...], neighbors: frozenset[tuple[Part, ...]]) ->
         else:
             found = _value_choices(text, values)
         for rank, ranges in found:
-            moved = [_with_marks(label, start + one.start, start + one.stop) for one in ranges]
+            moved = [_whole_graphemes(cuts, start + one.start, start + one.stop) for one in ranges]
             choices.append((rank, moved))
         start += len(text)
     return sorted(choices, key=lambda choice: choice[0])
@@ -213,10 +213,8 @@ def _backward(start: int, end: int) -> list[range]:
     return _forward(start, end)[::-1]
 
 
-def _with_marks(text: str, start: int, end: int) -> range:
-    """Extend a range, so that it does not part a letter from its combining marks."""
-    while 0 < start < end and category(text[start]).startswith("M"):
-        start -= 1
-    while start < end < len(text) and category(text[end]).startswith("M"):
-        end += 1
-    return range(start, end)
+def _whole_graphemes(cuts: list[int], start: int, end: int) -> range:
+    """Extend a range to the nearest places where its text may be cut."""
+    if start >= end:
+        return range(0)
+    return range(cuts[bisect_right(cuts, start) - 1], cuts[bisect_left(cuts, end)])

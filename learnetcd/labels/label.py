@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal, NamedTuple, Self
 
+from learnetcd.graphemes import head, tail
 from learnetcd.text import printable, text_to_bytes
 
 ELLIPSIS = "…"
@@ -22,14 +23,22 @@ ELLIPSIS = "…"
 MAX_LENGTH = 160
 """A key or value with more characters loses its middle at once, since no picture has that room."""
 
+Role = Literal["words", "key", "value", "option"]
+
 
 class Part(NamedTuple):
     """A piece of a label."""
 
     text: str
-    role: Literal["words", "key", "value", "option"] = "words"
+    role: Role = "words"
     short: str | None = None
     """What may replace it in a narrow space."""
+
+
+PackedLabel = tuple[str, tuple[tuple[str, Role, str | None], ...]]
+"""A label's verb and parts. Public views hold these, since YAML rejects a subclass of `str`."""
+
+NO_LABEL: PackedLabel = ("", ())
 
 
 class Label(str):
@@ -122,6 +131,18 @@ def lease_label(lease: int) -> str:
     return f"{lease:x}"
 
 
+def pack_label(text: str) -> PackedLabel:
+    """A label in built-in types."""
+    label = text if isinstance(text, Label) else Label(text)
+    return label.verb, tuple((part.text, part.role, part.short) for part in label.parts)
+
+
+def unpack_label(packed: PackedLabel) -> Label:
+    """The inverse of `pack_label`."""
+    verb, parts = packed
+    return Label(*(Part(*part) for part in parts), verb=verb)
+
+
 def _display(content: str | bytes) -> str:
     """Escape control characters and any bytes that are not UTF-8, and limit the length."""
     data = text_to_bytes(content) if isinstance(content, str) else content
@@ -130,5 +151,5 @@ def _display(content: str | bytes) -> str:
         data = data[:enough] + data[-enough:]
     text = printable(data.decode(errors="backslashreplace"))
     if len(text) > MAX_LENGTH:
-        return text[: MAX_LENGTH // 2] + ELLIPSIS + text[-MAX_LENGTH // 2 :]
+        return head(text, MAX_LENGTH // 2) + ELLIPSIS + tail(text, MAX_LENGTH // 2)
     return text or '""'

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
+from learnetcd.graphemes import graphemes
 from learnetcd.labels.fitting import fit_label, width_in_cells
 
 
@@ -25,7 +26,7 @@ def wrap_label(text: str, width: int, max_lines: int, neighbors: Collection[str]
 def break_lines(text: str, width: int) -> list[str]:
     """Wrap text, at spaces if possible, and otherwise after punctuation."""
     lines: list[str] = []
-    for piece in _pieces(text, width, ["(?<= )", "(?<==)", "(?<=.[-,/+:_])", ""]):
+    for piece in _pieces(text, width, ["(?<= )", "(?<==)", "(?<=.[-,/+:_])"]):
         if lines and width_in_cells(lines[-1] + piece.rstrip()) <= width:
             lines[-1] += piece
         elif piece:
@@ -35,8 +36,11 @@ def break_lines(text: str, width: int) -> list[str]:
 
 def _pieces(text: str, width: int, breaks: list[str]) -> Iterator[str]:
     """Split text at the first kind of break, and what is still too wide at the next kind."""
-    if not breaks or width_in_cells(text.rstrip()) <= width:
+    if width_in_cells(text.rstrip()) <= width:
         yield text
+        return
+    if not breaks:
+        yield from graphemes(text)
         return
     for piece in re.split(breaks[0], text):
         yield from _pieces(piece, width, breaks[1:])

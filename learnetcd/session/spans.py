@@ -37,6 +37,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
 from learnetcd.labels import Label, abbreviation, join_labels, key_label, option, pair_label
 from learnetcd.labels.entries import entry_label
+from learnetcd.labels.label import pack_label
 from learnetcd.labels.requests import request_label, stored_pair_label
 from learnetcd.labels.responses import range_response_label
 from learnetcd.session.build_views.narration import TimelineNarrator
@@ -155,11 +156,13 @@ class SpanBuilder:
             return
         self._in_flight.add(packet.key)
         self.others |= set(packet.link)
+        label = message_label(packet.message)
         self.messages[packet.key] = MessageView(
             link=packet.link,
             number=packet.number,
             copy_number=packet.copy,
-            label=message_label(packet.message),
+            label=str(label),
+            packed_label=pack_label(label),
             text=message_text(packet.message),
             sent_step=packet.sent_in,
             sent_ms=packet.sent_at,
@@ -181,7 +184,7 @@ class SpanBuilder:
     # -- members, clients, faults ---------------------------------------------------------------
 
     def _add_marker(self, member: int, kind: str, text: str) -> None:
-        self.markers.append(MarkerView(self.world.step, member, kind, text))
+        self.markers.append(MarkerView(self.world.step, member, kind, str(text), pack_label(text)))
 
     def _record_members(self) -> None:
         """Record the members whose role, term or commit index changed."""

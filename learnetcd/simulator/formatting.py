@@ -57,6 +57,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Record
 from learnetcd.simulator.setup import V3, WALL_MS
+from learnetcd.text import strictly_printable
 
 # --- entries and requests -------------------------------------------------------------------------
 
@@ -113,6 +114,15 @@ def time_text(wall_ns: int) -> str:
 def entry_text(entry: Entry, api: str = V3) -> str:
     """The payload of an entry, and its term: `x=1@1`."""
     return f"{payload_text(entry.payload, api)}@{entry.term}"
+
+
+def state_entry_text(entry: Entry, api: str) -> str:
+    """An entry in a state line. Scenes compare these, and expect v3's unusual spaces escaped."""
+    text = entry_text(entry, api)
+    if text.isprintable() or isinstance(entry.payload, ConfigChange):
+        return text
+    is_v3 = isinstance(decode_command(entry.payload), V3Command)
+    return strictly_printable(text) if is_v3 else text
 
 
 def key_request_text(request: KeyRequest) -> str:
@@ -233,10 +243,13 @@ def client_line(record: ClientRecord) -> str:
     request, response = record.request, record.answer
     state = f"c{record.request_id} {outcome_text(record.outcome)}"
     if response is None or response.outcome is Outcome.WAITING:
-        return f"{state} {notifications_text(record.notices)}".rstrip()
+        events = notifications_text(record.notices)
+        if isinstance(request, V3Request):
+            events = strictly_printable(events)
+        return f"{state} {events}".rstrip()
     if isinstance(response, V3MemberResponse):
         result = str(response.refused or describe_response_body(response.response))
-        return state if result == "ok" else f"{state} {result}"
+        return state if result == "ok" else f"{state} {strictly_printable(result)}"
     if response.outcome is Outcome.DONE and isinstance(request, KeyRequest):
         if request.method is Method.GET and response.event is not None:
             return f"{state} {node_text(response.event.node)}"

@@ -19,7 +19,7 @@ from collections.abc import Sequence
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.formatting import entry_text
+from learnetcd.simulator.formatting import state_entry_text
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
@@ -74,5 +74,5 @@ def _format_log(entries: Sequence[Entry], omitted_through: int, last: int | None
         if entry.payload == b"":
             parts.append(f"{NO_OP}@{entry.term}")
         else:
-            parts.append(entry_text(entry, api))
+            parts.append(state_entry_text(entry, api))
     return f"[{' '.join(parts)}]"

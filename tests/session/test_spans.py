@@ -1,6 +1,9 @@
 """Spans: each message has both its ends, and each member what became of it."""
 
+from dataclasses import asdict
+
 import pytest
+import yaml
 
 from learnetcd.errors import UserError
 from learnetcd.session.run_tree import Origin, start_history
@@ -127,3 +130,21 @@ def test_out_of_range_steps_are_rejected(ends: tuple[int, int]):
 def test_a_run_without_a_step_has_no_span():
     with pytest.raises(UserError, match="nothing to draw"):
         Session.open().span(1, 1)
+
+
+@pytest.mark.parametrize("api", ["v2", "v3"])
+def test_views_hold_only_plain_strings(api):
+    session = election()
+    session.put(1, "x", "1", api=api)
+    session.run_until("quiet")
+    session.get(1, "x", api=api)
+    session.run_until("quiet")
+    view = session.view()
+    member = view.members[0]
+    span = session.span(1, view.length)
+    assert "put x=1" in yaml.safe_dump(asdict(span))
+    assert "x" in [marker.text_with_parts.key for marker in span.signs]
+    others = [*view.clients, *member.entries(1, 9), *member.records(9)]
+    others += [*session.narration(1, view.length), *session.landmarks()]
+    values = [value for other in others for value in asdict(other).values()]
+    assert {type(value) for value in values if isinstance(value, str)} == {str}

@@ -15,11 +15,13 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import zip_longest
 
-from rich.cells import cell_len, chop_cells, set_cell_size
+from rich.cells import cell_len
 
 from learnetcd.controller.target import Target as Target
 from learnetcd.figures.symbols import format_ms as format_ms
-from learnetcd.text import printable
+from learnetcd.graphemes import graphemes
+from learnetcd.labels import fit_label
+from learnetcd.text import printable, split_at_spaces
 from learnetcd.transcript_format import COMMAND
 
 COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
@@ -119,17 +121,14 @@ def fit(text: str, width: int) -> str:
     """Pad or truncate text to exactly `width` columns, marking truncation with an ellipsis."""
     if width <= 0:
         return ""
-    text = printable(text)
-    missing = width - width_of(text)
-    if missing >= 0:
-        return text + " " * missing
-    return set_cell_size(text, width - 1) + "…"
+    fitted = fit_label(str(text), width, measure=width_of)
+    return fitted + " " * (width - width_of(fitted))
 
 
 def wrap(text: str, width: int) -> list[str]:
     """Wrap text to `width` columns, breaking a word only if it is longer than a line."""
     lines: list[str] = []
-    for word in text.split():
+    for word in split_at_spaces(text):
         if lines and width_of(lines[-1]) + 1 + width_of(word) <= width:
             lines[-1] += " " + word
         else:
@@ -200,7 +199,18 @@ def preformatted(text: str, width: int, style: str = "") -> list[Line]:
 
 def split_to_width(text: str, width: int) -> list[str]:
     """Split text into pieces of at most `width` columns."""
-    return chop_cells(text, width) if width_of(text) > width else [text]
+    if width_of(text) <= width:
+        return [text]
+    pieces = [""]
+    used = 0
+    for grapheme in graphemes(text):
+        needed = width_of(grapheme)
+        if used and used + needed > width:
+            pieces.append("")
+            used = 0
+        pieces[-1] += grapheme
+        used += needed
+    return pieces
 
 
 def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:

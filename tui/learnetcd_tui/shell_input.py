@@ -11,6 +11,9 @@ from textual import events
 from textual.binding import Binding
 from textual.widgets import Input
 
+from learnetcd.graphemes import graphemes
+from learnetcd.text import is_displayable
+
 
 class ShellInput(Input):
     """One row without a border, whose cursor does not blink."""
@@ -79,6 +82,10 @@ class ShellInput(Input):
 
 def mask_controls(text: str) -> str:
     """Draw each control character but a tab as one `?`, so that a cursor keeps its place."""
-    return "".join(
-        one if one.isprintable() or one == "\t" or category(one) == "Zs" else "?" for one in text
-    )
+    return "".join(map(_mask_grapheme, graphemes(text)))
+
+
+def _mask_grapheme(grapheme: str) -> str:
+    if grapheme == "\t" or is_displayable(grapheme):
+        return grapheme
+    return "".join(character if character.isprintable() else "?" for character in grapheme)

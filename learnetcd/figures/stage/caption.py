@@ -10,6 +10,7 @@ from learnetcd.figures.stage.stage_sprites import draw_rectangle, fitted_text, t
 from learnetcd.figures.svg import Markup, element
 from learnetcd.labels.wrapping import break_lines
 from learnetcd.stage.sentence import Noun, Sentence
+from learnetcd.text import split_at_spaces
 
 LINE_SPACING = 1.45
 AVERAGE_LETTER_EM = 0.56
@@ -31,7 +32,7 @@ def caption(
 ) -> tuple[Markup, float]:
     """Draw a sentence below the picture, and also return the height of both together."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
-    lines = break_lines(" ".join(sentence.split()), columns)
+    lines = break_lines(" ".join(split_at_spaces(sentence)), columns)
     rows = []
     for number, parts in enumerate(Sentence(sentence).split_into(lines)):
         y = layout.height + size * (1.1 + LINE_SPACING * number)

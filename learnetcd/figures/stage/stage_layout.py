@@ -16,6 +16,7 @@ from itertools import product
 from textwrap import wrap
 from typing import NamedTuple
 
+from learnetcd.graphemes import graphemes
 from learnetcd.labels import Label, fit_label, width_in_cells
 from learnetcd.stage import CLIENT, Frame, Message
 
@@ -276,7 +277,7 @@ def ring(count: int, area: Box, radius: float) -> list[Box]:
 
 def prose_width(text: str, size: float = 13, *, is_bold: bool = False) -> float:
     """An estimate of the width of a line in Arial, since an image cannot measure its fonts."""
-    width = sum(map(_letter_width_em, text)) * size
+    width = sum(map(_letter_width_em, graphemes(text))) * size
     return width * 1.07 if is_bold else width
 
 

@@ -26,6 +26,7 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.labels.label import pack_label
 from learnetcd.labels.requests import request_label
 from learnetcd.session.build_views import keyspace, marks, v3_keyspace
 from learnetcd.session.build_views.dissector import wire_view
@@ -244,7 +245,7 @@ class ClusterViewBuilder:
             result=result_text(record),
             truth=actual_outcome,
             exchange=partial(exchange_view, record, f"http://{member_name(record.member)}:2379"),
-            label=request_label(record.request),
+            packed_label=pack_label(request_label(record.request)),
             receiver=member_name(record.member),
         )
 

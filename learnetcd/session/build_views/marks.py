@@ -21,6 +21,7 @@ from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.etcd.disk.directory import SegmentName, SnapshotName
 from learnetcd.labels.entries import entry_label
+from learnetcd.labels.label import pack_label
 from learnetcd.session.build_views import dissector
 from learnetcd.session.views import EntryView, FileView, Mark, RecordView
 from learnetcd.session.views.member import LogPosition
@@ -65,7 +66,13 @@ def lazy_entry_views(
         conflicts = is_ruled_out(entry)
         text = payload_text(entry.payload, api)
         return EntryView(
-            entry.index, entry.term, text, mark, conflicts, is_new, entry_label(entry, log)
+            entry.index,
+            entry.term,
+            text,
+            mark,
+            conflicts,
+            is_new,
+            pack_label(entry_label(entry, log)),
         )
 
     return build_entry_views
@@ -88,9 +95,15 @@ def stored_entry_views(
     def build_entry_view(entry: Entry) -> EntryView:
         text = payload_text(entry.payload, api)
         conflicts = is_ruled_out(entry)
-        label = entry_label(entry, stored)
+        label = pack_label(entry_label(entry, stored))
         return EntryView(
-            entry.index, entry.term, text, Mark.DURABLE, conflicts, changed=False, label=label
+            entry.index,
+            entry.term,
+            text,
+            Mark.DURABLE,
+            conflicts,
+            changed=False,
+            packed_label=label,
         )
 
     return build_entry_views
@@ -115,7 +128,7 @@ def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
             number=number,
             data=data,
             pieces=partial(dissector.dissect_record, data),
-            label=_record_label(record),
+            packed_label=pack_label(_record_label(record)),
             position=position_of(record),
         )
         views.append(view)
@@ -128,7 +141,7 @@ def entry_records(entries: Sequence[EntryView], durable_index: int) -> tuple[Rec
         RecordView(
             f"entry {entry.index}@{entry.term} {entry.text}",
             synced=entry.index <= durable_index,
-            label=entry.label,
+            packed_label=entry.packed_label,
             position=LogPosition(entry.index, entry.term, entry.text),
         )
         for entry in entries

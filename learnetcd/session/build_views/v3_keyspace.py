@@ -30,9 +30,10 @@ from learnetcd.core.member.leases import now_ns
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.accounts import Accounts
 from learnetcd.core.mvcc.key_space import KeySpace, Record
-from learnetcd.core.mvcc.rules import format_bytes
+from learnetcd.core.mvcc.rules import MAX_DISPLAY_BYTES, format_bytes
 from learnetcd.core.mvcc.watch import Watcher
 from learnetcd.core.wire.rpcpb.lease import Lease
+from learnetcd.graphemes import head
 from learnetcd.session.views.v3_store import (
     LeaseView,
     V3KeyView,
@@ -40,7 +41,7 @@ from learnetcd.session.views.v3_store import (
     V3WatcherView,
     VersionView,
 )
-from learnetcd.text import printable
+from learnetcd.text import bytes_to_text, printable, text_to_bytes
 
 MAX_VERSIONS = 20
 """The maximum number of versions shown per key."""
@@ -129,7 +130,17 @@ def describe_version(key: bytes, value: bytes, before: bytes) -> tuple[str, str]
     """Return the name of the Kubernetes object in a value, if any, and the value as text."""
     name = objects.format_object_name(key, value)
     text = objects.summarize(value, before) if name else describe_value(key, value)
+    if len(value) > MAX_DISPLAY_BYTES and text == format_bytes(value):
+        text = f"{format_bytes(_displayed_start(value))}..."
     return name, text
+
+
+def _displayed_start(value: bytes) -> bytes:
+    """The whole graphemes among the bytes that `format_bytes` would show."""
+    text = bytes_to_text(value[: 2 * MAX_DISPLAY_BYTES])
+    while len(text_to_bytes(text)) > MAX_DISPLAY_BYTES:
+        text = head(text, min(len(text) - 1, MAX_DISPLAY_BYTES))
+    return text_to_bytes(text)
 
 
 def lease_view(member: Member, lease: Lease) -> LeaseView:

@@ -34,6 +34,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.disk import mapping
 from learnetcd.etcd.disk.record import RecordType
 from learnetcd.etcd.disk.scan import LocatedRecord
+from learnetcd.labels.label import pack_label
 from learnetcd.labels.requests import request_label
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
@@ -127,7 +128,7 @@ class LiveDetails:
             outcome="pending",
             result="",
             truth=f"it is queued at {member_name(member)}",
-            label=request_label(submitted.request),
+            packed_label=pack_label(request_label(submitted.request)),
             receiver=member_name(member),
             exchange=partial(
                 self._captured_exchange, member, submitted.request_id, submitted.request

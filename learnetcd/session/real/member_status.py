@@ -31,6 +31,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api.trace_json import REDACTED, is_safe_to_show, truncate
 from learnetcd.labels import Label
 from learnetcd.labels.entries import entry_label
+from learnetcd.labels.label import pack_label
 from learnetcd.labels.reported import label_from_json, label_to_json, parse_entry
 from learnetcd.session.build_views import marks
 from learnetcd.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
@@ -252,7 +253,7 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
             entry_mark(status, index),
             index in conflicting,
             changed=False,
-            label=label,
+            packed_label=pack_label(label),
         )
         for (index, term, text), label in zip(status["entries"], labels, strict=True)
     )

@@ -16,6 +16,7 @@ from dataclasses import replace
 from typing import Any
 
 from learnetcd.errors import UserError
+from learnetcd.labels.label import pack_label
 from learnetcd.labels.reported import parse_request
 from learnetcd.session.views import ClientView, LandmarkView, Narration
 from learnetcd.source_lookup import source_of
@@ -127,7 +128,13 @@ class RemoteEvents:
                 text = f"{fields['request']} → {name}"
                 label = parse_request(str(fields["request"]))
                 self._clients[number] = ClientView(
-                    number, text, "pending", result="", truth="", label=label, receiver=name
+                    number,
+                    text,
+                    "pending",
+                    result="",
+                    truth="",
+                    packed_label=pack_label(label),
+                    receiver=name,
                 )
                 self._clients.pop(number - MAX_CLIENTS, None)
             case "RequestAnswered" | "LocalReadAnswered":

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from learnetcd.labels.label import NO_LABEL, PackedLabel, unpack_label
 from learnetcd.session.views.member import MemberView
 from learnetcd.session.views.pieces import NO_EXCHANGE, ExchangeView, WireView
 from learnetcd.simulator.invariants.titles import title_of
@@ -52,10 +53,14 @@ class ClientView:
     """The real outcome, which the client can't see: "committed at 4", "overwritten"."""
     exchange: Callable[[], ExchangeView] = field(default=lambda: NO_EXCHANGE, compare=False)
     """Its request and response over HTTP."""
-    label: str = ""
-    """The request alone, as a `Label`."""
+    packed_label: PackedLabel = field(default=NO_LABEL, repr=False)
     receiver: str = ""
     """The name of the member that it was sent to."""
+
+    @property
+    def label(self) -> str:
+        """The request alone, as a `Label`."""
+        return unpack_label(self.packed_label)
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
 
+from learnetcd.labels.label import NO_LABEL, PackedLabel, unpack_label
 from learnetcd.session.views.keyspace import KeyspaceView
 from learnetcd.session.views.pieces import PieceView
 from learnetcd.session.views.v3_store import V3StoreView
@@ -41,8 +42,12 @@ class EntryView:
     """A different entry is committed there, or before it: this one will be removed."""
     changed: bool
     """It is new, or its mark moved, in the last step."""
-    label: str = ""
-    """The `Label` on its tile: `x=1`, `add S4`."""
+    packed_label: PackedLabel = field(default=NO_LABEL, repr=False)
+
+    @property
+    def label(self) -> str:
+        """The `Label` on its tile: `x=1`, `add S4`."""
+        return unpack_label(self.packed_label)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,9 +101,13 @@ class RecordView:
     """The same bytes, field by field."""
     offset: int | None = None
     """Its offset in the file, if there is a file."""
-    label: str = ""
-    """A shorter form of its text, if it has one: `z=4`, `term 2, vote S1`."""
+    packed_label: PackedLabel = field(default=NO_LABEL, repr=False)
     position: LogPosition | None = None
+
+    @property
+    def label(self) -> str:
+        """A shorter form of its text, if it has one: `z=4`, `term 2, vote S1`."""
+        return unpack_label(self.packed_label)
 
 
 @dataclass(frozen=True, slots=True)

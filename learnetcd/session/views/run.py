@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+from learnetcd.labels.label import NO_LABEL, PackedLabel, unpack_label
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +58,12 @@ class MessageView:
     ended_ms: int
     fate: str
     """"delivered", "lost" or "on its way"."""
+    packed_label: PackedLabel = field(default=NO_LABEL, repr=False, compare=False)
+
+    @property
+    def label_with_parts(self) -> str:
+        """Its `label` as a `Label`, which a picture can shorten."""
+        return unpack_label(self.packed_label) or self.label
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +89,12 @@ class MarkerView:
     """"role", "commit", "client", "fault" or "violation"."""
     text: str
     """`L t2`, `commit 4`, `c1 put x=1`, `crash`, `cut 1|23`."""
+    packed_label: PackedLabel = field(default=NO_LABEL, repr=False, compare=False)
+
+    @property
+    def text_with_parts(self) -> str:
+        """Its `text` as a `Label`, which a picture can shorten."""
+        return unpack_label(self.packed_label) or self.text
 
 
 @dataclass(frozen=True, slots=True)

@@ -68,7 +68,7 @@ from learnetcd.simulator.language.stage_lines import (
 from learnetcd.simulator.log_tables.table import parse_table
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
-from learnetcd.text import normalize_newlines, printable, shorten_message
+from learnetcd.text import normalize_newlines, shorten_message, strictly_printable
 
 CAPTION = '"'
 LABEL = "@"
@@ -272,7 +272,7 @@ def parse_header(text: str) -> Mapping[str, str]:
 def _split_clean_lines(text: str) -> list[str]:
     """Split into lines and remove control characters, since untrusted text will be printed."""
     return [
-        printable(re.sub(r"\s", " ", line))
+        strictly_printable(re.sub(r"\s", " ", line))
         for line in normalize_newlines(text).rstrip().split("\n")
     ]
 

@@ -35,6 +35,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.world import World
+from learnetcd.text import strictly_printable
 
 MAX_LISTED = 5
 """The maximum number of actual lines shown for a mismatch."""
@@ -254,7 +255,7 @@ def compare(runner: SceneRunner, line: SceneLine) -> Sequence[str] | None:
         case ">":
             return find_state_mismatch(runner.world, line.text)
         case "|":
-            return find_mismatch(line.text, runner.recent_sentences)
+            return find_mismatch(line.text, [*map(strictly_printable, runner.recent_sentences)])
         case "=":
             return find_result_mismatch(runner.world, line.text)
         case "?":

@@ -33,6 +33,7 @@ from learnetcd.stage.sentence import Actor, Sentence
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Cause
 from learnetcd.stage.subjects import evidence
+from learnetcd.text import split_at_spaces
 
 
 class BeatText(NamedTuple):
@@ -120,9 +121,9 @@ def shorten(sentence: str) -> str:
         return sentence
     text = str(sentence)
     for separator in (": ", ". "):
-        if len(text.split()) > MAX_CAPTION_WORDS and separator in text:
+        if len(split_at_spaces(text)) > MAX_CAPTION_WORDS and separator in text:
             text = text.partition(separator)[0] + "."
-    words = text.replace("….", "…").split()
+    words = split_at_spaces(text.replace("….", "…"))
     text = " ".join(words[:MAX_CAPTION_WORDS])
     if len(words) > MAX_CAPTION_WORDS:
         text += "…"

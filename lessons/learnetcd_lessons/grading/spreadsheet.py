@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable
 from typing import TextIO
 
-from learnetcd.text import printable
+from learnetcd.text import strictly_printable
 
 
 def write_csv(columns: Iterable[str], rows: Iterable[Iterable[object]], out: TextIO) -> None:
@@ -29,4 +29,4 @@ def escape_formula(cell: str) -> str:
     '=1+1 ann
     """
     # In some locales a semicolon starts a new cell, too.
-    return re.sub(r"(^|;)(?= *[=+@-])", r"\1'", printable(cell))
+    return re.sub(r"(^|;)(?= *[=+@-])", r"\1'", strictly_printable(cell))

@@ -9,6 +9,7 @@ from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
+from learnetcd.graphemes import graphemes
 from learnetcd.labels import fit_label
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, Target, width_of
@@ -142,18 +143,8 @@ def center_text(text: str, width: int, fill: str = " ") -> str:
 @lru_cache(maxsize=2048)
 def _text_to_cells(text: str, style: str, target: Target | None) -> tuple[Cell, ...]:
     cells = []
-    for character in _with_combining_marks(printable(text)):
-        cells.append(Cell(character, style, target))
-        cells += [Cell("", style, target)] * (width_of(character) - 1)
+    for grapheme in graphemes(printable(text)):
+        if width := width_of(grapheme):
+            cells.append(Cell(grapheme, style, target))
+            cells += [Cell("", style, target)] * (width - 1)
     return tuple(cells)
-
-
-def _with_combining_marks(text: str) -> list[str]:
-    """The characters of a text, each with the marks that share its cell."""
-    characters: list[str] = []
-    for character in text:
-        if width_of(character):
-            characters.append(character)
-        elif characters:
-            characters[-1] += character
-    return characters
