@@ -19,6 +19,7 @@ from learnetcd.simulator.formatting import client_line, request_text
 from learnetcd.simulator.setup import V2
 from learnetcd.simulator.statelines import state_line
 from learnetcd.simulator.world import World
+from learnetcd.text import strictly_printable
 
 PHRASES = (
     (r"^(c\d+) rejected", r"\1 refused"),
@@ -73,8 +74,11 @@ def request_spellings(record: ClientRecord) -> tuple[str, ...]:
     """A request with its state, followed by its earlier spelling."""
     line, old, _ = result_spellings(record)
     request = record.request
-    prefixed = f"v3 {request}" if isinstance(request, V3Request) else request_text(request)
-    return f"{request_text(request)} {line}", f"{prefixed} {old}"
+    text = prefixed = request_text(request)
+    if isinstance(request, V3Request):
+        text = strictly_printable(text)
+        prefixed = strictly_printable(f"v3 {request}")
+    return f"{text} {line}", f"{prefixed} {old}"
 
 
 def to_old_wording(line: str) -> str:

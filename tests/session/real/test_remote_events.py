@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from learnetcd.labels.label import Label, pack_label, pair_label
 from learnetcd.server.observe.trace_client import KEYS
 from learnetcd.session.real import remote_events
 from learnetcd.session.real.etcd_status import event_to_trace_line, parse_status
@@ -53,7 +54,8 @@ def test_old_steps_are_dropped_without_renumbering(monkeypatch: pytest.MonkeyPat
 def test_clients_are_renumbered_from_one_and_get_their_outcomes():
     events, long = RemoteEvents(), 7587899091096004098
     events.add_event(line("RequestReceived", request_id=long, request="put /x=1"), "S1", 1)
-    pending = ClientView(1, "put /x=1 → S1", "pending", "", "", label="put /x=1", receiver="S1")
+    label = pack_label(Label("put ", pair_label("/x", "1"), verb="put"))
+    pending = ClientView(1, "put /x=1 → S1", "pending", "", "", packed_label=label, receiver="S1")
     assert events.clients == (pending,)
     sentence = f"S1 answers client c{long}."
     events.add_event(line("RequestAnswered", sentence, request_id=long, answer="done"), "S1", 1)

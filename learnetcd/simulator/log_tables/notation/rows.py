@@ -15,10 +15,10 @@ DOUBT = re.compile(r"\b(?:not|never|was|if|back|stepped|steps|restart\w*|recover
 """Beside a word such as `down`, these may mean that the member is running."""
 WAS_DOWN = re.compile(r"\(was (?:down|dead|offline)\)", re.I)
 SECTION_TITLE = re.compile(
-    r"""(?: \w{3,}(?:tion|sion|sis|ment)   # explanation, discussion, analysis, comment
+    r"""(?: \w{3,}(?:tion|sion|sis)   # explanation, discussion, analysis
       | answer|caveat|claim|context|detail|explain|given|goal|hint|history|justify|key|legend|note
       | outcome|output|proof|rationale|reason|remark|result|scenario|source|step|summary|task
-      | timeline|tip|verdict|where|why|choice|option|reasoning|warning
+      | timeline|tip|verdict|where|why|choice|option|reasoning|warning|comment|argument|statement
     )s?""",
     re.IGNORECASE | re.VERBOSE,
 )
