@@ -151,7 +151,7 @@ function restingPlaces(frame, layout, subjects = []) {
   /** @param {Message} message */
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
   for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
-    const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
+    const points = candidates(message, layout);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
       points
@@ -175,13 +175,18 @@ function restingPlaces(frame, layout, subjects = []) {
   return places;
 }
 
-/** Points on and beside a link, best first. @type {(from: Point, to: Point, position: number) => Point[]} */
-function candidates(from, to, position) {
+/** Points on a link, and then beside it, first on the outside of the ring, where no other link is.
+ * @type {(message: Message, layout: Layout) => Point[]} */
+function candidates({ sender, receiver, position }, { at, cluster }) {
+  const [from, to] = [at(sender), at(receiver)];
+  const center = { x: cluster.width / 2 - from.x, y: cluster.height / 2 - from.y };
+  const outward = Math.sign((to.y - from.y) * center.x - (to.x - from.x) * center.y) || 1;
   const length = distance(from, to) || 1;
   const wanted = 0.5 + (position - 0.5) * 0.6;
   const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + 0.045 * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
-  return [0, 16, -16, 32, -32, 46, -46, 62, -62].flatMap((aside) =>
+  const asides = [0, 16, -16, 32, 46, -32, 62, -46, -62].map((aside) => aside * outward);
+  return asides.flatMap((aside) =>
     parts.map((part) => {
       const { x, y } = between(from, to, part);
       return { x: x - (aside * (to.y - from.y)) / length, y: y + (aside * (to.x - from.x)) / length };
