@@ -26,6 +26,8 @@ from learnetcd.stage.pictures.contents import v2_contents, v3_contents
 from learnetcd.text import count
 
 MAX_RECORDS = 100
+MAX_RECORD_LINES = 4
+"""Enough for a long key in a narrow pane. Only a long value is cut."""
 MAX_OUTCOME_LINES = 4
 SMALL_STEPS = "To stop between a write and its fsync, step with e."
 
@@ -85,7 +87,7 @@ def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None
 def _row(subject: Subject, record: RecordView, style: Style) -> Row:
     """Selecting a long record shows all of it."""
     target = _target(subject.member_view, record)
-    max_lines = None if target in (None, subject.selected) else 1
+    max_lines = None if target in (None, subject.selected) else MAX_RECORD_LINES
     return Row(_in_words(record), style, target, max_lines=max_lines)
 
 

@@ -79,3 +79,15 @@ def test_the_captions_messages_have_labels_among_five_members_beside_the_pane(pa
         view.press(button)
         page.evaluate(LAID_OUT)
         assert view.stage.locator(".message[data-subject] text").count() == 4
+
+
+def test_the_disk_shows_a_long_key_whole(page):
+    key = "/registry/services/endpoints/default/frontend"
+    session = Session.open(members=3)
+    for line in ("elect S1", f"put S1 {key}=10.0.0.7", "settle"):
+        session.act(line)
+    view = StagePage(page, session)
+    view.press("Details")
+    view.open_tab("Disk")
+    record = view.panel.locator(".cell-text", has_text=key).first
+    assert record.evaluate("text => text.scrollHeight <= text.clientHeight + 1")

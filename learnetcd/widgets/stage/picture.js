@@ -23,7 +23,10 @@ const BACKWARD_SPEED = 3;
 /** Small boards are enlarged. */
 const BOARD_ZOOMS = [1.3, 1.15];
 /** Beside the pane, a board may shrink until its text has 12 px. If it needs more, the pane moves. */
-const PANE_ZOOMS = [1, 0.93];
+const PANE_ZOOMS = [1, 0.93, 0.86, 0.8, 0.72, 0.65, 0.58];
+const SMALLEST_SCALE = 12 / 13;
+/** Logs that want more room than this get it in full screen. */
+const LONG_LOGS = 500;
 /** On a phone, it shrinks only a little, and only if that keeps its words whole. */
 const PHONE_ZOOMS = [1, 0.93, 0.86, 0.8];
 const MIN_ZOOMED_WIDTH = 540;
@@ -179,6 +182,7 @@ export class Picture {
     const timeouts = everyState.map(({ timer, timer_ms }) => (timer && timer_ms ? timer_ms / timer : 0));
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
     this.logsWidth = Math.max(this.logsWidth, wholeWidth(after));
+    this.element.classList.toggle("long-logs", this.logsWidth > LONG_LOGS);
     const key = JSON.stringify([width, height, ids, this.layers, this.logsWidth]);
     if (this.#laidOut?.key !== key) {
       this.#laidOut = {
@@ -301,7 +305,8 @@ export class Picture {
           !breaksWord(layout, board)
         );
       };
-      const smaller = PANE_ZOOMS.filter((zoom) => zoom <= (old?.zoom ?? zoom));
+      const least = (SMALLEST_SCALE * width) / this.element.clientWidth;
+      const smaller = PANE_ZOOMS.filter((zoom) => zoom >= least && zoom <= (old?.zoom ?? zoom));
       const fitting = smaller.find((tried) => boards.every((board) => fits(board, tried)));
       if (!fitting) requestAnimationFrame(this.onCramped);
       const zoom = fitting ?? 1;

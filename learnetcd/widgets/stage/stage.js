@@ -8,6 +8,7 @@
 
 import { Badge, pictureMenu } from "./badge.js";
 import { Caption } from "./caption.js";
+import { containsFocus } from "./focus.js";
 import { clamp } from "./geometry.js";
 import { Goals } from "./goals.js";
 import { consume, isShortcut, suppressShortcuts } from "./keys.js";
@@ -204,6 +205,7 @@ export class Stage {
     this.#picture.onCramped = () => {
       this.#crampedWidth = this.element.clientWidth;
       this.#placePane();
+      if (containsFocus(this.element)) this.#pane.element.scrollIntoView({ block: "nearest" });
     };
     this.#picture.element.append(this.#badge.element);
     this.#observer.observe(this.element);
@@ -640,7 +642,10 @@ export class Stage {
     const least = this.element.matches(".has-code") ? NARROW : SIDE_BY_SIDE;
     const isBelow = this.element.classList.toggle("pane-below", width < least || width <= this.#crampedWidth);
     const parent = isBelow ? this.element : this.#scene;
-    if (this.#pane.element.parentElement !== parent) parent.append(this.#pane.element);
+    if (this.#pane.element.parentElement === parent) return;
+    const hadFocus = containsFocus(this.#pane.element);
+    parent.append(this.#pane.element);
+    if (hadFocus) this.#pane.focus();
   }
 
   /** A button that opens a tab. Pressed with the keyboard, it also moves the focus there.
