@@ -82,7 +82,7 @@ def test_the_captions_messages_have_labels_among_five_members_beside_the_pane(pa
 
 
 def test_the_disk_shows_a_long_key_whole(page):
-    key = "/registry/services/endpoints/default/frontend"
+    key = "registry/services/endpoints/default/frontend"
     session = Session.open(members=3)
     for line in ("elect S1", f"put S1 {key}=10.0.0.7", "settle"):
         session.act(line)

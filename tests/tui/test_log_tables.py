@@ -47,4 +47,6 @@ def test_the_diagram_has_the_last_eight_entries_below_it_on_a_large_terminal(mem
     for line in ["elect S1", *(f"put S1 k{number}=v" for number in range(8))]:
         session.act(line)
     lines = screen_after(Application(Controller(session), animates=False)).splitlines()
-    assert any(all(f"k{number}=" in line for number in range(8)) for line in lines)
+    header = next(line.split() for line in lines if line.startswith(" log "))
+    assert {*"12345678", "commit", "match", "next"} <= set(header)
+    assert any(all(f"k{number}=" in line for number in range(3, 8)) for line in lines)

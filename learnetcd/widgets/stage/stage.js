@@ -205,7 +205,8 @@ export class Stage {
     this.#picture.onCramped = () => {
       this.#crampedWidth = this.element.clientWidth;
       this.#placePane();
-      if (containsFocus(this.element)) this.#pane.element.scrollIntoView({ block: "nearest" });
+      const tabs = this.#pane.element.querySelector(".pane-tabs");
+      if (containsFocus(this.element)) tabs?.scrollIntoView({ block: "nearest" });
     };
     this.#picture.element.append(this.#badge.element);
     this.#observer.observe(this.element);
