@@ -49,7 +49,7 @@ def test_narrate_prints_a_sentence_per_event(learnetcd):
     assert "| A network partition separates S1 from S2 and S3." in output
     assert "| S2 responds to request c3 (put x=B): done at revision 3." in output
     assert "| S2 rejects S1's heartbeat from term 1: S2 is already in term 2." in output
-    assert "| S2 receives S3's heartbeat response: no change." in output
+    assert "| S2 receives S3's heartbeat reply: no change." in output
     assert "| S1 removes entry 2: its entry 2 has term 1, but the leader's has term 2." in output
     assert not any("\u2500" <= char <= "\u259f" for char in output), "no boxes are drawn"
 
