@@ -23,18 +23,21 @@ def known_indexes(frame: Frame) -> list[int]:
 
 
 def wide_index(frame: Frame, subjects: Collection[str], subject_index: int = 0) -> int:
-    """The index of the beat's subject, or else of an entry that stands out, or else the last."""
-    if subject_index in known_indexes(frame):
-        return subject_index
+    """The index of the beat's subject, or else of an entry that stands out, or else the last.
+
+    Of several overwritten entries it is the first, which the diagram names too.
+    """
     named = [
-        tile.index
+        tile
         for member in frame.members
         for tile in member.log
         if f"entry-{member.id}-{tile.index}" in subjects
     ]
-    if frame.diverges_at in named:
-        return frame.diverges_at
-    return max(named, default=frame.last_index)
+    if overwritten := [tile.index for tile in named if tile.was]:
+        return min(overwritten)
+    if subject_index in known_indexes(frame):
+        return subject_index
+    return max((tile.index for tile in named), default=frame.last_index)
 
 
 def fit_columns(

@@ -80,12 +80,13 @@ function knownIndexes(frame) {
 
 /** @type {(beat: Beat) => number} */
 export function wideIndex({ after: frame, subjects = [], subject_index = 0 }) {
-  if (knownIndexes(frame).includes(subject_index)) return subject_index;
   const named = frame.members.flatMap(({ id, log }) =>
-    log.map(({ index }) => index).filter((index) => subjects.includes(`entry-${id}-${index}`)),
+    log.filter(({ index }) => subjects.includes(`entry-${id}-${index}`)),
   );
-  if (named.includes(frame.diverges_at)) return frame.diverges_at;
-  return named.length ? Math.max(...named) : frame.last_index;
+  const overwritten = named.filter(({ was }) => was);
+  if (overwritten.length) return Math.min(...overwritten.map(({ index }) => index));
+  if (knownIndexes(frame).includes(subject_index)) return subject_index;
+  return named.length ? Math.max(...named.map(({ index }) => index)) : frame.last_index;
 }
 
 /** @type {(frame: Frame, wanted: Map<number, number>, subject: number, room: number, narrow: number,
