@@ -29,7 +29,7 @@ MAX_RECORDS = 100
 MAX_RECORD_LINES = 4
 """Enough for a long key in a narrow pane. Only a long value is cut."""
 MAX_OUTCOME_LINES = 4
-SMALL_STEPS = "To stop between a write and its fsync, step with e."
+SMALL_STEPS = 'To stop before an fsync, use the action "step by a single effect" (e).'
 
 
 def build(subject: Subject, page: Page) -> None:

@@ -43,7 +43,7 @@ LOG_KEYWORDS = "entry entries matchIndex nextIndex"
 PICTURES = {
     "disk": ("draw the memory and the disk", "replay"),
     "store": ("draw the keys' revisions and their watchers", ""),
-    "member": ("draw a request's way inside a member", "path"),
+    "member": ("draw a request's way inside a member", "path parts stages http server wal"),
     "history": ("draw the clients' requests over time", "linearizability"),
     "database": ("draw the size of the database", "space"),
 }

@@ -10,6 +10,7 @@ from learnetcd.controller.target import Target
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.tracing import member_name
+from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.pages.page import Heading, Page, Row
 from learnetcd.pages.subject import Subject
 from learnetcd.session.session import Session
@@ -40,10 +41,13 @@ def add_stages(subject: Subject, page: Page) -> None:
         page.add(Row(stage.text, target=target, label=stage.part))
     if not stages:
         return
-    is_applied = any(stage.name == "apply" for stage in stages.values())
     has_snapshot = any(stage.part == SNAPSHOT for stage in stages.values())
-    is_compacted = any(member.snapshot_index for member in subject.beat.after.members)
-    if is_applied and not (has_snapshot or is_compacted or subject.session.is_live):
+    covered = max(member.snapshot_index for member in subject.beat.after.members)
+    awaits_snapshot = any(
+        isinstance(stage.source, EntryApplied) and stage.source.index > covered
+        for stage in stages.values()
+    )
+    if awaits_snapshot and not (has_snapshot or subject.session.is_live):
         page.add(Row(NO_SNAPSHOT, "dim", label=SNAPSHOT))
     page.add(Heading())
 

@@ -79,8 +79,9 @@ def _explain_beat(subject: Subject) -> Explanation:
     title, *remarks = (beat.why or beat.caption).split("\n")
     lines = [(" ", "", beat.citation)]
     lines += [(" ", remark, "") for remark in remarks]
-    for line in subject.code.lines:
-        lines += [("+" if holds else "-", text, "") for holds, text in line.clauses]
+    if beat.kind != "crash":  # no condition in the code decides that
+        for line in subject.code.lines:
+            lines += [("+" if holds else "-", text, "") for holds, text in line.clauses]
     return Explanation(title, tuple(lines))
 
 

@@ -120,6 +120,8 @@ class Passage:
             # A part with a label, such as an election or a commit, is the one to report.
             labeled = [event for event in events if event.label]
             text = (labeled or events)[-1]
+            if self._is_free_play and events[-1].kind == "action":
+                text = events[-1]  # what the user did matters more than what led up to it
             if text.topic not in ALARMS:
                 text = self._picture_text(text) or text
         if self._picture and self.parts and text.kind not in NEWS:

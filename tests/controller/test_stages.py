@@ -125,3 +125,46 @@ def test_a_restart_right_after_taking_a_snapshot_loads_it():
     controller.session.crash(1)
     controller.session.restart(1)
     assert controller.stage.view().beat.caption.endswith("loads its snapshot up to entry 2.")
+
+
+@pytest.mark.parametrize("fault", [(), ("disk S2 lying",)])
+def test_a_lost_record_is_gone_until_it_is_written_again(fault):
+    controller = after(*fault, "put S2 y=2")
+    state = ", synced" if fault else "not synced"
+
+    def wal_text():
+        return "".join(row.text for row in rows_of(controller) if row.label == "WAL")
+
+    for _ in range(20):
+        if state not in wal_text():
+            controller.do("effect")
+    controller.session.crash(2)
+    assert "gone" in wal_text()
+    controller.session.restart(2)
+    assert "gone" in wal_text()
+    if not fault:
+        controller.session.act("run 500 ms")
+        assert ", synced" in wal_text()
+
+
+@pytest.mark.parametrize("picture", ["raft", "member", "store", "history"])
+def test_taking_a_snapshot_is_reported(picture):
+    controller = after("put S1 x=1", "settle", picture=picture)
+    controller.do("more", "take snapshot")
+    assert "snapshot" in controller.stage.view().beat.caption
+
+
+def test_a_write_after_a_snapshot_awaits_the_next_one():
+    controller = after("put S1 x=1", "settle")
+    controller.do("more", "take snapshot")
+    controller.session.act("put S1 y=2")
+    controller.session.act("settle")
+    assert "none covers it" in rows_of(controller)[-1].text
+
+
+def test_the_picture_moves_to_the_member_that_gets_a_new_request():
+    controller = after()
+    controller.stage.chosen_member = 3
+    controller.member = 1
+    controller.do("put", "x=1")
+    assert rows_of(controller)[0].text.startswith("S1 receives put x=1")

@@ -281,6 +281,8 @@ def test_members_links_and_messages_have_menus(still_page: Page):
     view.stage.get_by_label("Key and value").fill("<b>=1")
     still_page.keyboard.press("Enter")
     expect(view.stage.locator(".client .code")).to_have_text("put <b>=1")
+    view.press("S1, follower, term 0")
+    expect(view.stage.get_by_label("Key and value")).to_have_value("<b>=2")
     assert PAGE_ERRORS == []
 
 

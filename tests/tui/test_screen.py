@@ -185,6 +185,16 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
     use(new_app(), scenario, SMALL)
 
 
+def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter", "tab", "?")
+        await user.type("down", "enter", "down", "up")
+        assert user.app.controller.selected.kind == "stage"
+        assert "parses the HTTP request" in user.screen
+
+    use(new_app(), scenario)
+
+
 def test_a_log_that_ends_before_the_shown_entries_does_not_look_empty():
     app = new_app()
     app.controller.do("more", "elect S1")

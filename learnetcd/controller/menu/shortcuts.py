@@ -26,6 +26,7 @@ LABELS = {
 
 KEYWORDS = {
     ".": "deliver single next",
+    "e": "crash before fsync unsynced",
     "l": "lose vote heartbeat AppendEntries ack",
     "$": "prompt shell terminal endpoint status alarm auth backup",
     "H": "reconnect rejoin repair fix restore network",

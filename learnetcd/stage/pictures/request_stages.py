@@ -31,6 +31,7 @@ from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.labels.entries import entry_label
 from learnetcd.session.build_views.marks import ALL_RECORDS, position_of, record_views
 from learnetcd.session.build_views.request_outcomes import entry_request_id
+from learnetcd.session.views.member import RecordView
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
@@ -67,6 +68,7 @@ def stages_of(timeline: Timeline, record: ClientRecord) -> list[RequestStage]:
     for world, member, event in timeline.trace(record.asked_in, last):
         if world.alive(member):
             tracker.observe(world, member, event)
+    tracker.check_record(timeline.world)
     return list(tracker.stages.values())
 
 
@@ -78,6 +80,8 @@ class _Tracker:
         self._record = record
         self._name = member_name(record.member)
         self._entry: Entry | None = None
+        self._has_record = False
+        """Whether the entry has been seen in the WAL of the request's member."""
         self._step = 0
         self._member = 0
 
@@ -97,6 +101,15 @@ class _Tracker:
             self._follow_read(world, event)
         else:
             self._follow_proposal(world, event)
+
+    def check_record(self, world: World) -> None:
+        """Correct the WAL's stage if the entry's record has since been lost, as in a crash."""
+        entry = self._entry
+        member = self._record.member
+        if entry is None or not self._has_record or _find_record(world, member, entry):
+            return
+        text = f"{self._name} wrote entry {entry.index} to its WAL, but that record is gone"
+        self.stages["fsync"] = replace(self.stages["fsync"], text=text)
 
     def _add(self, name: str, part: str, text: str, source: TraceEvent | str) -> None:
         """The first time counts: a restarted member applies its entries again."""
@@ -134,6 +147,7 @@ class _Tracker:
             case storage.LogWritten() if event.first <= index <= event.last:
                 text = _describe_record(world, self._member, entry)
                 self._add("fsync", WAL, f"{text}, not synced", event)
+                self._has_record = _find_record(world, self._member, entry) is not None
             case replication.EntriesDurable() if event.first <= index <= event.last:
                 if written := self.stages.get("fsync"):
                     text = _describe_record(world, self._member, entry)
@@ -183,7 +197,7 @@ def _describe_read_index(leader: int, event: membership.ReadIndexGiven) -> str:
     facts = event.verdict.facts
     proof = "its lease" if facts.lease else join_member_names(facts.answered)
     name = member_name(leader)
-    return f"{name} is confirmed by {proof}, so the read waits for entry {event.read_index}"
+    return f"{name} still leads, according to {proof}; the read waits for entry {event.read_index}"
 
 
 def _describe_commit(leader: int, index: int, event: replication.EntryCommitted) -> str:
@@ -195,10 +209,14 @@ def _describe_commit(leader: int, index: int, event: replication.EntryCommitted)
 
 def _describe_record(world: World, member: int, entry: Entry) -> str:
     wal = f"{member_name(member)}'s WAL"
-    for view in reversed(record_views(world.disk(member), ALL_RECORDS)):
-        if view.position == position_of(entry):
-            return f"entry {entry.index} is record {view.number} of {wal}: {len(view.data)} bytes"
+    if view := _find_record(world, member, entry):
+        return f"entry {entry.index} is record {view.number} of {wal}: {len(view.data)} bytes"
     return f"entry {entry.index} is a record of {wal}"
+
+
+def _find_record(world: World, member: int, entry: Entry) -> RecordView | None:
+    views = reversed(record_views(world.disk(member), ALL_RECORDS))
+    return next((view for view in views if view.position == position_of(entry)), None)
 
 
 def _describe_result(result: object) -> str:

@@ -65,12 +65,19 @@ function requests(target, { frame, send }) {
   ];
 }
 
-/** A value for x that the picture does not show yet, so that two writes differ without typing. @param {Frame} frame */
+/** A value that the picture does not show yet, so that two writes differ without typing.
+ * The key is x, unless only other keys have been written: then Read asks for the latest of those.
+ * @param {Frame} frame */
 function nextWrite({ members, clients }) {
   const entries = members.flatMap(({ log }) => log.map(({ text }) => text));
   const texts = [...entries, ...clients.map(({ request }) => request)];
-  const values = texts.map((text) => Number(/^(?:put )?x=(\d{1,9})$/.exec(text)?.[1] ?? 0));
-  return `x=${Math.max(0, ...values) + 1}`;
+  const writes = texts
+    .map((text) => /^(?:put )?([^\s=…"'\\]+)=(\d{1,9}$)?/.exec(text))
+    .filter((write) => write !== null);
+  const keys = writes.map(([, written]) => written);
+  const key = keys.includes("x") ? "x" : (keys.at(-1) ?? "x");
+  const values = writes.filter(([, written]) => written === key).map(([, , value]) => Number(value ?? 0));
+  return `${key}=${Math.max(0, ...values) + 1}`;
 }
 
 /** @type {(link: Link, target: string, context: MenuContext) => HTMLElement[]} */

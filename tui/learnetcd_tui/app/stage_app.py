@@ -286,12 +286,13 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
             player.notice = f"{name!r} does nothing here. F1 lists the keys."
 
     def move_selection(self, by: int) -> None:
-        """Select the next member or message, or scroll a pane that hides the messages."""
+        """Select the next member or message, or scroll a pane that has the focus or hides them."""
+        scrolls_pane = self.has_pane_focus or self.main_screen.is_picture_covered
         if self._pane and self.tab == "why" and self._pane.has_rows:  # a request's stages
             if stage := self._pane.move_highlight(by):
                 self.player.select(stage)
                 self._pane.focus_content()
-        elif self._pane and self.is_pane_open and self.main_screen.is_picture_covered:
+        elif self._pane and self.is_pane_open and scrolls_pane:
             self._pane.scroll_content(by * SCROLL_ROWS)
         else:
             self.player.select_neighbor(by)
