@@ -187,8 +187,7 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
 
 def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
     async def scenario(user):
-        await user.type(*ELECTION, "P", "enter", "tab", "?")
-        await user.type("down", "enter", "down", "up")
+        await user.type(*ELECTION, "P", "enter", "tab", "?", "down", "enter", "down", "up")
         assert user.app.controller.selected.kind == "stage"
         assert "parses the HTTP request" in user.screen
 

@@ -288,14 +288,18 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
     def move_selection(self, by: int) -> None:
         """Select the next member or message, or scroll a pane that has the focus or hides them."""
         scrolls_pane = self.has_pane_focus or self.main_screen.is_picture_covered
-        if self._pane and self.tab == "why" and self._pane.has_rows:  # a request's stages
-            if stage := self._pane.move_highlight(by):
-                self.player.select(stage)
-                self._pane.focus_content()
+        board = self.state.view.beat.board if self.state else None
+        if self.tab == "why" and board and board.request:
+            self.call_later(self._focus_when_mounted, self.pane, partial(self._select_stage, by))
         elif self._pane and self.is_pane_open and scrolls_pane:
             self._pane.scroll_content(by * SCROLL_ROWS)
         else:
             self.player.select_neighbor(by)
+
+    def _select_stage(self, by: int) -> None:
+        if stage := self.pane.move_highlight(by):
+            self.player.select(stage)
+        self.pane.focus_content()
 
     def toggle_theme(self) -> None:
         """Switch between the light and the dark colors."""

@@ -142,13 +142,11 @@ class DetailsPane(Widget):
         """Give the page the focus."""
         self.screen.set_focus(self._body)
 
-    @property
-    def has_rows(self) -> bool:
-        """Whether the page has rows that can be selected."""
-        return self._list.display
-
     def move_highlight(self, by: int) -> Target | None:
-        """Highlight the next or the previous row, and return its target."""
+        """Highlight the next or the previous row, and return its target, if the page has rows."""
+        self._redraw()  # the pane may have only just been mounted
+        if not self._list.display:
+            return None
         if by > 0:
             self._list.action_cursor_down()
         else:
