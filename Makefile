@@ -258,6 +258,7 @@ format: $(VENV)/installed-test
 # The stored pictures that people see on a code host: in the notebooks, and in the README.
 picture: $(VENV)/installed-dev
 	$(BIN)/python -m learnetcd_lessons.terminal.output
+	cp lessons/learnetcd_lessons/chapters/the_tiny_edition/faults/outputs/11.svg docs/fault-test.svg
 	$(BIN)/python -m learnetcd_lessons.content.shipped_scenes
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
