@@ -7,13 +7,13 @@ from learnetcd.session.cursor import Cursor
 from learnetcd.session.explain import waits
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.language.library import scene_names
 from learnetcd.stage import Stage
 from learnetcd.stage.captions import elections, messages, replication
 from learnetcd.stage.diagram import packing, rows
 from learnetcd.stage.memory import Memory
 from learnetcd_lectures.catalogue import lecture_names
 from tests.lectures.helpers import rehearsed_lecture
+from tests.shipped import drawn_scenes
 from tests.stage.claims.audit import Audit, FalseClaimError
 from tests.stage.claims.explorer import Explorer
 from tests.stage.claims.frames import check_animations
@@ -25,7 +25,6 @@ from tests.stage.claims.search import (
     audit_stepping,
     reader_for,
 )
-from tests.tiers import IS_LONG
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -55,10 +54,9 @@ def test_a_rewound_run_is_told_truly(seed, tmp_path):
     assert audit_rewound(seed, tmp_path)["true of each"] > 0
 
 
-@pytest.mark.parametrize("name", scene_names())
+@pytest.mark.parametrize("name", drawn_scenes())
 def test_a_scene_is_told_truly_one_message_at_a_time(name):
-    max_presses = 150 if IS_LONG else 20
-    assert audit_replay(Stage.open(name, api="scene"), max_presses).total() > 0
+    assert audit_replay(Stage.open(name, api="scene"), max_presses=150).total() > 0
 
 
 DIAGRAM_FAULTS = {
