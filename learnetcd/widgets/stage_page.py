@@ -33,10 +33,11 @@ PAGE = """\
 <script>
 const stage = new ({stage}).Stage();
 stage.element.classList.add("fills");
-if (location.href === "about:srcdoc") stage.element.classList.add("in-cell");
+const isInCell = location.href === "about:srcdoc";
+if (isInCell) stage.element.classList.add("in-cell");
 document.body.append(stage.element);
 stage.show({script});
-stage.element.focus({{ focusVisible: false }});
+if (!isInCell) stage.element.focus({{ focusVisible: false }}); // a notebook keeps its keyboard
 if (!stage.script.is_guided) stage.autoplay();
 </script>
 </body>

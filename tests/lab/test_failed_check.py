@@ -28,6 +28,7 @@ def test_the_verdict_its_hint_and_next_fit_together(page, tmp_path):
         verdict = page.get_by_text("Not yet:")
         next_button = page.frame_locator("iframe").get_by_role("button", name="Next")
         expect(next_button).to_be_visible()
+        assert page.evaluate("document.activeElement.tagName") != "IFRAME"
         verdict.evaluate("element => element.scrollIntoView()")
         save_screenshot(page, "a failed check")
         expect(verdict).to_be_in_viewport(ratio=0.95)

@@ -67,7 +67,7 @@ def test_a_kernel_ignores_shadowing_files_and_another_python3(cluttered: Path, h
     finally:
         client.stop_channels()
         manager.shutdown_kernel(now=True)
-    assert "Run the first code cell" in reply["content"]["evalue"]
+    assert "Run the earlier cell that calls Lesson" in reply["content"]["evalue"]
 
 
 @pytest.mark.parametrize("program", ["jupyterlab", "etcdctl", "python -m learnetcd"])

@@ -96,6 +96,20 @@ def test_imports_and_helpers_go_with_a_method(lesson_folder):
     assert "7_commit.py, line 5, in stored: AttributeError" in misspelled.sentence
 
 
+@pytest.mark.parametrize("change", ["SEEN.append(1)", "SEEN[0] = 1", "SEEN += [1]"])
+def test_a_change_to_a_helper_is_named_when_it_is_left_out(change, lesson_folder):
+    text = f"""\
+SEEN = [0]
+scratch = []
+scratch.append(SEEN)
+for _ in range(2):
+    {change}
+def advance_commit(self):
+    SEEN.pop(5)
+"""
+    assert f"leave out `{change}`. " in check(lesson_folder, "5.7", text).sentence
+
+
 @pytest.mark.parametrize(
     ("body", "expected"),
     [

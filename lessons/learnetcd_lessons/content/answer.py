@@ -6,6 +6,7 @@
     raft = Raft("S1", ...)                      scratch code, although `stored` has a `raft` too
 
 Left out: statements that change a helper after its definition, such as `TABLE[1] = 2`.
+They cannot be told from scratch code, so the check names them.
 """
 
 from __future__ import annotations
@@ -85,6 +86,8 @@ class Answer:
     """The student's other methods, functions, constants and imports, in their order."""
     provided: tuple[Definition, ...]
     """The globals of our module that they use."""
+    skipped: tuple[str, ...]
+    """The statements that are left out, although they may change a variable among the helpers."""
 
     @property
     def definitions(self) -> tuple[Definition, ...]:
@@ -112,7 +115,28 @@ def read_answer(module: str, class_name: str, function: str, text: str) -> Answe
     provided = [
         _definition(name, each, ours) for name, each in ours.globals.items() if name in names
     ]
-    return Answer(method, tuple(sorted(helpers, key=lambda each: each.line)), tuple(provided))
+    helpers.sort(key=lambda each: each.line)
+    return Answer(method, tuple(helpers), tuple(provided), tuple(_skipped_changes(theirs, helpers)))
+
+
+def _skipped_changes(file: SourceFile, helpers: list[Definition]) -> Iterator[str]:
+    variables = {each.name for each in helpers if isinstance(each.node, ast.Assign | ast.AnnAssign)}
+    for statement in _run_on_import(file.tree):
+        match statement:
+            case (
+                ast.Expr(ast.Call(ast.Attribute(target)))
+                | ast.Assign([ast.Attribute(target) | ast.Subscript(target)])
+                | ast.AugAssign(target)
+            ) if used_names(target) & variables:
+                yield ast.unparse(statement)
+
+
+def _run_on_import(node: ast.AST) -> Iterator[ast.AST]:
+    """Yield the nodes outside all functions and classes."""
+    for child in ast.iter_child_nodes(node):
+        if not isinstance(child, Function | ast.ClassDef):
+            yield child
+            yield from _run_on_import(child)
 
 
 def _functions(file: SourceFile) -> dict[str, Function]:

@@ -130,7 +130,10 @@ def _add_missing(file: SourceFile, answer: Answer) -> None:
 
 def name_clash(definition: Definition) -> UserError:
     """Return the error for a helper whose name means something else in the file."""
-    return UserError(f"The file needs a different `{definition.name}`. Rename it in your answer.")
+    return UserError(
+        f"It already uses the name `{definition.name}` for something else. "
+        f"Rename `{definition.name}` in this answer."
+    )
 
 
 def _add(file: SourceFile, definition: Definition) -> None:

@@ -258,7 +258,7 @@ def _warnings(directory: Path) -> list[str]:
         if not _is_untouched(path, state):
             tested, _ = _rebuilt(path, state)
             if not own_module.has_same_code(text, tested):
-                warnings.append(f"{OWN_FOLDER}/{name} differs from the code that the checks ran.")
+                warnings.append(f"{OWN_FOLDER}/{name} has edits that no exercise has tested.")
     return warnings
 
 

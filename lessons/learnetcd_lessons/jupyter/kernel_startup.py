@@ -1,6 +1,7 @@
 """What each kernel of `learnetcd lab` runs first, in the notebook's namespace.
 
-It explains a first cell that has not been run. That cell replaces `lesson` and `lessons`.
+It explains that the cell which defines `lesson` or `lessons` has not been run. In a chapter, that
+is the first cell, but in a build-along notebook, it comes later.
 """
 
 import sys
@@ -10,7 +11,7 @@ sys.path.append("")
 del sys
 
 
-class _FirstCellError(NameError):
+class _SkippedCellError(NameError):
     def _render_traceback_(self) -> list[str]:
         """Have IPython show only the message."""
         return [str(self)]
@@ -20,7 +21,10 @@ class _NoLesson:
     def __getattr__(self, name: str) -> object:
         if name.startswith("_"):  # IPython looks for display methods
             raise AttributeError(name)
-        raise _FirstCellError("Run the first code cell of this notebook, and then this one again.")
+        raise _SkippedCellError(
+            "Run the earlier cell that calls Lesson(...), and then this one again. "
+            "In a chapter, it is the first code cell."
+        )
 
     def __getitem__(self, number: int) -> "_NoLesson":
         return self

@@ -14,11 +14,12 @@ from tempfile import TemporaryDirectory
 from learnetcd.errors import UserError
 from learnetcd.raft_lab.film import MISTAKE
 from learnetcd.stage import Beat
-from learnetcd.text import read_text
+from learnetcd.text import join_with_and, read_text
 from learnetcd.tiny_cluster.folds import apply_folds, folds_in
 from learnetcd.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.answer import read_answer
 from learnetcd_lessons.content.chapter import tiny_edition_files
 from learnetcd_lessons.content.chapter.programs import fold_notes, method_exercises
 from learnetcd_lessons.content.definitions import module_text
@@ -29,16 +30,33 @@ from learnetcd_lessons.grading.methods.mistake import SAFETY_CHAPTER, Mistake
 def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
     """Grade a student's file. A failure comes with its film, if it has one."""
     mistake = find_mistake(exercise, path)
+    note = _note_on_skipped_code(exercise, path)
     if mistake is None:
-        return ExerciseResult(True, f"Your `{exercise.function}` passes all of its tests.")
+        return ExerciseResult(True, f"Your `{exercise.function}` passes all of its tests.{note}")
     if not mistake.beats:
-        return ExerciseResult(False, mistake.text)
+        return ExerciseResult(False, mistake.text + note)
     film = build_film_script(mistake.title, list(mistake.beats))
     film |= {"is_guided": True, "number": _opening(mistake, path.name)}
     if not any(beat.after.last_index for beat in mistake.beats):
         film["layers"] = ["votes"]
-    text = f"{mistake.text}\nWatch it: learnetcd lesson film {label}"
+    text = f"{mistake.text}{note}\nWatch it: learnetcd lesson film {label}"
     return ExerciseResult(False, text, film=film)
+
+
+def _note_on_skipped_code(exercise: Method, path: Path) -> str:
+    ours = module_text(exercise.module)
+    text = read_text(path, "Python file")
+    try:
+        skipped = read_answer(ours, exercise.class_name, exercise.function, text).skipped
+    except SyntaxError:  # the verdict reports it
+        return ""
+    if not skipped:
+        return ""
+    statements = join_with_and([f"`{each}`" for each in skipped])
+    return (
+        f"\nThe check and your etcd take only definitions, so they leave out {statements}. "
+        "To set up a variable, assign it the result of a function."
+    )
 
 
 def find_mistake(exercise: Method, path: Path) -> Mistake | None:
