@@ -68,7 +68,7 @@ def test_tab_and_the_badge_show_raft_at_the_same_step(tmp_path: Path):
         assert "tab show the logs" in user.screen
         assert "★ leader" in user.screen
         assert user.app.state.view.beat.last == step
-        await user.type("tab", "tab")
+        await user.type("tab", "tab", "tab")
         assert user.screen == store
         await user.click("★○○")
         assert "★ leader" in user.screen

@@ -38,7 +38,7 @@ PARTS = (
         {
             "getting-started": "what learnetcd is, and its three main uses",
             "README": "all pages of the manual, and learnetcd's ten terms",
-            "tutorial": "an election, a write, a fault and a hook, in twenty minutes",
+            "tutorial": "an election, a write, a fault, a snapshot and a hook, in 25 minutes",
             "tiny": "run, read and change the smallest complete etcd",
             "tour": "follow one write through the full edition, function by function",
         },
