@@ -8,6 +8,7 @@ import pytest
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.target import Target
 from learnetcd.pages import Subject, catalog
+from learnetcd.pages.page import Listing, Page
 from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.stage.model import to_json
@@ -73,6 +74,12 @@ def test_a_waiting_read_has_only_the_verdict_that_made_it_wait():
     assert "✗ a quorum has not confirmed" in text
     assert "✓ a quorum confirmed" not in text
     assert sum(len(line.clauses) for line in subject_of(controller).code.lines) == 2
+
+
+def test_a_long_record_of_the_tiny_edition_wraps():
+    record = "  entry 2: /config/db/host=db2 (not synced)"
+    lines = lay_out(Page(blocks=[Listing((record,))]), 32).lines
+    assert [line.text for line in lines] == ["  entry 2: /config/db/host=db2", "  (not synced)"]
 
 
 def test_why_explains_the_selection_in_place_of_the_beat():

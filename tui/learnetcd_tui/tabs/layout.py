@@ -78,7 +78,8 @@ def _add_block(block: Block, layout: Layout) -> None:
             rows = code_lines(f"$ {block.text}", width)
             lines += (Line(row.removeprefix("$ "), "good") for row in rows)
         case Listing():
-            lines += map(Line, block.lines)
+            for text in block.lines:
+                lines += _draw_listed(text, width)
             layout.anchor = len(lines) - 1 if block.shows_end else None
         case Bytes():
             lines += hex_dump(block, width)
@@ -90,6 +91,14 @@ def _add_block(block: Block, layout: Layout) -> None:
             _add_table(block, layout)
         case _:
             assert_never(block)
+
+
+def _draw_listed(text: str, width: int) -> list[Line]:
+    """A line that is too long wraps, and keeps its indentation."""
+    if width_of(text) <= width:
+        return [Line(text)]
+    words = text.lstrip(" ")
+    return item(text.removesuffix(words), words, width)
 
 
 def _add_table(table: Table, layout: Layout) -> None:
