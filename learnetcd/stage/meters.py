@@ -13,10 +13,13 @@ from dataclasses import replace
 
 from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
-from learnetcd.labels import Label
+from learnetcd.labels import Label, width_in_cells
 from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.model import Copies, Frame, Member, Meter, MeterKind, Tile
+
+MAX_ENTRY_WIDTH = 14
+"""The longest text of an entry that a heading repeats."""
 
 Voters = Mapping[str, Collection[int]]
 """The members whose majority is needed, by group: "" normally, or "old" and "new" if joint."""
@@ -128,12 +131,7 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
     has_majorities = _has_majorities(voters, yes)
     if reached and not has_majorities and not (copies.is_fixed and tile.term == leader.term):
         return  # an earlier leader or an earlier configuration committed it
-    entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
-    headings = [
-        Label(f"{leader.name} counts copies of ", entry),
-        Label(f"{leader.name} counts ", entry),
-        f"{leader.name}, entry {tile.index}",
-    ]
+    headings = _commit_headings(leader, tile)
     for group, members in voters.items():
         meter = _count("commit", leader.id, members, yes, group, reached=reached)
         verdict = shortfall(len(meter.yes), meter.needed)
@@ -146,6 +144,19 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
         elif has_majorities:
             verdict = "not committed"
         yield _with_words(replace(meter, index=tile.index), leader.name, headings, verdict)
+
+
+def _commit_headings(leader: Member, tile: Tile) -> list[str]:
+    """The longest first. An entry whose text the logs may not show is named by its index."""
+    entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
+    shortest = f"{leader.name}, entry {tile.index}"
+    if tile.conflicts or width_in_cells(entry) > MAX_ENTRY_WIDTH:
+        return [f"{leader.name} counts entry {tile.index}", shortest]
+    return [
+        Label(f"{leader.name} counts copies of ", entry),
+        Label(f"{leader.name} counts ", entry),
+        shortest,
+    ]
 
 
 def _is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:

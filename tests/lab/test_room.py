@@ -48,6 +48,7 @@ def test_more_room_shows_more_entries(page):
     view = StagePage(page, repaired_logs().session)
     tiles = view.stage.locator(".row.leads .tile")
     expect(tiles).to_have_count(10)
+    expect(view.stage.locator(".row.leads .stretch")).to_have_text(["term 1 ✓", "term 2 ✓"])
     view.press("Details")
     expect(tiles).to_have_count(5)
     expect(view.stage.locator(".gap")).to_have_count(1)

@@ -8,7 +8,12 @@ import pytest
 from learnetcd import Cluster
 from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd.stage import Stage
-from learnetcd.stage.frames.log_columns import fit_columns, known_indexes
+from learnetcd.stage.frames.log_columns import (
+    committed_stretches,
+    fit_columns,
+    index_label,
+    known_indexes,
+)
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.logs import draw_logs
 from learnetcd_tui.stage.player import Player
@@ -47,6 +52,33 @@ def test_a_terminal_shows_ten_long_entries_and_the_leaders_indexes(state):
     assert "entry 6 was /config/db/host=db4" in repaired
 
 
+def test_a_stretch_ends_at_a_new_term_a_gap_and_a_subject():
+    member = repair_beats()[-1].after.members[0]
+    stretches = committed_stretches(member, [1, 2, 4, 5, 6, 7, 8, 9], ["entry-1-8"])
+    assert [[tile.index for tile in one] for one in stretches] == [[1, 2], [4, 5], [6, 7], [9]]
+
+
+def test_only_committed_entries_join_a_stretch():
+    for member in (member for beat in repair_beats() for member in beat.after.members):
+        for stretch in committed_stretches(member, range(11), ()):
+            assert stretch[-1].index <= member.commit_index
+
+
+def test_a_stretch_has_one_term_and_one_check_mark(state):
+    assert rows_of(state, 80)[1].split()[1:6] == ["t1·", "·", "·", "·", "✓"]
+    assert captioned_frame(repair_beats()[-1], WIDE).count(">term 1 ✓<") == 3
+
+
+def test_the_first_heading_shows_that_earlier_entries_are_left_out():
+    frame = repair_beats()[-1].after
+    assert [index_label(frame, index, [3, 4]) for index in (3, 4)] == ["…3", "4"]
+
+
+def test_a_tally_names_a_long_entry_by_its_index():
+    headings = {meter.heading for beat in repair_beats() for meter in beat.after.meters}
+    assert "S2 counts entry 6" in headings
+
+
 def test_selecting_a_narrow_entry_shows_its_text(state):
     selected = replace(state, selected=Target("entry", member=1, index=2))
     assert "host=db0" not in rows_of(state, 80)[1]
@@ -61,7 +93,7 @@ def test_the_columns_stay_in_place_during_a_beat(state):
 
 
 def test_a_stored_picture_shows_at_least_eight_long_entries():
-    texts = re.findall(r">(\d+)</text>", captioned_frame(repair_beats()[-1], WIDE))
+    texts = re.findall(r">…?(\d+)</text>", captioned_frame(repair_beats()[-1], WIDE))
     assert set(map(int, texts)) >= set(range(3, 11))
 
 

@@ -24,8 +24,10 @@ from learnetcd.figures.svg import Markup, element
 from learnetcd.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stage import Frame, Member, Tile
 from learnetcd.stage.frames.log_columns import (
+    committed_stretches,
     compacted_indexes,
     fit_columns,
+    index_label,
     known_indexes,
     wide_index,
 )
@@ -63,15 +65,20 @@ def entry_sprites(
     end = end or frame
     subject = wide_index(end, subjects, subject_index)
     widths = _column_widths(end, subject, int(layout.first_log.width))
-    yield from _index_sprites(_slots(widths, layout.first_log))
+    yield from _index_sprites(frame, _slots(widths, layout.first_log))
     for member in frame.members:
         row = layout.log_row(member.id)
         slots = _slots(widths, row)
         yield _empty_log_sprite(member, row, slots)
         if compacted := compacted_indexes(member, slots):
             yield _snapshot_sprite(member, slots[compacted[0]], slots[compacted[-1]], subjects)
+        narrow = [index for index, slot in slots.items() if slot.width < MIN_TEXT_WIDTH]
+        quiet: list[Tile] = []
+        for stretch in committed_stretches(member, narrow, subjects):
+            yield _stretch_sprite(stretch, slots, shows_term=frame.shows_terms)
+            quiet += stretch
         for entry in member.log:
-            if box := slots.get(entry.index):
+            if entry not in quiet and (box := slots.get(entry.index)):
                 markup = _draw_tile(entry, box, layout.labels, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id, entry.index)
@@ -94,6 +101,8 @@ def _whole_width(tiles: Sequence[Tile]) -> int:
     texts = [words for tile in tiles for words in (tile.text, tile.was)]
     longest = max(map(width_in_cells, texts), default=0)
     margins = TERM_BAND + 2 * SLOT_GAP
+    if any(tile.was for tile in tiles):
+        margins += SLOT_GAP
     return max(PLAIN_COLUMN, min(ceil(longest * CHARACTER_WIDTH) + margins, MAX_COLUMN))
 
 
@@ -107,13 +116,14 @@ def _slots(widths: dict[int, int], row: Box) -> dict[int, Box]:
     return slots
 
 
-def _index_sprites(slots: dict[int, Box]) -> Iterator[Sprite]:
+def _index_sprites(frame: Frame, slots: dict[int, Box]) -> Iterator[Sprite]:
     """The heading of each column, with an ellipsis wherever indexes are skipped."""
     clearance = 12
     after_gaps = {index for previous, index in pairwise(slots) if index > previous + 1}
     for index, slot in slots.items():
         y = slot.y - slot.height / 2 - clearance
-        yield Sprite(Layer.BACKDROP, text(0, 0, str(index), DIM), Box(slot.x, y))
+        if label := index_label(frame, index, slots):
+            yield Sprite(Layer.BACKDROP, text(0, 0, label, DIM), Box(slot.x, y))
         if index in after_gaps:
             gap_x = slot.x - (slot.width + NARROW_GAP) / 2
             yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), Box(gap_x, y))
@@ -134,12 +144,33 @@ def _empty_log_sprite(member: Member, row: Box, slots: dict[int, Box]) -> Sprite
     return Sprite(Layer.BACKDROP, Markup("".join(parts)))
 
 
-def _snapshot_sprite(member: Member, first: Box, last: Box, subjects: Collection[str]) -> Sprite:
-    """One tile across the entries that a snapshot replaces."""
+def _across(first: Box, last: Box) -> Box:
     left = first.x - first.width / 2
     width = last.x + last.width / 2 - left
-    box = Box(left + width / 2, first.y, width, first.height)
-    fitting = (word for word in ("snapshot", "snap") if prose_width(word, is_bold=True) < width)
+    return Box(left + width / 2, first.y, width, first.height)
+
+
+def _stretch_sprite(stretch: Sequence[Tile], slots: dict[int, Box], *, shows_term: bool) -> Sprite:
+    """One pale tile across committed entries of one term. Their texts are a tooltip."""
+    first = stretch[0]
+    box = _across(slots[first.index], slots[stretch[-1].index])
+    parts = [
+        element("title", ", ".join(entry.text for entry in stretch)),
+        draw_rectangle(box, CORNER_RADIUS, colors.LIGHT["commit-receded"]),
+    ]
+    forms = (f"term {first.term} ✓", f"t{first.term} ✓")
+    fitting = [words for words in forms if prose_width(words) + NARROW_GAP < box.width]
+    if shows_term and fitting:
+        parts.append(text(0, 0, fitting[0], DIM))
+    else:
+        parts += _draw_narrow_face(first, box, DIM, shows_term=shows_term)
+    return Sprite(Layer.TILE, Markup("".join(parts)), box)
+
+
+def _snapshot_sprite(member: Member, first: Box, last: Box, subjects: Collection[str]) -> Sprite:
+    """One tile across the entries that a snapshot replaces."""
+    box = _across(first, last)
+    fitting = (word for word in ("snapshot", "snap") if prose_width(word, is_bold=True) < box.width)
     label = text(0, 0, next(fitting, "…"), font_weight=BOLD)
     markup = Markup(draw_rectangle(box, CORNER_RADIUS, colors.FOLLOWER, RULE) + label)
     return Sprite(Layer.TILE, in_focus(markup, f"snapshot-{member.id}", subjects), box, member.id)
@@ -151,6 +182,7 @@ def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term:
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
     parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
     if box.width < MIN_TEXT_WIDTH:
+        parts.append(element("title", entry.text))
         parts += _draw_narrow_face(entry, box, ink, shows_term=shows_term)
         return Markup("".join(parts))
     room = Box(0, 0, box.width - 2 * TILE_PADDING)
@@ -164,16 +196,14 @@ def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term:
 
 
 def _draw_narrow_face(entry: Tile, box: Box, ink: str, *, shows_term: bool) -> Iterator[Markup]:
-    """Only the state, above the term. The text is a tooltip."""
-    yield element("title", entry.text)
-    band_height = min(TERM_BAND, box.height / 2 + 1) if shows_term else 0
+    """Only the state, above the term."""
+    offset = min(ROW_HEIGHT / 2, box.height / 4) if shows_term else 0
     if shows_term:
-        band = Box(0, (box.height - band_height) / 2 - 1, box.width - 2, band_height)
-        yield _draw_band(entry, band, str(entry.term))
+        yield text(0, offset, str(entry.term), ink)
     if entry.conflicts:
-        yield text(0, -band_height / 2, "✗", ink)
+        yield text(0, -offset, "✗", ink)
     elif entry.state == "committed":
-        yield text(0, -band_height / 2, "✓", ink)
+        yield text(0, -offset, "✓", ink)
 
 
 def _draw_entry_text(
@@ -181,7 +211,11 @@ def _draw_entry_text(
 ) -> Markup:
     """Draw an entry's text, on two lines if it needs them and the tile has them."""
     cells = cells_in(room.width)
-    was = fit_label(entry.was, cells, neighbors) if height >= TRACE_HEIGHT else ""
+    was = (
+        fit_label(entry.was, cells_in(room.width - SLOT_GAP), neighbors)
+        if height >= TRACE_HEIGHT
+        else ""
+    )
     max_lines = 2 if height >= TWO_LINE_HEIGHT and not was else 1
     rows = wrap_label(entry.text, cells, max_lines, neighbors)
     if len(rows) < 2:
@@ -204,13 +238,9 @@ def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
         band = Box((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
         label = str(entry.term)
         room = Box(TERM_BAND / 2, 0, inner_width - TERM_BAND)
-    return _draw_band(entry, band, label), room
-
-
-def _draw_band(entry: Tile, band: Box, label: str) -> Markup:
     fill = colors.TERMS[entry.term % len(colors.TERMS)]
     background = draw_rectangle(band, rx=4, fill=fill, at=band)
-    return Markup(background + text(band.x, band.y, label, colors.ON_LEADER))
+    return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
 
 
 def _draw_check_mark(box: Box, color: str) -> Markup:

@@ -1,19 +1,20 @@
 """The columns of the logs beside the cluster: which indexes are shown, and how wide each is.
 
             1   2   3   4   5   6   7
-     S1 ★  [ snapshot ][1 ][2 ][2 ][ /config/db/host=db2 ]
-     S2    [1 ][1 ][1 ][1 ][1✗]
+     S1 ★  [ snapshot ][1✓][ t2 ✓ ][ /config/db/host=db2 ]
+     S2    [   term 1 ✓   ][1✗]
 
 The caption's entry is wide. The others shrink to their term and state, the oldest first, and are
-left out only after that. The unit of width is the view's own. `widgets/stage/log_columns.js` has
-the same rules for the browser, which measures its own text.
+left out only after that. Narrow committed entries of one term are drawn as one *stretch*.
+The unit of width is the view's own. `widgets/stage/log_columns.js` has the same rules for the
+browser, which measures its own text.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from learnetcd.stage.model import Frame, Member
+from learnetcd.stage.model import Frame, Member, Tile
 
 
 def known_indexes(frame: Frame) -> list[int]:
@@ -62,6 +63,32 @@ def fit_columns(
             break
         widths[index] = wanted[index]
     return dict(sorted(widths.items()))
+
+
+def committed_stretches(
+    member: Member, narrow: Collection[int], subjects: Collection[str]
+) -> list[list[Tile]]:
+    """The committed entries at the `narrow` indexes, by term, except for any that stand out."""
+    stretches: list[list[Tile]] = []
+    successor = None
+    for tile in member.log:
+        stands_out = tile.conflicts or f"entry-{member.id}-{tile.index}" in subjects
+        if stands_out or tile.state != "committed" or tile.index not in narrow:
+            continue
+        if (tile.index, tile.term) != successor:
+            stretches.append([])
+        stretches[-1].append(tile)
+        successor = (tile.index + 1, tile.term)
+    return stretches
+
+
+def index_label(frame: Frame, index: int, indexes: Collection[int]) -> str:
+    """A column's heading: `…3` if earlier ones are left out, and none inside every snapshot."""
+    if index == min(indexes):
+        return f"…{index}" if index > 1 else str(index)
+    pair = [index, index + 1]
+    is_inside = all(compacted_indexes(member, pair) == pair for member in frame.members)
+    return "" if is_inside else str(index)
 
 
 def compacted_indexes(member: Member, indexes: Collection[int]) -> list[int]:

@@ -60,8 +60,14 @@ const tilesOf = (frame) => frame.members.flatMap(({ log }) => log);
 const longest = (texts) => Math.max(0, ...texts.map((text) => widthOf(text, "code bold")));
 
 /** With room for the entries that these have replaced. @param {Tile[]} tiles */
-const oneLineWidth = (tiles) =>
-  clamp(longest(tiles.flatMap(({ text, was }) => [text, was ?? ""])) + 28, PLAIN_COLUMN, MAX_COLUMN);
+function oneLineWidth(tiles) {
+  const margins = tiles.some(({ was }) => was) ? 40 : 28;
+  return clamp(
+    longest(tiles.flatMap(({ text, was }) => [text, was ?? ""])) + margins,
+    PLAIN_COLUMN,
+    MAX_COLUMN,
+  );
+}
 
 /** A tall tile can break its text into two lines. @type {(tiles: Tile[], row: number) => number} */
 function columnWidth(tiles, row) {
@@ -109,4 +115,29 @@ export function fitColumns(frame, wanted, subject, room, narrow, readable) {
     widths.set(index, wide(index));
   }
   return new Map([...widths].sort(([a], [b]) => a - b));
+}
+
+/** The committed entries at the `narrow` indexes, by term, except for any that stand out.
+ * @type {(member: {id: number, log: Tile[]}, narrow: number[], subjects: string[]) => Tile[][]} */
+export function committedStretches({ id, log }, narrow, subjects) {
+  /** @type {Tile[][]} */
+  const stretches = [];
+  for (const tile of log) {
+    const standsOut = tile.conflicts || subjects.includes(`entry-${id}-${tile.index}`);
+    if (standsOut || tile.state !== "committed" || !narrow.includes(tile.index)) continue;
+    const previous = stretches.at(-1)?.at(-1);
+    if (previous?.index !== tile.index - 1 || previous.term !== tile.term) stretches.push([]);
+    stretches.at(-1)?.push(tile);
+  }
+  return stretches;
+}
+
+/** A column's heading: `…3` if earlier ones are left out, and none inside every snapshot.
+ * @type {(frame: Frame, index: number, first: number) => string} */
+export function indexLabel(frame, index, first) {
+  if (index === first) return index > 1 ? `…${index}` : String(index);
+  const isInside = frame.members.every(
+    ({ log, snapshot_index }) => index < snapshot_index && log.every((tile) => tile.index > index + 1),
+  );
+  return isInside ? "" : String(index);
 }

@@ -1,8 +1,9 @@
 // The logs: one row of tiles for each member. An outlined tile is in memory, a filled one is on disk,
 // and one with a check mark is committed. A new tile flies in from its member.
+// Narrow committed entries of one term share one pale tile, a stretch.
 
 import { between, mix } from "./geometry.js";
-import { MIN_TEXT_COLUMN, NAMES } from "./log_columns.js";
+import { committedStretches, indexLabel, MIN_TEXT_COLUMN, NAMES } from "./log_columns.js";
 import { roleOf } from "./members.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
 import { cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
@@ -32,7 +33,9 @@ export function logs(moment, columns) {
   });
   return [
     text(left + 14, top - 11, "log", "dim"),
-    ...columns.map(({ index, x }) => text(x, top - 11, String(index), "dim")),
+    ...columns.map(({ index, x }) =>
+      text(x, top - 11, indexLabel(frameOf(moment), index, columns[0].index), "dim"),
+    ),
     ...columns
       .filter(({ index }, place) => index > columns[place - 1]?.index + 1)
       .map(({ x, width }) => x - width / 2)
@@ -61,25 +64,64 @@ function entries(moment, id, columns, y) {
   const compacted = boxes.filter(
     ({ index }) => index <= snapshot_index && !log.some((entry) => entry.index === index),
   );
-  const cells = boxes.flatMap((box) => cell(moment, id, box.index, box));
-  return compacted.length ? [snapshot(id, compacted), ...cells] : cells;
+  const { beat, schedule, time } = moment;
+  const earlier = find(beat.ready, id)?.log ?? [];
+  const hasLanded = progress(time, schedule.changes, LAND_MS) === 1;
+  const resting = log.filter(
+    ({ index, term }) => hasLanded || earlier.some((one) => one.index === index && one.term === term),
+  );
+  const narrow = boxes.filter(isNarrow).map(({ index }) => index);
+  const stretches = committedStretches({ id, log: resting }, narrow, beat.subjects ?? []);
+  const cells = boxes.flatMap((box) => {
+    const entry = stretches.flat().find(({ index }) => index === box.index);
+    return entry ? [quietTile(moment, id, entry, box)] : cell(moment, id, box.index, box);
+  });
+  const shapes = [
+    shape(
+      "g",
+      { key: "stretches" },
+      stretches.map((tiles) => stretch(tiles, boxes, beat)),
+    ),
+    ...cells,
+  ];
+  return compacted.length ? [snapshot(id, compacted), ...shapes] : shapes;
+}
+
+/** @param {Box} box */
+const isNarrow = ({ width }) => width < MIN_TEXT_COLUMN - 6;
+
+/** @type {(boxes: Box[]) => Box} */
+function across(boxes) {
+  const [first, last] = [boxes[0], boxes[boxes.length - 1]];
+  const left = first.x - first.width / 2;
+  const width = last.x + last.width / 2 - left;
+  return { ...first, x: left + width / 2, width };
+}
+
+/** @type {(tiles: Tile[], boxes: (Box & {index: number})[], beat: Beat) => Shape} */
+function stretch(tiles, boxes, beat) {
+  const box = across(boxes.filter(({ index }) => tiles.some((tile) => tile.index === index)));
+  const [first] = tiles;
+  const forms = beat.after.shows_terms === false ? [] : [`term ${first.term} ✓`, `t${first.term} ✓`];
+  const words = forms.find((form) => widthOf(form) + 4 < box.width);
+  const face = words ? [text(0, 0, words)] : narrowFace(first, box, beat);
+  return group(box, "stretch", [rectangle(box.width, box.height, 6), ...face]);
 }
 
 /** One tile across the entries that a snapshot replaces.
  * @type {(id: number, boxes: Box[]) => Shape} */
 function snapshot(id, boxes) {
-  const [first, last] = [boxes[0], boxes[boxes.length - 1]];
-  const left = first.x - first.width / 2;
-  const width = last.x + last.width / 2 - left;
+  const box = across(boxes);
+  const { width, height } = box;
   const attributes = {
     key: "snapshot",
     class: "slot",
-    transform: place({ x: left + width / 2, y: first.y }),
+    transform: place(box),
     "data-element": `snapshot-${id}`,
   };
   return shape("g", attributes, [
     shape("title", {}, "snapshot"),
-    rectangle(width, first.height, 6, "compacted"),
+    rectangle(width, height, 6, "compacted"),
     text(0, 0, ["snapshot", "snap"].find((word) => widthOf(word) < width) ?? "…", "dim"),
   ]);
 }
@@ -114,31 +156,38 @@ function cell(moment, id, index, box) {
 
 /** @type {(moment: Moment, id: number, entry: Tile, box: Box, scale: number, opacity: number) => Shape} */
 function tile(moment, id, entry, box, scale, opacity) {
-  const { beat, button } = moment;
-  const { width, height } = box;
-  const owner = find(beat.after, id)?.name;
-  const label = `entry ${entry.index} at ${owner}: ${entry.text}, term ${entry.term}, ${STATES[entry.state]}`;
-  const attributes = {
-    key: `${entry.index} ${entry.term}`,
-    class: `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`,
-    transform: place(box, scale),
-    opacity,
-    "data-element": `entry-${id}-${entry.index}`,
-    ...button(`entry ${id} ${entry.index}`, label),
-  };
-  const isNarrow = width < MIN_TEXT_COLUMN - 6;
-  return shape("g", attributes, [
-    shape("title", {}, label),
-    rectangle(width, height, isNarrow ? 4 : 6, "face"),
-    ...(isNarrow ? narrowFace(entry, box, beat) : wideFace(entry, box, beat)),
+  const look = `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`;
+  const face = isNarrow(box) ? narrowFace : wideFace;
+  return entryButton(moment, id, entry, { class: look, transform: place(box, scale), opacity }, [
+    rectangle(box.width, box.height, 6, "face"),
+    ...face(entry, box, moment.beat),
   ]);
 }
 
+/** An entry of a stretch has an outline only while the reader points at it.
+ * @type {(moment: Moment, id: number, entry: Tile, box: Box) => Shape} */
+function quietTile(moment, id, entry, box) {
+  const attributes = { class: "tile committed", transform: place(box), opacity: 1 };
+  return entryButton(moment, id, entry, attributes, [rectangle(box.width, box.height, 6, "in-stretch")]);
+}
+
+/** @type {(moment: Moment, id: number, entry: Tile, attributes: object, parts: (Shape | false)[]) => Shape} */
+function entryButton({ beat, button }, id, entry, attributes, parts) {
+  const owner = find(beat.after, id)?.name;
+  const label = `entry ${entry.index} at ${owner}: ${entry.text}, term ${entry.term}, ${STATES[entry.state]}`;
+  const identity = {
+    key: `${entry.index} ${entry.term}`,
+    "data-element": `entry-${id}-${entry.index}`,
+    ...button(`entry ${id} ${entry.index}`, label),
+  };
+  return shape("g", { ...identity, ...attributes }, [shape("title", {}, label), ...parts]);
+}
+
 /** Only the state, above the term. @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
-function narrowFace(entry, { width, height }, beat) {
+function narrowFace(entry, { height }, beat) {
   if (beat.after.shows_terms === false) return [badge(entry, { x: 0, y: 0 }, "inset")];
-  const band = { x: 0, y: height / 2 - 9, width: width - 2, height: 16 };
-  return [termBand(entry, band, String(entry.term)), badge(entry, { x: 0, y: -8 }, "inset")];
+  const offset = Math.min(9, height / 4);
+  return [text(0, offset, String(entry.term)), badge(entry, { x: 0, y: -8 }, "inset")];
 }
 
 /** @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
@@ -152,8 +201,9 @@ function wideFace(entry, { width, height }, beat) {
   const hasBand = beat.after.shows_terms !== false;
   const isBandBelow = hasBand && hasTwoLines && !isLong && !showsLoss;
   const room = width - (hasBand && !isBandBelow ? 20 : 4);
+  const lossMargin = room > MIN_TEXT_COLUMN ? 12 : 0; // a small tile needs every letter
   const rows = showsLoss
-    ? [fitted(entry.was ?? "", room), fitted(entry.text, room)]
+    ? [fitted(entry.was ?? "", room - lossMargin), fitted(entry.text, room)]
     : fitLines(entry.text, "code bold", room, hasTwoLines ? 2 : 1);
   const band = isBandBelow
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }

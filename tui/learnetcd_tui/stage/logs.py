@@ -5,7 +5,7 @@
  S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
 A tag shows where the term changes. Where room is short, old entries have only their term and their
-mark, as in `t1✓` (see `learnetcd.stage.frames.log_columns`).
+mark, and committed ones share both, as in `t1·  ·  ✓` (see `learnetcd.stage.frames.log_columns`).
 """
 
 from __future__ import annotations
@@ -17,8 +17,10 @@ from learnetcd.labels import Label
 from learnetcd.stage import Frame, Member, Tile
 from learnetcd.stage.diagram.order import lane_of
 from learnetcd.stage.frames.log_columns import (
+    committed_stretches,
     compacted_indexes,
     fit_columns,
+    index_label,
     known_indexes,
     wide_index,
 )
@@ -95,9 +97,13 @@ def _draw_rows(
             continue
         tiles = {tile.index: tile for tile in member.log}
         compacted = compacted_indexes(member, indexes)
+        quiet = _draw_stretches(member, frame, subjects, cell_widths)
         term = 0
         for index, cell_width in cell_widths.items():
-            if tile := tiles.get(index):
+            if index in quiet:
+                line.append(quiet[index])
+                term = tiles[index].term
+            elif tile := tiles.get(index):
                 is_subject = f"entry-{member.id}-{index}" in subjects
                 is_new = tile.term != term or index == frame.diverges_at
                 line.append(_draw_cell(tile, member, cell_width, frame, is_new, is_subject))
@@ -115,6 +121,30 @@ def _draw_rows(
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)
     return lines
+
+
+def _draw_stretches(
+    member: Member, frame: Frame, subjects: Collection[str], cell_widths: dict[int, int]
+) -> dict[int, Line]:
+    """The cells of the narrow committed entries: dots between one tag and one check mark."""
+    narrow = [
+        tile.index
+        for tile in member.log
+        if 0 < cell_widths.get(tile.index, 0) < len(_tag(tile, frame)) + MIN_COMMAND_ROOM
+    ]
+    cells = {}
+    for stretch in committed_stretches(member, narrow, subjects):
+        for tile in stretch:
+            tag = _tag(tile, frame) if tile is stretch[0] else ""
+            mark = MARKS["committed"] if tile is stretch[-1] else "·"
+            text = center_text(tag + mark, cell_widths[tile.index])
+            target = Target("entry", member=member.id, index=tile.index)
+            cells[tile.index] = Line(text, "dim", target)
+    return cells
+
+
+def _tag(tile: Tile, frame: Frame) -> str:
+    return f"t{tile.term}" if frame.shows_terms else ""
 
 
 def _name_width(frame: Frame) -> int:
@@ -175,7 +205,9 @@ def _draw_header(frame: Frame, cell_widths: dict[int, int], name_width: int, wid
     grid.put(0, 0, " log ", "dim")
     end = name_width
     for index, cell_width in cell_widths.items():
-        grid.put(end, 0, center_text(str(index), cell_width), "dim")
+        label = index_label(frame, index, cell_widths)
+        overhang = max(0, len(label) - cell_width)
+        grid.put(end - overhang, 0, center_text(label, cell_width + overhang), "dim")
         end += cell_width + 1
     states = {_state(tile) for member in frame.members for tile in member.log}
     meanings = [text for state, text in LEGEND.items() if state in states]
@@ -208,14 +240,12 @@ def _draw_cell(
     target = Target("entry", member=member.id, index=tile.index)
     state = _state(tile)
     mark = MARKS.get(state, "")
-    tag = f"t{tile.term}" if frame.shows_terms else ""
+    tag = _tag(tile, frame)
     style = f"{FILLS[state]} subject" if is_subject else STYLES[state]
     room = width - len(tag)
     if room < MIN_COMMAND_ROOM:
         if state == "memory":
             mark = "?"
-        if tag and state == "committed" and not is_subject:
-            return Line(tag, "dim", target).add(fit(mark, room), style, target)
         return Line(center_text(tag + mark or "·", width), style, target)
     text = _command_text(tile, mark, room, frame.labels)
     if not is_new:

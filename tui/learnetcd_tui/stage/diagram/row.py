@@ -101,7 +101,9 @@ def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis
     if divider.id and divider.id == emphasis.selected:
         grid.put(2, 0, f"▸{divider.text}◂", "focus", target)
     else:
-        grid.put(2, 0, f" {divider.text} ", text_style, target)
+        change, _, _ = divider.text.partition(" (")  # a remark in parentheses stays quiet
+        grid.put(2, 0, f" {divider.text} ", "past", target)
+        grid.put(2, 0, f" {change} ", text_style, target)
 
 
 def _room_for(note: Note, row: Row, lanes: Lanes) -> range:
