@@ -141,6 +141,11 @@ def test_a_command_that_waits_for_a_leader_does_not_show_the_previous_response()
     assert "ok" not in [client.state for client in election.after.clients]
 
 
+def test_a_timeout_is_not_replaced_by_an_older_response():
+    stage = play(f"{WRITTEN}; partition 1|23; put S1 x=2; get S1 x; run 8 s")
+    assert [client.state for client in stage.next().beat.after.clients] == ["unknown"]
+
+
 def test_a_committed_entry_that_is_lost_leaves_a_trace():
     stage = play("elect S1; partition 12|3; put S1 x=1; run until answered c1; partition 1|23")
     session = stage.session

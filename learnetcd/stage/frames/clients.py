@@ -55,12 +55,22 @@ CLIENT_STATES: dict[str, ClientState] = {
 def clients_from_world(world: World) -> tuple[Client, ...]:
     """The clients to draw, with their stale reads marked."""
     records = client_records(world)
-    if records and records[-1].outcome == "done":  # an earlier request may have succeeded later
-        done = [record for record in reversed(records) if record.outcome == "done"]
-        records.append(max(done, key=lambda record: record.answered_in))
+    if records and records[-1].outcome == "done":
+        records.append(_last_to_finish(records))
     records = [record for record in records[:-1] if record.is_open] + records[-1:]
     clients = latest_clients([client_from_record(record) for record in records])
     return tuple(annotate_client(client, world) for client in clients)
+
+
+def _last_to_finish(records: Sequence[ClientRecord]) -> ClientRecord:
+    """The last request, unless an earlier one succeeded later, or timed out at the same member."""
+    member = records[-1].member
+    finished = [
+        record
+        for record in reversed(records)
+        if record.outcome == "done" or (record.outcome == "unknown" and record.member == member)
+    ]
+    return max(finished, key=lambda record: record.answered_in)
 
 
 def client_records(world: World) -> list[ClientRecord]:
