@@ -10,7 +10,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow, State
 
 OPENING_NOTICE = "Opening the projector page. Once it is open, v shows your notes here."
-NO_BROWSER_NOTICE = "No browser has opened the projector page, so the lecture runs here."
+NO_BROWSER_NOTICE = "No browser opened, so the lecture runs here. `class --notes` has the address."
 NO_NOTES_NOTICE = "The class would see your notes. Press J first, to open the projector page."
 
 
