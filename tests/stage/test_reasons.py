@@ -134,6 +134,21 @@ def test_an_idle_cluster_with_two_leaders_explains_the_deposed_one():
     assert "S1 has not heard of the later term" in reasons[-1]
 
 
+@pytest.mark.parametrize(
+    ("script", "caption", "reason"),
+    [
+        (DEPOSED, "in etcd it would step down", "CheckQuorum would make S1 step down"),
+        ("crash S2; crash S3", "Without a majority", "CheckQuorum would make S1 step down"),
+        ("cut 2>1 3>1", "prevent an election", "CheckQuorum would make S1 step down"),
+        ("partition 12|3", "cannot win", "PreVote would keep S3's term from rising"),
+    ],
+)
+def test_an_ending_says_what_etcd_would_do_differently(script, caption, reason):
+    stage = play(f"{WRITTEN}; {script}")
+    beats = [stage.next().beat for _ in range(7)]
+    assert any(caption in beat.caption and reason in beat.why for beat in beats)
+
+
 def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():
     (run,) = rehearsed_lecture("election").runs
     beat = find(Stage(run), "Both reject S2")

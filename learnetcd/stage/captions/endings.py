@@ -48,6 +48,7 @@ def ending_caption(span: Span, rounds: int, *, gives_advice: bool) -> Caption | 
     if not span.causes and (waiting := _describe_missing_no_op(world)):
         return waiting
     caption = _describe_rest(span)
+    caption = Caption(caption.sentence, caption.reason.given(_describe_etcd_difference(span)))
     if gives_advice and (choices := suggestions(world)):
         advice = choices[rounds % len(choices)]  # they take turns
         sentence = Sentence(caption.sentence, f" Try {advice.action}.")
@@ -85,11 +86,36 @@ def _describe_rest(span: Span) -> Caption:
         reason = faults.UNANSWERED.given(faults.describe_reach(world, blocker))
         return say(template, reason._replace(topic="stalled"), leader=CaptionSubject(blocker))
     deposed = _describe_deposed_leader(world)
+    if stranded := _leader_without_majority(world):
+        template = "{leader} still acts as leader, but in etcd it would step down."
+        reason = faults.STRANDED_LEADER.given(deposed)
+        return say(template, reason, leader=CaptionSubject(stranded))
     if cause or world_queries.has_candidate(world):
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
         template = "{leader} leads the majority, and nothing more will change."
         return say(template, faults.IDLE.given(deposed), leader=leader)
     return say("Nothing more will happen, except heartbeats.", faults.IDLE.given(deposed))
+
+
+def _describe_etcd_difference(span: Span) -> str:
+    """Say how etcd's defaults would change this ending; "" if they would not."""
+    world = span.after
+    cause = span.causes[0].cause if span.causes else None
+    if cause and cause.kind == "timeout" and not world.config(cause.member).pre_vote:
+        return f"In etcd, PreVote would keep {member_name(cause.member)}'s term from rising."
+    if leader := _leader_without_majority(world):
+        return f"In etcd, CheckQuorum would make {member_name(leader)} step down; here it is off."
+    return ""
+
+
+def _leader_without_majority(world: World) -> int:
+    """A leader that keeps its role only because CheckQuorum is off; or 0."""
+    for member in world.alive_ids:
+        if world_queries.role_name(world, member) != "leader":
+            continue
+        if not world.config(member).check_quorum and faults.describe_reach(world, member):
+            return member
+    return 0
 
 
 def _has_campaigned(world: World, member: int) -> bool:

@@ -116,6 +116,11 @@ UNANSWERED = Reason(
     "leader cannot count that follower's copies.",
     "Raft §5.2, §5.3",
 )
+STRANDED_LEADER = Reason(
+    "idle",
+    "In basic Raft, a leader keeps its role until it hears of a later term.",
+    "Thesis §6.2",
+)
 IDLE = Reason(
     "idle",
     "Each heartbeat resets a follower's election timer, so a leader stays until something fails. "

@@ -120,6 +120,7 @@ CONCERNS = [
     Concern("replies never arrive", "replies are lost|prevent an election"),
     Concern("or an expiry changes a key", "no key changes"),
     Concern("a leader stays until", "nothing more"),
+    Concern("a leader keeps its role", "still acts as leader"),
     Concern("Without the rule", "safety rule", "SetRule"),
     # Membership
     Concern("A membership change is", "membership|promote|add|remove|change|joint|[+-]S|OK"),
