@@ -81,6 +81,11 @@ def test_a_chapter_shows_no_scene_syntax(chapter):
     assert [found for text in texts_of(chapter) for found in scene_syntax_in(text)] == []
 
 
+def test_a_hint_shows_a_delay_as_the_command_to_type():
+    (chapter,) = (chapter for chapter in chapters() if chapter.number == 10)
+    assert "delay S2>S1 8000" in chapter.hints(chapter.exercise("asked_first"))[2]
+
+
 def test_the_other_pages_and_generated_questions_show_no_scene_syntax():
     start_page = files("learnetcd_book").joinpath("templates/start.html")
     texts = [claims.text(), start_page.read_text("utf-8")]

@@ -75,7 +75,7 @@ def reader_lines(text: str, api: str = "v3") -> str:
     """Translate the scene commands in a text. Phrases, which cannot be typed, get parentheses."""
 
     def translate(line: str) -> str:
-        if line.startswith(("#", "etcdctl ")):
+        if line.startswith(("#", "etcdctl ", "delay ")):
             return line
         try:
             command = scene_commands.parse(line)

@@ -297,7 +297,7 @@ The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(
 moves {AMOUNT} from `ann` to `ben` in one revision and returns True. If Ann has less than {AMOUNT},
 change nothing and return False. Other clients update both accounts while you work, any number of
 times. They take no locks, and never delete an account. Your member may lag behind the leader, but
-no request times out.
+no request times out. You won't need `me`, your client's name.
 
     response = etcd.txn(then=[get("a"), get("b")])      read keys, with their revisions
     pair = response.results[0].pair

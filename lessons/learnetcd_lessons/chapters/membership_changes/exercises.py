@@ -230,7 +230,7 @@ The servers use `--strict-reconfig-check=false`, so they won't stop you from mak
     m2    peer URL http://127.0.0.1:2382
     m4    peer URL http://127.0.0.1:2386
 
-The exercise file has most of the command that starts m4. You can also use these, in which `$m3`
+You are given most of the command that starts m4. You can also use these, in which `$m3`
 stands for the ID of the member named m3:
 
     etcdctl member add NAME --peer-urls=URL [--learner]

@@ -272,7 +272,7 @@ RESTORE_CLUSTER = Commands(
     title="Restore a three-member cluster",
     task="""
 A cluster has been destroyed, and all that remains is `backup.db`, a file from `etcdctl snapshot
-save`. The exercise file has the commands that start three new members, m1, m2 and m3. Add commands
+save`. You are given the commands that start three new members, m1, m2 and m3. Add commands
 before them, so that the three form one cluster in which every member has the data.
 
     etcdutl snapshot restore FILE --name NAME --initial-cluster NAME=URL,NAME=URL,... \\

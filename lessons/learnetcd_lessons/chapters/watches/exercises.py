@@ -278,6 +278,7 @@ MIRROR = ClientProgram(
 Write `mirror(etcd, me)`, which maintains a dict of all keys with the prefix `web/` and their
 values. Return the dict once it contains `web/end`, which is the last key to be written. Don't poll:
 read the keys once at the start, and once more after each compaction that you fall behind.
+You won't need `me`, your client's name.
 
     response = etcd.txn(then=[get("a/", prefix=True)])      list the keys
     response.revision                                       the store's revision
