@@ -53,6 +53,22 @@ def test_a_server_gets_free_ports_and_ends_with_the_block():
         servers.request(0, "/version")
 
 
+def test_a_server_that_exits_during_a_check_is_named_instead_of_the_lost_quorum(monkeypatch):
+    monkeypatch.setattr("learnetcd_lessons.checks.servers.DIAGNOSIS_INTERVAL_S", -1)
+    monkeypatch.setattr(
+        "learnetcd_lessons.checks.servers.explain_outage",
+        lambda running: "no quorum" if running[0].has_exited else "",
+    )
+    with Servers("learnetcd serve --name m1") as servers:
+
+        def check():
+            servers.running[0].process.kill()
+            servers.running[0].process.wait()
+            raise ConnectionResetError
+
+        assert servers.wait(check).startswith("m1 exited")
+
+
 def test_endpoints_reach_only_the_servers_of_the_exercise():
     commands = """
         learnetcd serve &

@@ -183,7 +183,7 @@ class Servers:
                 failure = str(error)
             if time.monotonic() > next_diagnosis:
                 if outage := explain_outage(self.running):
-                    return outage
+                    return self._describe_exit() or outage  # one may have exited since we looked
                 next_diagnosis = time.monotonic() + DIAGNOSIS_INTERVAL_S
             if time.monotonic() > deadline:
                 return f"A server did not respond within {timeout_s:.0f} s: {failure}."
