@@ -6,14 +6,14 @@ from typing import Any
 
 from learnetcd.stage import Stage
 from learnetcd.stage.board import (
-    Arrow,
     Board,
+    BoardArrow,
+    BoardRow,
     Card,
     ColumnBand,
     CountdownRing,
     Line,
     Marker,
-    Row,
     Text,
     Tile,
 )
@@ -23,8 +23,8 @@ def numbers(first: int, last: int) -> tuple[str, ...]:
     return tuple(map(str, range(first, last + 1)))
 
 
-def key(name: str) -> Row:
-    return Row(name, name, is_code=True)
+def key(name: str) -> BoardRow:
+    return BoardRow(name, name, is_code=True)
 
 
 LOST_UPDATE = Board(
@@ -32,12 +32,12 @@ LOST_UPDATE = Board(
     numbers(2, 4),
     (
         key("web"),
-        Row(
+        BoardRow(
             "Ann",
             "Ann",
             Card((Text("wrote web=a,b", style="code"), Text("✓ acknowledged", "good"))),
         ),
-        Row(
+        BoardRow(
             "Bob",
             "Bob",
             Card((Text("has web=a", style="code"), Text("stale since revision 3", "bad")), "bad"),
@@ -51,9 +51,9 @@ LOST_UPDATE = Board(
     (Line("life", "web", 0, 2),),
     (ColumnBand("now", 2, 2, "tinted"),),
     arrows=(
-        Arrow("Ann puts", "Ann", "web 3", tone="muted"),
-        Arrow("Bob reads", "web 2", "Bob", "read", "muted"),
-        Arrow("Bob puts", "Bob", "web 4", "put web=a,c"),
+        BoardArrow("Ann puts", "Ann", "web 3", tone="muted"),
+        BoardArrow("Bob reads", "web 2", "Bob", "read", "muted"),
+        BoardArrow("Bob puts", "Bob", "web 4", "put web=a,c"),
     ),
 )
 
@@ -63,13 +63,13 @@ WATCH = Board(
     (
         key("x"),
         key("y"),
-        Row(
+        BoardRow(
             "Ann",
             "Ann",
             Card((Text("has x=3, revision 6"),)),
             notes=(Text("seen up to 6", "good"),),
         ),
-        Row(
+        BoardRow(
             "Bob",
             "Bob",
             Card((Text("has x=1, revision 2", "bad"),), "bad"),
@@ -91,7 +91,7 @@ WATCH = Board(
         Line("Bob's cursor", "Bob", -1, 0, "bad", is_cursor=True),
     ),
     (ColumnBand("gone", 0, 1, "hatched", "compacted"), ColumnBand("now", 5, 5, "tinted")),
-    arrows=(Arrow("event", "x 7", "Ann", "x=4"),),
+    arrows=(BoardArrow("event", "x 7", "Ann", "x=4"),),
 )
 
 LOCK = Board(
@@ -100,7 +100,7 @@ LOCK = Board(
     (
         key("lock"),
         key("file"),
-        Row(
+        BoardRow(
             "Bob",
             "Bob",
             Card(
@@ -108,7 +108,7 @@ LOCK = Board(
                 ring=CountdownRing(0.8, "48 s"),
             ),
         ),
-        Row(
+        BoardRow(
             "Ann",
             "Ann",
             Card(
@@ -131,7 +131,7 @@ LOCK = Board(
     ),
     (Line("first life", "lock", 0, 1), Line("second life", "lock", 2, 3)),
     (ColumnBand("now", 3, 3, "tinted"),),
-    arrows=(Arrow("lease", "Bob", "lock 4", "lease", "muted"),),
+    arrows=(BoardArrow("lease", "Bob", "lock 4", "lease", "muted"),),
 )
 
 MEMORY, ON_DISK = "S2's memory: lost in a crash", "S2's disk"
@@ -139,10 +139,10 @@ DISK = Board(
     "log index",
     numbers(1, 7),
     (
-        Row("log", "log", group=MEMORY),
-        Row("store", "store", group=MEMORY, notes=(Text("applied up to 4", "good"),)),
-        Row("WAL", "WAL", group=ON_DISK),
-        Row(
+        BoardRow("log", "log", group=MEMORY),
+        BoardRow("store", "store", group=MEMORY, notes=(Text("applied up to 4", "good"),)),
+        BoardRow("WAL", "WAL", group=ON_DISK),
+        BoardRow(
             "snapshot", "snapshot", group=ON_DISK, notes=(Text("replaces entries 1 to 3", "muted"),)
         ),
     ),
@@ -165,7 +165,7 @@ DISK = Board(
         Marker("fsync", "WAL", 4, "divider", "synced"),
         Marker("torn", "WAL", 6, "cross", "torn", "bad"),
     ),
-    arrows=(Arrow("write", "log 7", "WAL 7", "write"),),
+    arrows=(BoardArrow("write", "log 7", "WAL 7", "write"),),
 )
 
 PAST_READ = Board(

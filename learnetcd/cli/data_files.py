@@ -6,7 +6,7 @@ from argparse import Namespace
 
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
-from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.findings import ReadingProgress
 from learnetcd.data_files.paths import DataPaths
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
@@ -17,7 +17,7 @@ from learnetcd.text import printable
 
 def describe_data_files(paths: DataPaths, args: Namespace) -> int:
     """Print the report. Return 1 if the data is unfit for etcd, or 2 if we cannot tell."""
-    progress = Progress()
+    progress = ReadingProgress()
     with show_elapsed(progress.describe):
         files = read_data_files(paths, progress)
     # A program that calls this function may omit these two options.

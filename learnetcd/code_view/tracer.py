@@ -16,7 +16,7 @@ from pathlib import Path
 from types import FrameType, SimpleNamespace
 from typing import Any
 
-from learnetcd.code_view.values import Note, Reader, short
+from learnetcd.code_view.values import Reader, ValueNote, short
 from learnetcd.core.tracing import Clause, Rule, Verdict
 from learnetcd.trace_function import set_trace
 
@@ -24,7 +24,7 @@ Function = ast.FunctionDef | ast.AsyncFunctionDef
 TraceFunction = Callable[[FrameType, str, Any], Any]
 
 
-class Source:
+class TracedSource:
     """The text of a file, with its functions and statements by line number."""
 
     def __init__(self, text: str) -> None:
@@ -44,7 +44,7 @@ class Source:
                 self.statements.update(dict.fromkeys(own_lines(child), child))
 
 
-parse_source = lru_cache(maxsize=32)(Source)
+parse_source = lru_cache(maxsize=32)(TracedSource)
 
 
 def own_lines(statement: ast.AST) -> range:
@@ -66,10 +66,10 @@ class Call:
     path: str
     callers: tuple[str, ...]
     """The recorded files' functions that led to it, outermost first: `raft.py: step`."""
-    source: Source
+    source: TracedSource
     definition: Function
     argument_texts: dict[str, str]
-    ran: dict[ast.AST, Note | None] = field(default_factory=dict)
+    ran: dict[ast.AST, ValueNote | None] = field(default_factory=dict)
     """The statements in the order of their last runs, each with its value in that run."""
     verdicts: dict[ast.AST, list[Verdict[Any]]] = field(default_factory=dict)
     """The full edition's rules, by the statement that evaluated them."""
@@ -229,7 +229,7 @@ class _FrameTracer:
         elif current and event == "exception":
             exception_type, _, _ = argument
             if exception_type is not StopIteration:  # which is how an `await` or a loop ends
-                call.ran[current] = Note(f"raises {exception_type.__name__}")
+                call.ran[current] = ValueNote(f"raises {exception_type.__name__}")
                 call.raised_at = current
                 self.statement = None
         elif current and event == "return" and not _can_suspend(current):

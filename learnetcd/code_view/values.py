@@ -45,7 +45,7 @@ UNREADABLE = (LookupError, AttributeError, TypeError, ValueError, ArithmeticErro
 
 
 @dataclass(frozen=True)
-class Note:
+class ValueNote:
     """What to show beside a statement."""
 
     text: str
@@ -62,14 +62,14 @@ class Reader:
     results: Mapping[str, list[object]]
     """What the statement's calls and properties returned, by their names."""
 
-    def note(self, statement: ast.AST, outcome: object) -> Note | None:
+    def note(self, statement: ast.AST, outcome: object) -> ValueNote | None:
         """The note for a statement. `outcome` is the value of its condition or its `return`."""
         try:
             match statement:
                 case ast.If(test=test) | ast.While(test=test):
                     return self.condition(test, bool(outcome))
                 case ast.Match(subject=subject):
-                    return Note(short(self.read(subject)))
+                    return ValueNote(short(self.read(subject)))
                 case ast.Return(value=ast.expr() as source):
                     value = outcome
                 case (
@@ -84,9 +84,9 @@ class Reader:
             return None
         if _is_literal(source):
             return None  # the line already says it
-        return self.condition(source, value) if isinstance(value, bool) else Note(short(value))
+        return self.condition(source, value) if isinstance(value, bool) else ValueNote(short(value))
 
-    def condition(self, test: ast.expr, outcome: bool) -> Note:
+    def condition(self, test: ast.expr, outcome: bool) -> ValueNote:
         """The part of a condition that decided it, with its values filled in."""
         try:
             match test:
@@ -99,18 +99,20 @@ class Reader:
                     if all(isinstance(part, ast.Compare) for part in parts):
                         word = " and " if isinstance(op, ast.And) else " or "
                         text = word.join(map(self._filled_in, parts))
-                        return Note(f"{text} is {outcome}", is_comparison=True)
-                    return Note(str(outcome), self.condition(parts[-1], outcome).depends_on)
+                        return ValueNote(f"{text} is {outcome}", is_comparison=True)
+                    return ValueNote(str(outcome), self.condition(parts[-1], outcome).depends_on)
                 case ast.UnaryOp(op=ast.Not(), operand=operand):
-                    return Note(str(outcome), self.condition(operand, not outcome).depends_on)
+                    return ValueNote(str(outcome), self.condition(operand, not outcome).depends_on)
                 case ast.Compare(ops=[op, *_]) if not isinstance(op, ast.Is | ast.IsNot):
                     if self.read(test) == outcome:  # otherwise, the statement changed an operand
-                        return Note(f"{self._filled_in(test)} is {outcome}", is_comparison=True)
+                        return ValueNote(
+                            f"{self._filled_in(test)} is {outcome}", is_comparison=True
+                        )
                 case ast.Name(id=name):
-                    return Note(str(outcome), name)
+                    return ValueNote(str(outcome), name)
         except UNREADABLE:
             pass  # show the outcome alone
-        return Note(str(outcome))
+        return ValueNote(str(outcome))
 
     def _filled_in(self, test: ast.expr) -> str:
         """Format a comparison with values in place of its operands: `2 == 3`."""

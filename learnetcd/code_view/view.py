@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from learnetcd.code_view.tracer import Call, comparison, own_lines
-from learnetcd.code_view.values import Note
+from learnetcd.code_view.values import ValueNote
 
 MAX_VALUES = 4
 MAX_CALLERS = 2
@@ -195,7 +195,7 @@ def _statements_with(call: Call, text: str) -> list[ast.AST]:
     return [node for node in call.ran if any(text in lines[n - 1] for n in own_lines(node))]
 
 
-def _notes(call: Call) -> dict[ast.AST, Note]:
+def _notes(call: Call) -> dict[ast.AST, ValueNote]:
     """The statements' values. A condition that has gone both ways in a loop has none."""
     notes = {}
     omitted = _unused_teaching_branches(call)
@@ -227,7 +227,9 @@ def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
     return []
 
 
-def _last_condition_and_inputs(ran: list[ast.AST], notes: dict[ast.AST, Note]) -> list[ast.AST]:
+def _last_condition_and_inputs(
+    ran: list[ast.AST], notes: dict[ast.AST, ValueNote]
+) -> list[ast.AST]:
     """Return the last condition that ran, followed by the assignments on which it depended.
 
     An `if` whose note says why it went the way that it did is preferred to a later condition.
@@ -269,7 +271,7 @@ def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
 
 
 def _informative_texts(
-    call: Call, notes: dict[ast.AST, Note], decisive: ast.AST | None
+    call: Call, notes: dict[ast.AST, ValueNote], decisive: ast.AST | None
 ) -> dict[ast.AST, str]:
     """Return the notes that are worth showing, as text. The decisive one is never shortened."""
     texts = {}

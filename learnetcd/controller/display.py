@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.controller.arguments import member_name_replacer
 from learnetcd.controller.view_state import (
-    Source,
+    SourceExcerpt,
     ViewState,
 )
 from learnetcd.errors import UserError
@@ -83,13 +83,13 @@ def narrate(controller: Controller, first_step: int, last_step: int) -> tuple[Na
     return tuple(sentences)
 
 
-def selected_source(controller: Controller) -> Source | None:
+def selected_source(controller: Controller) -> SourceExcerpt | None:
     """The `source` of the view state, without the cost of its other fields."""
     step = controller.session.view().step
     return _source_of(controller, narrate(controller, _first_narrated_step(controller, step), step))
 
 
-def _source_of(controller: Controller, narration: Sequence[Narration]) -> Source | None:
+def _source_of(controller: Controller, narration: Sequence[Narration]) -> SourceExcerpt | None:
     """The code of the selected sentence, or else of the latest one that has any."""
     sentences = [sentence for sentence in narration if sentence.source]
     if not sentences:
@@ -100,4 +100,4 @@ def _source_of(controller: Controller, narration: Sequence[Narration]) -> Source
             sentence = candidate
     # Finding the code replays a step, so do it only on demand, and only once.
     code = cache(partial(code_of_sentence, controller.session, sentence))
-    return Source(sentence.source, code, sentence.step, sentence.citation)
+    return SourceExcerpt(sentence.source, code, sentence.step, sentence.citation)

@@ -28,7 +28,7 @@ NO_STATUS = ""
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Row:
+class ListRow:
     """One line of a list."""
 
     name: str
@@ -54,30 +54,32 @@ class SelectionList:
 
     title: str
     action: str
-    rows: Callable[[Controller], list[Row]]
+    rows: Callable[[Controller], list[ListRow]]
     allows_free_text: bool = False
     """Whether the rows are only examples, so that the user may type other text."""
 
 
-def scene_rows(controller: Controller) -> list[Row]:
+def scene_rows(controller: Controller) -> list[ListRow]:
     """The scenes and their claims, by topic."""
     return [
-        Row(scene.name, NO_STATUS, scene.claim, scene.topic, scene.keywords)
+        ListRow(scene.name, NO_STATUS, scene.claim, scene.topic, scene.keywords)
         for scene in library.scenes()
     ]
 
 
-def start_rows(controller: Controller) -> list[Row]:
+def start_rows(controller: Controller) -> list[ListRow]:
     """The introductory scenes."""
-    return [Row(name, NO_STATUS, sentence) for name, sentence in START_HERE.items()]
+    return [ListRow(name, NO_STATUS, sentence) for name, sentence in START_HERE.items()]
 
 
-def glossary_rows(controller: Controller) -> list[Row]:
+def glossary_rows(controller: Controller) -> list[ListRow]:
     """The glossary terms."""
-    return [Row(entry.name, NO_STATUS, entry.meaning, keywords=entry.keywords) for entry in ENTRIES]
+    return [
+        ListRow(entry.name, NO_STATUS, entry.meaning, keywords=entry.keywords) for entry in ENTRIES
+    ]
 
 
-def profile_rows(controller: Controller) -> list[Row]:
+def profile_rows(controller: Controller) -> list[ListRow]:
     """The profiles, with the current one marked, and their differences, each with a scene."""
     current = controller.session.view().profile
     profiles = {
@@ -87,79 +89,79 @@ def profile_rows(controller: Controller) -> list[Row]:
     }
     rows = []
     for name, text in profiles.items():
-        rows.append(Row(name, current_marker(name == current), text, "profiles"))
+        rows.append(ListRow(name, current_marker(name == current), text, "profiles"))
     for name, difference in DIFFERENCES.items():
-        rows.append(Row(name, NO_STATUS, difference.sentence, "differences"))
+        rows.append(ListRow(name, NO_STATUS, difference.sentence, "differences"))
     return rows
 
 
-def size_rows(controller: Controller) -> list[Row]:
+def size_rows(controller: Controller) -> list[ListRow]:
     """The sizes of a new cluster. Only their names have digits, so typing one selects it."""
     tolerated = ("no failure", "one failure", "two failures", "three failures")
     rows = []
     for size in range(1, 8):
         failures = tolerated[size - majority(size)]
-        rows.append(Row(count(size, "member"), NO_STATUS, f"tolerates {failures}"))
+        rows.append(ListRow(count(size, "member"), NO_STATUS, f"tolerates {failures}"))
     return rows
 
 
-def rule_rows(controller: Controller) -> list[Row]:
+def rule_rows(controller: Controller) -> list[ListRow]:
     """The safety rules, on or off, and what breaks without each."""
     rows = []
     for rule in controller.session.rules():
         status = "on" if rule.on else "OFF"
         text = f"when off: {rule.sentence} Violates: {rule.breaks_title}"
-        rows.append(Row(rule.name, status, text))
+        rows.append(ListRow(rule.name, status, text))
     return rows
 
 
-def condition_rows(controller: Controller) -> list[Row]:
+def condition_rows(controller: Controller) -> list[ListRow]:
     """The conditions and events that a run can wait for."""
     from learnetcd.cluster.breakpoints import BREAKPOINTS  # lazy: they would delay every start
 
     expression = controller.expression
-    rows = [Row(expression, NO_STATUS, "the watched expression is true")] if expression else []
-    rows += [Row(example, NO_STATUS, meaning) for example, meaning in Session.conditions()]
+    rows = [ListRow(expression, NO_STATUS, "the watched expression is true")] if expression else []
+    rows += [ListRow(example, NO_STATUS, meaning) for example, meaning in Session.conditions()]
     for name, event_type in BREAKPOINTS.items():
         docstring = event_type.__doc__ or ""
         summary, _, _ = docstring.partition(".")
-        rows.append(Row(name, NO_STATUS, summary[:1].lower() + summary[1:]))
+        rows.append(ListRow(name, NO_STATUS, summary[:1].lower() + summary[1:]))
     return rows
 
 
-def branch_rows(controller: Controller) -> list[Row]:
+def branch_rows(controller: Controller) -> list[ListRow]:
     """The branches, with the current one last because the user compares it with the others."""
     rows = []
     for branch in sorted(controller.session.branches(), key=lambda branch: branch.current):
         text = "1 step" if branch.length == 1 else f"{branch.length} steps"
         if branch.parent:
             text += f", forked from {branch.parent} after step {branch.parts_at}"
-        rows.append(Row(branch.name, current_marker(branch.current), text))
+        rows.append(ListRow(branch.name, current_marker(branch.current), text))
     return rows
 
 
-def export_rows(controller: Controller) -> list[Row]:
+def export_rows(controller: Controller) -> list[ListRow]:
     """The available exports, each with a short description."""
     return [
-        Row(name, NO_STATUS, file_export.DESCRIPTIONS[name])
+        ListRow(name, NO_STATUS, file_export.DESCRIPTIONS[name])
         for name in file_export.available_exports(controller)
     ]
 
 
-def menu_rows(filter_name: str, controller: Controller) -> list[Row]:
+def menu_rows(filter_name: str, controller: Controller) -> list[ListRow]:
     """The commands in one of the menu's `FILTERS`."""
     return [
-        Row(item.command, NO_STATUS, item.detail or item.text, item.group.value)
+        ListRow(item.command, NO_STATUS, item.detail or item.text, item.group.value)
         for item in menu_items(controller)
         if item.group in FILTERS[filter_name] and item.concerns(controller.member)
         if item.command and not item.key
     ]
 
 
-def message_loss_rows(controller: Controller) -> list[Row]:
+def message_loss_rows(controller: Controller) -> list[ListRow]:
     """Examples of messages to drop."""
     return [
-        Row(example, NO_STATUS, meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES
+        ListRow(example, NO_STATUS, meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES
     ]
 
 

@@ -20,7 +20,7 @@ from learnetcd.playground.graph import ClientGraph, Mark, client_graph
 from learnetcd.session.session import Session
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Beat
-from learnetcd.stage.debrief.judge import Debrief, Finding, Judge
+from learnetcd.stage.debrief.judge import Debrief, DebriefFinding, Judge
 from learnetcd.stage.incident import INCIDENTS, IncidentView, incident_view
 from learnetcd.stage.repair_film import Shot, build_film
 
@@ -53,7 +53,7 @@ UNINFORMATIVE = re.compile(r"sudo|time|systemctl|etcd[cu]tl|[^a-zA-Z].*|.*[=:].*
 """The words of a command that its label leaves out: common programs, flags, paths and URLs."""
 
 
-class Note(NamedTuple):
+class IncidentNote(NamedTuple):
     """A hint or a finding."""
 
     kind: str
@@ -71,7 +71,7 @@ class OnCallView:
     text: str
     graph: ClientGraph
     goals: tuple[GoalStatus, ...]
-    notes: tuple[Note, ...]
+    notes: tuple[IncidentNote, ...]
     hint_label: str
     """What the next request for a hint gives; empty if there is nothing left."""
     is_solved: bool
@@ -203,15 +203,15 @@ class OnCall:
             return "Show a repair"
         return "Next hint" if self._hint_count else "Hint"
 
-    def _hints(self, incident: IncidentView) -> list[Note]:
+    def _hints(self, incident: IncidentView) -> list[IncidentNote]:
         """Return the hints given so far, in order. An obstacle disappears once it is removed."""
         hints = incident.hints[: self._hint_count]
-        notes = [Note("", f"Hint {number}.", hint) for number, hint in enumerate(hints, 1)]
+        notes = [IncidentNote("", f"Hint {number}.", hint) for number, hint in enumerate(hints, 1)]
         if self._hint_count > len(incident.hints):
             lines = "".join(f"\n`{line}`" for line in incident.repair)
-            notes.append(Note("", "One repair, from the start:", lines))
+            notes.append(IncidentNote("", "One repair, from the start:", lines))
         if incident.obstacle and incident.obstacle == self._named_obstacle:
-            notes.insert(self._hints_before_obstacle, Note("", "Hint.", incident.obstacle))
+            notes.insert(self._hints_before_obstacle, IncidentNote("", "Hint.", incident.obstacle))
         return notes
 
     def _debrief(self, incident: IncidentView) -> Debrief:
@@ -228,21 +228,21 @@ class OnCall:
             return self._debrief(incident)
         return Debrief()
 
-    def _notes(self, incident: IncidentView) -> Iterator[Note]:
+    def _notes(self, incident: IncidentView) -> Iterator[IncidentNote]:
         if not incident.is_solved:
             yield from self._hints(incident)
         if incident.is_solved or self.is_revealed:
-            yield Note("cause", "The cause.", incident.cause)
+            yield IncidentNote("cause", "The cause.", incident.cause)
         findings, prices, afterward = self._visible_debrief(incident)
-        yield from (Note("price", "The price.", text) for text in prices)
+        yield from (IncidentNote("price", "The price.", text) for text in prices)
         if afterward:
-            yield Note("afterward", "Left to do.", " ".join(afterward))
+            yield IncidentNote("afterward", "Left to do.", " ".join(afterward))
         if incident.is_solved or self.is_revealed:
             undone = self._judge.undone_mistakes(incident.review)
             for command, kind, sentence in (*undone, *findings):
-                yield Note(kind, f"{LABELS[kind]}:", f"`{command.line}`\n{sentence}")
+                yield IncidentNote(kind, f"{LABELS[kind]}:", f"`{command.line}`\n{sentence}")
         if incident.is_solved and incident.prevention:
-            yield Note("", "Next time.", incident.prevention)
+            yield IncidentNote("", "Next time.", incident.prevention)
 
 
 def _heading(name: str) -> str:
@@ -265,7 +265,7 @@ def _title(incident: IncidentView, debrief: Debrief) -> str:
     return f"Resolved: {incident.alert_title}"
 
 
-def _label(finding: Finding) -> str:
+def _label(finding: DebriefFinding) -> str:
     """`etcdctl --endpoints=... alarm disarm` becomes `✓ alarm disarm`."""
     _, _, line = finding.command.line.rpartition("; do ")  # of a loop, keep the body
     line, _, _ = line.partition("$(")

@@ -50,7 +50,7 @@ class PredictionCard:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Source:
+class SourceExcerpt:
     """The code that produced the most recent event."""
 
     symbol: str
@@ -83,7 +83,7 @@ class ViewState:
     invariants: tuple[InvariantView, ...] = ()
     branches: tuple[BranchView, ...] = ()
     explanation: Explanation | None = None
-    source: Source | None = None
+    source: SourceExcerpt | None = None
     watched: str = ""
     """The watched expression and its current value."""
     member: int = 1

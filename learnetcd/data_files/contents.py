@@ -27,7 +27,7 @@ from learnetcd.data_files.findings import (
     SKIP_SNAPSHOT,
     USE_ANOTHER_BACKUP,
     Damage,
-    Progress,
+    ReadingProgress,
 )
 from learnetcd.data_files.key_index import KeyIndex, index_v2_store
 from learnetcd.data_files.membership import apply_changes, decode_changes, parse_member
@@ -39,11 +39,11 @@ from learnetcd.text import text_to_bytes
 __all__ = ["NOT_BOTH", "NO_DATABASE", "DataFiles", "read_data_files"]
 
 
-def read_data_files(paths: DataPaths, progress: Progress | None = None) -> DataFiles:
+def read_data_files(paths: DataPaths, progress: ReadingProgress | None = None) -> DataFiles:
     """Read the files. Damage is part of the result; only an inaccessible file is an error."""
     files = DataFiles(paths)
     try:
-        files.read(progress or Progress())
+        files.read(progress or ReadingProgress())
     except OSError as error:
         raise read_error(error) from None
     return files
@@ -141,7 +141,7 @@ class DataFiles:
         """A member's name if the files have it, or else its ID."""
         return self.names.get(member_id) or f"{member_id:x}"
 
-    def read(self, progress: Progress) -> None:
+    def read(self, progress: ReadingProgress) -> None:
         """Read all files, and assess their damage."""
         self._read_files(progress)
         self._find_release()
@@ -151,7 +151,7 @@ class DataFiles:
         self.is_removed = self._was_removed()
         self._assess_damage()
 
-    def _read_files(self, progress: Progress) -> None:
+    def _read_files(self, progress: ReadingProgress) -> None:
         """Read each file, the WAL last: a running member writes it first, so it covers the rest."""
         progress.task = "Reading the snapshots"
         for path in reversed(self.paths.snapshots):
@@ -217,7 +217,7 @@ class DataFiles:
         else:
             self.snapshots.append(snapshot.metadata)
 
-    def _read_received_database(self, progress: Progress) -> None:
+    def _read_received_database(self, progress: ReadingProgress) -> None:
         """Like etcd, switch from `db` to a newer database that came with a snapshot."""
         index = self.recovery_index
         if index <= self.applied_index:

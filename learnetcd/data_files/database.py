@@ -21,7 +21,7 @@ from learnetcd.core.mvcc import buckets
 from learnetcd.core.mvcc.revision import Revision, read_revision
 from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
 from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.data_files.findings import Damage, Progress
+from learnetcd.data_files.findings import Damage, ReadingProgress
 from learnetcd.data_files.key_index import KeyIndex
 from learnetcd.data_files.membership import parse_member
 from learnetcd.data_files.records import INVALID_CONTENT, check_trees, decode_version
@@ -103,7 +103,7 @@ class DatabaseIndex:
         self.has_changed = False
         """Whether a running member committed while the file was read."""
 
-    def read(self, progress: Progress) -> None:
+    def read(self, progress: ReadingProgress) -> None:
         """Read the file, as far as it is intact."""
         with self.path.open("rb", buffering=0) as stream:
             file = ReadOnlyFile(self.path, stream)
@@ -121,7 +121,7 @@ class DatabaseIndex:
             except INVALID_CONTENT:  # its message may quote keys and values
                 self.damage.append(Damage("corruption", self.path, None, "a record is invalid"))
 
-    def _verify_checksum(self, file: ReadOnlyFile, progress: Progress) -> None:
+    def _verify_checksum(self, file: ReadOnlyFile, progress: ReadingProgress) -> None:
         self.size = file.size()
         trailing_bytes = self.size % SECTOR_BYTES
         self.has_checksum = trailing_bytes == CHECKSUM_BYTES
@@ -167,7 +167,9 @@ class DatabaseIndex:
         ]
         self.removed_ids = {int(key, 16) for key, _ in tx.bucket(backend.REMOVED).items()}
 
-    def _read_versions(self, file: ReadOnlyFile, last_key: bytes, progress: Progress) -> None:
+    def _read_versions(
+        self, file: ReadOnlyFile, last_key: bytes, progress: ReadingProgress
+    ) -> None:
         progress.task = "Reading the database"
         previous = b""
         bytes_read = 0
@@ -186,7 +188,7 @@ class DatabaseIndex:
             by_revision = (main - self.keys.compacted) / max(1, self.revision - self.keys.compacted)
             progress.fraction = max(bytes_read / self.size, by_revision)
 
-    def _check_pages(self, file: ReadOnlyFile, progress: Progress) -> None:
+    def _check_pages(self, file: ReadOnlyFile, progress: ReadingProgress) -> None:
         """Walk every tree, as etcd does when it starts, and count the pages that none reaches."""
         progress.task = "Checking the pages"
         meta = newest_meta(file)
@@ -217,7 +219,7 @@ class DatabaseIndex:
         return None
 
 
-def _hash_up_to(file: ReadOnlyFile, end: int, progress: Progress) -> bytes:
+def _hash_up_to(file: ReadOnlyFile, end: int, progress: ReadingProgress) -> bytes:
     checksum = sha256()
     for offset in range(0, end, HASH_CHUNK_BYTES):
         checksum.update(file.read(offset, min(HASH_CHUNK_BYTES, end - offset)))

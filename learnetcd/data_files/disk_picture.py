@@ -34,7 +34,7 @@ from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
 from learnetcd.data_files.wal_index import WalIndex
-from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text, Tile
+from learnetcd.stage.board import Board, BoardRow, ColumnBand, Line, Text, Tile
 
 
 class _Extent(NamedTuple):
@@ -143,16 +143,16 @@ class DiskPicture:
 
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, with a frame around one column."""
-        rows = [Row("term", "term", group="WAL"), Row("entries", "entries", group="WAL")]
+        rows = [BoardRow("term", "term", group="WAL"), BoardRow("entries", "entries", group="WAL")]
         tiles = [self._entry_tile(column, item) for column, item in enumerate(items)]
         tiles += self._term_tiles(items)
         for name, group, last_index in self._extents():
             text = f"up to {last_index:,}"
             if columns := self._columns_up_to(last_index, items):
-                rows.append(Row(name, name, group=group))
+                rows.append(BoardRow(name, name, group=group))
                 tiles.append(Tile(f"{name} tile", name, first=0, last=columns[-1], text=text))
             else:  # it covers none of these steps
-                rows.append(Row(name, name, group=group, notes=(Text(text, "muted"),)))
+                rows.append(BoardRow(name, name, group=group, notes=(Text(text, "muted"),)))
         return Board(
             axis=self.unit,
             columns=tuple(self._column_label(item) for item in items),

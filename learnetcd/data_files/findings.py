@@ -63,7 +63,7 @@ class Damage:
         return f"{self.kind.capitalize()} in {self.path.name or self.path}{offset}: {self.reason}."
 
 
-class Progress:
+class ReadingProgress:
     """How far the reading is, for another thread to display."""
 
     def __init__(self) -> None:

@@ -24,7 +24,7 @@ from learnetcd.data_files.key_index import NO_POSITION, KeyIndex
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import format_key
 from learnetcd.labels import Label, key_label, value_label
-from learnetcd.stage.board import Board, ColumnBand, Line, Row, Tile
+from learnetcd.stage.board import Board, BoardRow, ColumnBand, Line, Tile
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import count, format_lease_id, text_to_bytes
 
@@ -108,14 +108,14 @@ class StorePicture:
         revisions = list(dict.fromkeys(map(self.number_of, items)))
         columns = {item: revisions.index(self.number_of(item)) for item in items}
         replaced_at = {index.previous[item]: columns[item] for item in items}
-        rows: dict[bytes, Row] = {}
+        rows: dict[bytes, BoardRow] = {}
         tiles: dict[tuple[str, int], Tile] = {}
         lines = []
         for item, column in columns.items():
             key = index.keys[item].key
             shown_key = self._redaction.key(key)
             label = _row_label(shown_key)
-            row = rows.setdefault(key, Row(f"key {len(rows)}", label, is_code=True))
+            row = rows.setdefault(key, BoardRow(f"key {len(rows)}", label, is_code=True))
             is_selected = item == items[selected]
             # If a revision has several versions of one key, prefer the selected one.
             if is_selected or (row.id, column) not in tiles:

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from learnetcd.core.wire import crc32c, etcdserverpb, raftpb, walpb
 from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.data_files.findings import DISCARD_TORN_WRITE, Damage, Progress
+from learnetcd.data_files.findings import DISCARD_TORN_WRITE, Damage, ReadingProgress
 from learnetcd.data_files.log_format import LogFormat
 from learnetcd.data_files.membership import is_forced
 from learnetcd.data_files.paths import numbers_in_name
@@ -138,7 +138,7 @@ class WalIndex:
 
     # --- reading --------------------------------------------------------------------------------
 
-    def read(self, progress: Progress, on_entry: Callable[[raftpb.Entry], None]) -> None:
+    def read(self, progress: ReadingProgress, on_entry: Callable[[raftpb.Entry], None]) -> None:
         """Read all files, and pass each entry to `on_entry`."""
         progress.task = "Reading the WAL"
         for file_number, path in enumerate(self.paths):
@@ -172,7 +172,7 @@ class WalIndex:
         self,
         file_number: int,
         data: bytes,
-        progress: Progress,
+        progress: ReadingProgress,
         on_entry: Callable[[raftpb.Entry], None],
     ) -> None:
         end = 0

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.graph import Arrow, Box, Graph, wrap_text
+from learnetcd.figures.graph import Graph, GraphArrow, GraphBox, wrap_text
 from learnetcd.session.views import CauseView
 
 MAX_LINES = 5
@@ -30,13 +30,13 @@ def draw_cause_graph(causes: Sequence[CauseView]) -> Figure:
         raise UserError("There is nothing to draw yet. Take a step first.")
     steps = {cause.step for cause in causes}
     arrows = [
-        Arrow(str(cause.follows), str(cause.step), cause.how)
+        GraphArrow(str(cause.follows), str(cause.step), cause.how)
         for cause in causes
         if cause.follows in steps
     ]
     for cause in causes:
         arrows += [
-            Arrow(str(counted), str(cause.step), "counted", dashed=True)
+            GraphArrow(str(counted), str(cause.step), "counted", dashed=True)
             for counted in cause.counts
             if counted in steps
         ]
@@ -49,7 +49,7 @@ def draw_cause_graph(causes: Sequence[CauseView]) -> Figure:
     ).figure()
 
 
-def _cause_box(cause: CauseView, is_last: bool) -> Box:
+def _cause_box(cause: CauseView, is_last: bool) -> GraphBox:
     where = member_name(cause.member) if cause.member else "the environment"
     lines = [line for sentence in cause.sentences for line in wrap_text(sentence)]
     if len(lines) > MAX_LINES:
@@ -61,4 +61,6 @@ def _cause_box(cause: CauseView, is_last: bool) -> Box:
         color = "candidate"
     else:
         color = "follower"
-    return Box(str(cause.step), (head, *lines), " ".join(cause.sentences), color, strong=is_last)
+    return GraphBox(
+        str(cause.step), (head, *lines), " ".join(cause.sentences), color, strong=is_last
+    )

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from learnetcd.figures.cluster_text import describe_cluster, safety_status, title_of
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage.colors import DIM, FAULT, INK
-from learnetcd.figures.stage.stage_layout import Box, cells_in, lay_out
+from learnetcd.figures.stage.stage_layout import PixelBox, cells_in, lay_out
 from learnetcd.figures.stage.stage_sprites import text
 from learnetcd.figures.stage.stage_still import WIDE, image, picture, placed
 from learnetcd.figures.svg import Markup
@@ -52,8 +52,8 @@ def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Fig
     top = LINE_HEIGHT * len(heading) + MARGIN / 2
     bottom = top + layout.height
     height = bottom + LINE_HEIGHT * len(captions) + MARGIN / 2
-    cluster = placed(Box(0, top), picture(frame, layout, subjects=()))
-    parts = *heading, cluster, placed(Box(0, bottom), *captions)
+    cluster = placed(PixelBox(0, top), picture(frame, layout, subjects=()))
+    parts = *heading, cluster, placed(PixelBox(0, bottom), *captions)
     return Figure(
         image(WIDE, height, title_of(view), *parts, description=for_screen_reader(words)), words
     )

@@ -1,7 +1,8 @@
 """Graphs: boxes and arrows, laid out by Graphviz and drawn by learnetcd.
 
-    Graph("Roles", "...", boxes=(Box("follower", ("follower",)), Box("leader", ("leader",))),
-          arrows=(Arrow("leader", "follower", "a higher term"),))
+    Graph("Roles", "...",
+          boxes=(GraphBox("follower", ("follower",)), GraphBox("leader", ("leader",))),
+          arrows=(GraphArrow("leader", "follower", "a higher term"),))
 
 Graphviz only receives the sizes of the boxes and returns their positions (`layout`). We do the
 drawing ourselves so that graphs match the other figures in both light and dark mode. Without
@@ -15,7 +16,7 @@ from textwrap import wrap
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.layout import UNITS_PER_INCH, Layout, Route, layout
+from learnetcd.figures.layout import UNITS_PER_INCH, GraphLayout, GraphRoute, layout
 from learnetcd.figures.svg import (
     Markup,
     Point,
@@ -42,7 +43,7 @@ TITLE_HEIGHT = 44
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Box:
+class GraphBox:
     """A node in the graph."""
 
     name: str
@@ -57,7 +58,7 @@ class Box:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Arrow:
+class GraphArrow:
     """A directed edge between two boxes."""
 
     tail: str
@@ -72,8 +73,8 @@ class Graph:
 
     title: str
     description: str
-    boxes: tuple[Box, ...]
-    arrows: tuple[Arrow, ...]
+    boxes: tuple[GraphBox, ...]
+    arrows: tuple[GraphArrow, ...]
 
     def figure(self) -> Figure:
         """Draw the graph; without Graphviz, the figure has no image."""
@@ -114,7 +115,7 @@ def dot_quote(*lines: str) -> str:
     return f'"{inner}"'
 
 
-def box_size(box: Box) -> tuple[float, float]:
+def box_size(box: GraphBox) -> tuple[float, float]:
     """Return the size that a box needs for its text."""
     return (max(map(width_of, box.lines)) + 28, LINE_HEIGHT * len(box.lines) + 16)
 
@@ -122,7 +123,7 @@ def box_size(box: Box) -> tuple[float, float]:
 # --- the picture ----------------------------------------------------------------------------------
 
 
-def draw_graph(graph: Graph, placed: Layout) -> str:
+def draw_graph(graph: Graph, placed: GraphLayout) -> str:
     """Draw each box and arrow at the position that Graphviz computed."""
     width = max(placed.width + 32, width_of(graph.title) + 32)
     left = (width - placed.width) / 2
@@ -145,7 +146,7 @@ def _translate(point: Point, left: float) -> Point:
     return (x + left, y + TITLE_HEIGHT)
 
 
-def _pop_route(routes: list[Route], arrow: Arrow) -> Route:
+def _pop_route(routes: list[GraphRoute], arrow: GraphArrow) -> GraphRoute:
     """Remove and return an arrow's route, so that parallel arrows get different routes."""
     ends = (arrow.tail, arrow.head)
     route = next(route for route in routes if (route.tail, route.head) == ends)
@@ -153,7 +154,7 @@ def _pop_route(routes: list[Route], arrow: Arrow) -> Route:
     return route
 
 
-def _draw_box(box: Box, center: Point) -> Markup:
+def _draw_box(box: GraphBox, center: Point) -> Markup:
     x, y = center
     width, height = box_size(box)
     bounds = {"x": x - width / 2, "y": y - height / 2, "width": width, "height": height, "rx": 9}
@@ -166,7 +167,7 @@ def _draw_box(box: Box, center: Point) -> Markup:
     return Markup("".join(parts))
 
 
-def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
+def _draw_arrow(arrow: GraphArrow, route: GraphRoute, left: float) -> Markup:
     """Draw a curved arrow and its label."""
     points = [_translate(point, left) for point in route.points]
     start, *rest = points
@@ -181,7 +182,7 @@ def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
     return Markup(curve + head + _draw_arrow_label(arrow, route, left))
 
 
-def _draw_arrow_label(arrow: Arrow, route: Route, left: float) -> Markup:
+def _draw_arrow_label(arrow: GraphArrow, route: GraphRoute, left: float) -> Markup:
     if not arrow.label or route.label_at is None:
         return Markup()
     x, y = _translate(route.label_at, left)

@@ -44,7 +44,7 @@ def graphviz_missing_error() -> UserError:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Route:
+class GraphRoute:
     """The path of one arrow."""
 
     tail: str
@@ -55,16 +55,16 @@ class Route:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Layout:
+class GraphLayout:
     """The positions of all boxes and arrows, in SVG units from the top left."""
 
     width: float
     height: float
     centres: dict[str, Point]
-    routes: tuple[Route, ...]
+    routes: tuple[GraphRoute, ...]
 
 
-def layout(dot: str) -> Layout | None:
+def layout(dot: str) -> GraphLayout | None:
     """Lay out a graph; None without graphviz."""
     program = find_graphviz()
     if program is None:
@@ -86,10 +86,10 @@ def find_graphviz() -> str | None:
     return which("dot") or which("graphviz-pure") or which("graphviz-pure", path=scripts)
 
 
-def parse_layout(plain: str) -> Layout:
+def parse_layout(plain: str) -> GraphLayout:
     """Parse Graphviz's plain output."""
     centres: dict[str, Point] = {}
-    routes: list[Route] = []
+    routes: list[GraphRoute] = []
     width = height = 0.0
     for line in plain.replace("\\\n", "").splitlines():  # a backslash continues a long line
         match shlex.split(line):
@@ -100,18 +100,18 @@ def parse_layout(plain: str) -> Layout:
                 centres[name] = _parse_point(x, y, height)
             case ["edge", *fields]:
                 routes.append(_parse_route(fields, height))
-    return Layout(width, height, centres, tuple(routes))
+    return GraphLayout(width, height, centres, tuple(routes))
 
 
-def _parse_route(fields: list[str], height: float) -> Route:
+def _parse_route(fields: list[str], height: float) -> GraphRoute:
     tail, head, point_count, *rest = fields
     end = 2 * int(point_count)
     points = tuple(_parse_point(rest[i], rest[i + 1], height) for i in range(0, end, 2))
     match rest[end:]:
         case [_label, x, y, _style, _color]:
-            return Route(tail, head, points, label_at=_parse_point(x, y, height))
+            return GraphRoute(tail, head, points, label_at=_parse_point(x, y, height))
         case _:
-            return Route(tail, head, points, label_at=None)
+            return GraphRoute(tail, head, points, label_at=None)
 
 
 def _parse_point(x: str, y: str, height: float) -> Point:

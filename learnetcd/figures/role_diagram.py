@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from learnetcd.core.raft.roles import FIRST_ROLE, TRANSITIONS
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.graph import Arrow, Box, Graph
+from learnetcd.figures.graph import Graph, GraphArrow, GraphBox
 from learnetcd.session.views import ClusterView
 
 PRE_CANDIDATE = "pre-candidate"
@@ -22,7 +22,7 @@ def draw_role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = Fa
     """Draw the roles, including pre-candidate only if `pre_vote` is true."""
     roles = dict.fromkeys(role for role, _ in TRANSITIONS if pre_vote or role != PRE_CANDIDATE)
     arrows = [
-        Arrow(before, after, when)
+        GraphArrow(before, after, when)
         for (before, after), when in TRANSITIONS.items()
         if {before, after} <= set(roles)
     ]
@@ -32,17 +32,17 @@ def draw_role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = Fa
             f"From {arrow.tail} to {arrow.head} when {arrow.label}." for arrow in arrows
         ),
         boxes=(
-            Box(START, ("starts up",), color="dim"),
+            GraphBox(START, ("starts up",), color="dim"),
             *(_build_role_box(role, cluster) for role in roles),
         ),
-        arrows=(Arrow(START, FIRST_ROLE), *arrows),
+        arrows=(GraphArrow(START, FIRST_ROLE), *arrows),
     ).figure()
 
 
-def _build_role_box(role: str, cluster: ClusterView | None) -> Box:
+def _build_role_box(role: str, cluster: ClusterView | None) -> GraphBox:
     """Build the box for a role, listing the members in it."""
     members = [member for member in cluster.members if member.role == role] if cluster else []
     names = " ".join(f"{member.name}:t{member.term}" for member in members)
     color = "candidate" if role == PRE_CANDIDATE else role
     lines = (role, names) if names else (role,)
-    return Box(role, lines, color=color, strong=bool(members))
+    return GraphBox(role, lines, color=color, strong=bool(members))

@@ -21,7 +21,7 @@ LOOKAHEAD_STEPS = 400
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class BranchOutcome:
     """One branch after the fork."""
 
     name: str
@@ -38,7 +38,7 @@ class Difference:
 
     fork: str
     """A sentence on where they part."""
-    outcomes: tuple[Outcome, Outcome]
+    outcomes: tuple[BranchOutcome, BranchOutcome]
 
 
 def compare_branches(session: Session, left: str, right: str) -> Difference:
@@ -54,11 +54,11 @@ def compare_branches(session: Session, left: str, right: str) -> Difference:
     return Difference(fork, (_outcome(left, first, shared), _outcome(right, second, shared)))
 
 
-def _outcome(name: str, timeline: Timeline, shared: int) -> Outcome:
+def _outcome(name: str, timeline: Timeline, shared: int) -> BranchOutcome:
     end = timeline.world
     clients = (annotate_client(client_from_record(record), end) for record in client_records(end))
     captions = _first_captions(timeline, timeline.world_at(shared))
-    return Outcome(name, captions, frame_from_world(end), tuple(clients))
+    return BranchOutcome(name, captions, frame_from_world(end), tuple(clients))
 
 
 def _first_captions(timeline: Timeline, world: World) -> tuple[str, ...]:

@@ -12,8 +12,8 @@ from learnetcd.pages import code, disk, members, progress, store, traffic, why
 from learnetcd.pages.page import (
     Listing,
     Page,
-    Row,
     Style,
+    TableRow,
 )
 from learnetcd.pages.subject import Subject
 from learnetcd.stage.run import Topic
@@ -41,7 +41,7 @@ def _build_more(subject: Subject, page: Page) -> None:
     for name, section in SECTIONS.items():
         if section.parent != "more" or not is_filled.get(name, True):
             continue
-        row = Row(section.title, target=Target("section", name=name), note=section.about)
+        row = TableRow(section.title, target=Target("section", name=name), note=section.about)
         if subject.has_keys:
             row = replace(row, label=section.key, label_style="key")
         if name == "safety":

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from learnetcd.controller.target import Target
 from learnetcd.labels import Label
-from learnetcd.pages.page import Heading, Page, Row
+from learnetcd.pages.page import Heading, Page, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.stage.diagram.history import History
 from learnetcd.stage.diagram.model import Arrow, Divider, Note
@@ -27,8 +27,8 @@ def add_causes(subject: Subject, selected: Target, page: Page) -> None:
         match mark:
             case Arrow() if mark.ending != "bends":
                 text = Label(mark.label, ", lost") if mark.ending == "lost" else mark.label
-                page.add(Row(text, label=f"{name(mark.sender)} → {name(mark.receiver)}"))
+                page.add(TableRow(text, label=f"{name(mark.sender)} → {name(mark.receiver)}"))
             case Note():
-                page.add(Row(mark.text, label=name(mark.party)))
+                page.add(TableRow(mark.text, label=name(mark.party)))
             case Divider():
-                page.add(Row(mark.text, label="network"))
+                page.add(TableRow(mark.text, label="network"))

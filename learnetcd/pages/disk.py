@@ -16,7 +16,7 @@ from learnetcd.controller.target import Target
 from learnetcd.core.raft.entry import Snapshot
 from learnetcd.figures.symbols import after_crash_text
 from learnetcd.pages.dump import dump
-from learnetcd.pages.page import Divider, Heading, Page, Row, Style
+from learnetcd.pages.page import Heading, Page, PageDivider, Style, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.build_views.marks import entry_records
 from learnetcd.session.session import Session
@@ -45,14 +45,14 @@ def build(subject: Subject, page: Page) -> None:
             page.add(replace(row, label="●", label_style="durable", note=note, note_style="good"))
             _add_snapshot_keys(subject, record, page)
     if not page.blocks:
-        page.add(Row("nothing is synced yet", "dim", depth=1))
-    page.add(Divider("fsync: a crash keeps what is above"))
+        page.add(TableRow("nothing is synced yet", "dim", depth=1))
+    page.add(PageDivider("fsync: a crash keeps what is above"))
     unsynced = [record for record in records if not record.synced] or _buffered_records(member)
     for record in unsynced:
         row = _row(subject, record, "warn")
         page.add(replace(row, label="○", note="written, not synced", note_style="warn"))
     if not unsynced:
-        page.add(Row("no record is waiting for an fsync", "dim", depth=1))
+        page.add(TableRow("no record is waiting for an fsync", "dim", depth=1))
     page.anchor_last_row()
     for record in records:
         index, _ = _entry_id(record)
@@ -60,13 +60,13 @@ def build(subject: Subject, page: Page) -> None:
             page.cursor = _target(member, record)
     page.add(Heading())
     outcome = after_crash_text(member)
-    page.add(Row(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES))
+    page.add(TableRow(f"{outcome[0].upper()}{outcome[1:]}.", max_lines=MAX_OUTCOME_LINES))
     if subject.has_keys and not subject.cluster.is_part:
         page.say(SMALL_STEPS, "dim")
     if files := member.files():
         page.add(Heading("Files"))
     for file in files:
-        page.add(Row(file.name, note=file.about))
+        page.add(TableRow(file.name, note=file.about))
 
 
 def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None:
@@ -81,14 +81,14 @@ def _add_snapshot_keys(subject: Subject, record: RecordView, page: Page) -> None
     snapshot = next((one for one in written if one.index == position.index), None)
     if snapshot is not None:
         keys = ", ".join(v2_contents(snapshot.state) + v3_contents(snapshot.v3)) or "no keys"
-        page.add(Row(f"its file holds {keys}", depth=1, max_lines=MAX_OUTCOME_LINES))
+        page.add(TableRow(f"its file holds {keys}", depth=1, max_lines=MAX_OUTCOME_LINES))
 
 
-def _row(subject: Subject, record: RecordView, style: Style) -> Row:
+def _row(subject: Subject, record: RecordView, style: Style) -> TableRow:
     """Selecting a long record shows all of it."""
     target = _target(subject.member_view, record)
     max_lines = None if target in (None, subject.selected) else MAX_RECORD_LINES
-    return Row(_in_words(record), style, target, max_lines=max_lines)
+    return TableRow(_in_words(record), style, target, max_lines=max_lines)
 
 
 def build_record(subject: Subject, page: Page) -> None:

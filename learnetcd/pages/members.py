@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import after_crash_text, role_label, timer_text, votes_text
-from learnetcd.pages.page import Heading, Page, Row, Style
+from learnetcd.pages.page import Heading, Page, Style, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import Mark, MemberView, PeerView
 
@@ -30,13 +30,13 @@ def build_state(subject: Subject, page: Page) -> None:
     page.heading = f"{member.name}: {role_label(member)}"
     target = Target("member", member.id)
     for text in _knowledge(subject, member):
-        page.add(Row(text, "", target))
+        page.add(TableRow(text, "", target))
     if member.clock_rate != ACCURATE_CLOCK_RATE:
-        page.add(Row(f"clock ×{member.clock_rate / ACCURATE_CLOCK_RATE:g}", "warn", target))
+        page.add(TableRow(f"clock ×{member.clock_rate / ACCURATE_CLOCK_RATE:g}", "warn", target))
     vote = f"voted for {subject.name_of(member.vote)}" if member.vote else "has not voted"
-    page.add(Row(f"term {member.term}", "", Target("term", member.id, member.term)))
-    page.add(Row(vote, "", Target("vote", member.id)))
-    page.add(Row(timer_text(member), "timer", Target("timer", member.id)))
+    page.add(TableRow(f"term {member.term}", "", Target("term", member.id, member.term)))
+    page.add(TableRow(vote, "", Target("vote", member.id)))
+    page.add(TableRow(timer_text(member), "timer", Target("timer", member.id)))
     _add_log(subject, page)
 
 
@@ -82,7 +82,7 @@ def _add_log(subject: Subject, page: Page) -> None:
         if entry.conflicts:
             note = "will be overwritten"
             style = "warn"
-        page.add(Row(text, "", target, label, note=note, note_style=style))
+        page.add(TableRow(text, "", target, label, note=note, note_style=style))
     if not member.last_index:
         page.say("no entries yet", "dim")
 
@@ -103,7 +103,7 @@ def build_tasks(subject: Subject, page: Page) -> None:
     for task in work.tasks:
         name = "  " * task.depth + task.name
         place = f"{task.where}  {task.line}"
-        page.add(Row(task.waits_for, "timer", label=name, label_style="", note=place))
+        page.add(TableRow(task.waits_for, "timer", label=name, label_style="", note=place))
 
 
 def build_proxy(subject: Subject, page: Page) -> None:
@@ -114,9 +114,9 @@ def build_proxy(subject: Subject, page: Page) -> None:
         return
     page.heading = f"Proxy at {proxy.url}"
     target = Target("proxy")
-    page.add(Row(f"tries {', '.join(proxy.endpoints) or 'no endpoints'}", "", target))
+    page.add(TableRow(f"tries {', '.join(proxy.endpoints) or 'no endpoints'}", "", target))
     for name, reason in proxy.avoided:
-        page.add(Row(f"skips {name}: {reason}", "warn", target))
+        page.add(TableRow(f"skips {name}: {reason}", "warn", target))
     page.add(Heading("Requests in progress" if proxy.under_way else "No request is in progress"))
     for request, name in proxy.under_way:
         page.say(f"{request} → {name}" if name else request)

@@ -1,7 +1,7 @@
 """A page: what a tab, or a section of More, shows at one moment.
 
     page = Page("S1's store")
-    page.add(Row("x = 1", note="version 1 at 2", target=Target("revision", 1, 2)))
+    page.add(TableRow("x = 1", note="version 1 at 2", target=Target("revision", 1, 2)))
 
 A page has no width, so each view lays it out for itself. `stage.model.to_json` converts it, and
 each block names its class in `kind`. Any text may be the user's, so views must escape it.
@@ -48,7 +48,7 @@ class Clause:
 
 
 @dataclass(frozen=True, slots=True)
-class Divider:
+class PageDivider:
     """A labeled line across the page."""
 
     text: str
@@ -56,7 +56,7 @@ class Divider:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class TableRow:
     """A row of a table: a label, the text, and a note at the right edge."""
 
     text: str
@@ -79,7 +79,7 @@ class Row:
 class Table:
     """Rows whose labels form a column."""
 
-    rows: list[Row]
+    rows: list[TableRow]
     kind: Literal["table"] = "table"
 
 
@@ -131,7 +131,7 @@ class Bytes:
     kind: Literal["bytes"] = "bytes"
 
 
-Block = Heading | Paragraph | Clause | Divider | Table | Code | Listing | Command | Bytes
+Block = Heading | Paragraph | Clause | PageDivider | Table | Code | Listing | Command | Bytes
 
 
 @dataclass(slots=True)
@@ -145,9 +145,9 @@ class Page:
     starts_over: bool = False
     """Whether a view returns to the top when the run moves."""
 
-    def add(self, item: Block | Row) -> None:
+    def add(self, item: Block | TableRow) -> None:
         """Append a block. A row continues the table at the end of the page, or starts one."""
-        if not isinstance(item, Row):
+        if not isinstance(item, TableRow):
             self.blocks.append(item)
         elif self.blocks and isinstance(self.blocks[-1], Table):
             self.blocks[-1].rows.append(item)

@@ -7,7 +7,7 @@ from typing import Literal
 
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.glossary import ENTRIES
-from learnetcd.controller.lists import Row, export_rows, profile_rows, scene_rows
+from learnetcd.controller.lists import ListRow, export_rows, profile_rows, scene_rows
 from learnetcd.controller.menu.item import Group, MenuItem
 from learnetcd.pages.catalog import SECTIONS
 from learnetcd.search import normalize
@@ -92,11 +92,11 @@ def term_places(term: str) -> list[Place]:
     if not entries:
         entries = [entry for entry in ENTRIES if forms & set(map(normalize, entry.keywords))]
     return [
-        _unlisted("glossary", "define", Row(entry.name, "", entry.meaning)) for entry in entries
+        _unlisted("glossary", "define", ListRow(entry.name, "", entry.meaning)) for entry in entries
     ]
 
 
-def _unlisted(kind: Kind, verb: str, row: Row) -> Place:
+def _unlisted(kind: Kind, verb: str, row: ListRow) -> Place:
     text = f"{verb} {row.name}: {row.text}"
     keywords = " ".join([row.name, *row.keywords])
     return Place(Group.VIEWS, "", text, keywords, kind=kind, name=row.name, is_listed=False)

@@ -6,7 +6,7 @@ from learnetcd.controller import display
 from learnetcd.controller.target import Target
 from learnetcd.figures.cluster_text import unchecked_reason
 from learnetcd.figures.symbols import format_ms
-from learnetcd.pages.page import Page, Row, Style
+from learnetcd.pages.page import Page, Style, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import Narration
 
@@ -25,9 +25,9 @@ def build_events(subject: Subject, page: Page) -> None:
         target = Target("event", index=event.step, event=event.event_id)
         is_new = event.step >= subject.beat.first
         label = str(event.step) if event.step != previous_step else ""
-        page.add(Row(event.text, _event_style(event, is_new=is_new), target, label))
+        page.add(TableRow(event.text, _event_style(event, is_new=is_new), target, label))
         if event.citation and (is_new or target == subject.selected):
-            page.add(Row(event.citation, "comment", target))
+            page.add(TableRow(event.citation, "comment", target))
         previous_step = event.step
     page.anchor_last_row()
     if not page.blocks:
@@ -49,7 +49,7 @@ def build_choices(subject: Subject, page: Page) -> None:
     choices = subject.session.choices()
     for index, choice in enumerate(choices):
         when = f"in {format_ms(choice.in_ms)}" if choice.in_ms else "now"
-        page.add(Row(choice.text, "", Target("choice", index=index), note=when))
+        page.add(TableRow(choice.text, "", Target("choice", index=index), note=when))
     if not choices:
         page.say("Nothing: no timer is running, and no message is in flight.", "dim")
     page.cursor = Target("choice", index=min(subject.controller.cursor, len(choices) - 1))
@@ -67,13 +67,15 @@ def build_invariants(subject: Subject, page: Page) -> None:
         page.say(unchecked_reason(subject.cluster), "dim")
     for invariant in violated:
         target = Target("step", index=invariant.violated_at)
-        page.add(Row(f"VIOLATED: {invariant.title}", "bad", target))
-        page.add(Row(invariant.violation, "warn", target))
-        page.add(Row(f"at step {invariant.violated_at}", "dim", target, note=invariant.citation))
+        page.add(TableRow(f"VIOLATED: {invariant.title}", "bad", target))
+        page.add(TableRow(invariant.violation, "warn", target))
+        page.add(
+            TableRow(f"at step {invariant.violated_at}", "dim", target, note=invariant.citation)
+        )
     for invariant in invariants:
         if not invariant.violation:
-            page.add(Row(invariant.title, label="✓", label_style="good"))
-            page.add(Row(invariant.sentence, "dim"))
+            page.add(TableRow(invariant.title, label="✓", label_style="good"))
+            page.add(TableRow(invariant.sentence, "dim"))
 
 
 def build_settings(subject: Subject, page: Page) -> None:
@@ -96,4 +98,4 @@ def build_settings(subject: Subject, page: Page) -> None:
     }
     for name, value in settings.items():
         if value:
-            page.add(Row(value, label=name))
+            page.add(TableRow(value, label=name))

@@ -11,13 +11,13 @@ from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.storage import EntryApplied
-from learnetcd.pages.page import Heading, Page, Row
+from learnetcd.pages.page import Heading, Page, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.session import Session
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.stage.captions.requests import describe_request
 from learnetcd.stage.pictures.request_path import HTTP, WAL
-from learnetcd.stage.pictures.request_stages import SNAPSHOT, RequestStage, stages_of
+from learnetcd.stage.pictures.request_stages import SNAPSHOT, TracedStage, stages_of
 from learnetcd.stage.reasons.requests import request_kind
 
 V2_HANDLER = "learnetcd.etcd.api.api:Api.handle"
@@ -38,7 +38,7 @@ def add_stages(subject: Subject, page: Page) -> None:
     """Add a row for each stage of the pictured request, if there is one."""
     stages = _stages(subject)
     for target, stage in stages.items():
-        page.add(Row(stage.text, target=target, label=stage.part))
+        page.add(TableRow(stage.text, target=target, label=stage.part))
     if not stages:
         return
     has_snapshot = any(stage.part == SNAPSHOT for stage in stages.values())
@@ -48,7 +48,7 @@ def add_stages(subject: Subject, page: Page) -> None:
         for stage in stages.values()
     )
     if awaits_snapshot and not (has_snapshot or subject.session.is_live):
-        page.add(Row(NO_SNAPSHOT, "dim", label=SNAPSHOT))
+        page.add(TableRow(NO_SNAPSHOT, "dim", label=SNAPSHOT))
     page.add(Heading())
 
 
@@ -74,7 +74,7 @@ def code_of_selected_stage(subject: Subject) -> CodeView | None:
     return code
 
 
-def _stages(subject: Subject) -> dict[Target, RequestStage]:
+def _stages(subject: Subject) -> dict[Target, TracedStage]:
     """The stages by their targets, each of which has the ID of a tile as its name."""
     board = subject.beat.board
     if not (board and board.request and subject.controller):
@@ -97,7 +97,7 @@ def _stages(subject: Subject) -> dict[Target, RequestStage]:
     return by_target
 
 
-def _receipt(subject: Subject, record: ClientRecord, request: str) -> RequestStage:
+def _receipt(subject: Subject, record: ClientRecord, request: str) -> TracedStage:
     """The first stage, with the method and the path of the HTTP request."""
     text = f"{member_name(record.member)} receives {request}"
     for client in subject.cluster.clients:
@@ -105,7 +105,7 @@ def _receipt(subject: Subject, record: ClientRecord, request: str) -> RequestSta
             # HTTP/2 has a header in place of the request line, and a gRPC call is always a POST.
             line = pieces[0].data.decode(errors="replace").strip().replace(":path: ", "POST ")
             text += f" as {line}"
-    return RequestStage("receive", HTTP, text, record.member, record.asked_in, _handler_of(record))
+    return TracedStage("receive", HTTP, text, record.member, record.asked_in, _handler_of(record))
 
 
 def _handler_of(record: ClientRecord) -> str:

@@ -15,7 +15,7 @@ from __future__ import annotations
 from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import no_keys_text
 from learnetcd.labels import fit_label, pair_label
-from learnetcd.pages.page import Clause, Heading, Page, Row, Style
+from learnetcd.pages.page import Clause, Heading, Page, Style, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
@@ -87,12 +87,12 @@ def _add_v3(subject: Subject, store: V3StoreView, page: Page) -> None:
     for lease in store.leases:
         text = f"lease {format_lease_id(lease.id)}: {', '.join(lease.keys) or 'no keys'}"
         target = Target("lease", subject.member_view.id, lease.id)
-        page.add(Row(text, "", target, note=lease.clock, note_style="timer"))
+        page.add(TableRow(text, "", target, note=lease.clock, note_style="timer"))
     if store.watchers:
         page.add(Heading("Watchers"))
     for watcher in store.watchers:
         style: Style = "key" if watcher.is_woken else ""
-        page.add(Row(str(watcher), style, Target("client", index=watcher.id)))
+        page.add(TableRow(str(watcher), style, Target("client", index=watcher.id)))
     if store.branch:
         page.add(Heading(f"Last transaction: {store.branch} branch"))
     for holds, comparison in store.comparisons:
@@ -114,19 +114,19 @@ def _add_v3_key(subject: Subject, key: V3KeyView, page: Page, *, is_expanded: bo
         text += f" (lease {format_lease_id(key.lease)})"
     max_lines = None if target == subject.selected else MAX_VALUE_LINES
     style: Style = "" if newest.version else "down"
-    page.add(Row(text, style, target, note=newest.when, max_lines=max_lines))
+    page.add(TableRow(text, style, target, note=newest.when, max_lines=max_lines))
     if not is_expanded:
         return
     page.anchor_last_row()
     if key.object_name:
-        page.add(Row(key.key, "comment", target, depth=1))
-        page.add(Row(newest.value if newest.version else "deleted", "", target, depth=1))
+        page.add(TableRow(key.key, "comment", target, depth=1))
+        page.add(TableRow(newest.value if newest.version else "deleted", "", target, depth=1))
     for version in older:
         target = Target("revision", subject.member_view.id, version.revision)
         value = version.value if version.version else "deleted"
-        page.add(Row(f"was {value}", "dim", target, note=version.when, depth=1))
+        page.add(TableRow(f"was {value}", "dim", target, note=version.when, depth=1))
     if key.is_cut:
-        page.add(Row("older versions are compacted", "comment", depth=1))
+        page.add(TableRow("older versions are compacted", "comment", depth=1))
 
 
 def _add_v2(subject: Subject, keyspace: KeyspaceView, page: Page) -> None:
@@ -156,4 +156,4 @@ def _add_v2_key(key: KeyView, page: Page) -> None:
     if key.seconds_left is not None:
         note += f", TTL {key.seconds_left} s"
     text = f"{name}/" if key.is_dir else f"{name} = {key.value}"
-    page.add(Row(text, note=note, depth=key.path.count("/") - 1))
+    page.add(TableRow(text, note=note, depth=key.path.count("/") - 1))

@@ -21,7 +21,7 @@ from itertools import groupby
 from learnetcd.controller.target import Target
 from learnetcd.figures.symbols import arrival_text, client_response_text
 from learnetcd.pages.dump import dump
-from learnetcd.pages.page import Command, Heading, Page, Row, Style
+from learnetcd.pages.page import Command, Heading, Page, Style, TableRow
 from learnetcd.pages.subject import Subject
 from learnetcd.session.views import ClientView, PacketView, PieceView
 from learnetcd.text import count, printable
@@ -46,7 +46,9 @@ def build_messages(subject: Subject, page: Page) -> None:
         return
     expanded = subject.selected if subject.selected in targets else targets[0]
     for packet, target in zip(packets, targets, strict=True):
-        row = Row(_text(packet), "", target, _link(subject, packet), "strong", arrival_text(packet))
+        row = TableRow(
+            _text(packet), "", target, _link(subject, packet), "strong", arrival_text(packet)
+        )
         if packet.blocked or packet.held:
             row = replace(row, note_style="warn")
         if target == expanded:
@@ -80,7 +82,7 @@ def build_clients(subject: Subject, page: Page) -> None:
     expanded = _shown_client(subject)
     for client in subject.cluster.clients:
         target = Target("client", index=client.id)
-        row = Row(
+        row = TableRow(
             client.text,
             target=target,
             label=f"c{client.id}",
@@ -90,7 +92,7 @@ def build_clients(subject: Subject, page: Page) -> None:
         )
         page.add(row)
         if client.truth:
-            page.add(Row(f"actually: {client.truth}", "dim", target))
+            page.add(TableRow(f"actually: {client.truth}", "dim", target))
         if client is expanded:
             _add_http(client, page)
     if expanded is None:
@@ -107,7 +109,7 @@ def _add_http(client: ClientView, page: Page) -> None:
     _add_message(">", exchange.asked, page)
     _add_message("<", exchange.told, page)
     if not exchange.told:
-        page.add(Row(exchange.silence or "no response yet", "warn", label="<"))
+        page.add(TableRow(exchange.silence or "no response yet", "warn", label="<"))
     page.add(Heading())
 
 
@@ -124,7 +126,7 @@ def _invite(subject: Subject, page: Page) -> None:
     """Explain how to send a request, from another terminal if the members are real."""
     if commands := subject.session.invitation:
         # The members' own requests above it would fill a small pane.
-        page.add(Row("No requests yet. Run one of these in another terminal:", anchor="top"))
+        page.add(TableRow("No requests yet. Run one of these in another terminal:", anchor="top"))
         page.blocks += map(Command, commands)
         page.say("It blocks until you step or play through its commit.", "dim")
     elif subject.has_keys:
@@ -141,7 +143,7 @@ def _add_message(symbol: str, pieces: Sequence[PieceView], page: Page) -> None:
             page.add(dump(group))
             continue
         for piece in group:
-            page.add(Row(piece.text, label=f"{symbol} {_line(piece)}", label_style="durable"))
+            page.add(TableRow(piece.text, label=f"{symbol} {_line(piece)}", label_style="durable"))
 
 
 def _line(piece: PieceView) -> str:

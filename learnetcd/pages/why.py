@@ -16,7 +16,7 @@ from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages import store
 from learnetcd.pages.causes import add_causes
-from learnetcd.pages.page import Clause, Heading, Page, Row
+from learnetcd.pages.page import Clause, Heading, Page, TableRow
 from learnetcd.pages.stages import add_stages
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
@@ -91,7 +91,7 @@ def _add_explanation(explanation: Explanation, page: Page) -> None:
         if sign in ("+", "-"):
             page.add(Clause(sign == "+", text))
         elif sign == "~":  # a misconception
-            page.add(Row(text, "down", label="~"))
+            page.add(TableRow(text, "down", label="~"))
         else:
             page.say(text)
     citations = (citation for _, _, citation in explanation.lines if citation)
@@ -113,7 +113,7 @@ def _parts(subject: Subject, page: Page) -> None:
     }
     page.add(Heading(f"Inside {member.name}"))
     for name, text in parts.items():
-        page.add(Row(text, label=name))
+        page.add(TableRow(text, label=name))
 
 
 def _raft(member: Member) -> str:

@@ -50,7 +50,7 @@ KINDS: dict[type[messages.Message], str] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Flight:
+class SandboxFlight:
     """A message that is worth drawing."""
 
     kind: str
@@ -167,7 +167,7 @@ class Sandbox:
         self.world = world
         self.marks = marks
         self.timings = world.observer = Timings()
-        self.flights: deque[Flight] = deque(maxlen=200)
+        self.flights: deque[SandboxFlight] = deque(maxlen=200)
         self.explanation = ""
         """The explanation of a goal that the present settings reach."""
         self.settings = Settings.of(world)
@@ -213,7 +213,7 @@ class Sandbox:
         for packet in world.network.packets.values():
             if packet.sent_in == world.step and (kind := self._flight_kind(packet)):
                 is_lost = isinstance(world.arrival(packet), Drop)
-                flight = Flight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
+                flight = SandboxFlight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
                 self.flights.append(flight)
 
     def _flight_kind(self, packet: Packet) -> str:

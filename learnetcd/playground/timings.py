@@ -29,7 +29,7 @@ A trip is the list of their times, so its length is the stage that comes next.
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class LatencyPart:
     """A share of a write's latency."""
 
     text: str
@@ -47,7 +47,7 @@ class Timing:
     leader: int
     followers: tuple[int, ...]
     """The followers whose acknowledgments made the majority."""
-    parts: tuple[Part, ...]
+    parts: tuple[LatencyPart, ...]
 
 
 @dataclass(slots=True)
@@ -132,15 +132,15 @@ def _timing(world: World, record: ClientRecord, replication: Replication) -> Tim
     _, fsync_ms = world.machine(leader).disk_ms
     _, apply_ms = world.machine(leader).apply_ms
 
-    def at_leader(text: str, ms: int) -> Part:
+    def at_leader(text: str, ms: int) -> LatencyPart:
         """The leader's disk can explain a wait of a few fsyncs, but not a longer one."""
         is_disk = apply_ms < ms <= 3 * fsync_ms
-        return Part(text, ms, leader) if is_disk else Part("other", ms)
+        return LatencyPart(text, ms, leader) if is_disk else LatencyPart("other", ms)
 
     parts = (
         at_leader(f"queue at S{leader}'s disk", sent - start),
-        Part("network", received - sent + returned - acknowledged),
-        Part(f"S{last}'s disk", acknowledged - received, last),
+        LatencyPart("network", received - sent + returned - acknowledged),
+        LatencyPart(f"S{last}'s disk", acknowledged - received, last),
         at_leader(f"S{leader}'s disk", end - returned),
     )
     nonzero_parts = tuple(part for part in parts if part.ms)

@@ -64,7 +64,7 @@ class Card:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Row:
+class BoardRow:
     """A key, an actor, or a part of a member."""
 
     id: str
@@ -144,7 +144,7 @@ class Marker:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Arrow:
+class BoardArrow:
     """A request, response or event. Each end is the ID of a tile, or of a row for its head.
 
     It runs horizontally along the row of one end and vertically in the column of the other. An end
@@ -160,7 +160,7 @@ class Arrow:
     """Between two tiles, whether the target takes the horizontal part instead."""
 
 
-Part = Row | Tile | Line | ColumnBand | Marker | Arrow
+Part = BoardRow | Tile | Line | ColumnBand | Marker | BoardArrow
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -171,12 +171,12 @@ class Board:
     """What the columns count: `revision`, `log index`."""
     columns: tuple[str, ...]
     """The label of each column, which may be empty. A label identifies its column across beats."""
-    rows: tuple[Row, ...]
+    rows: tuple[BoardRow, ...]
     tiles: tuple[Tile, ...] = ()
     lines: tuple[Line, ...] = ()
     bands: tuple[ColumnBand, ...] = ()
     markers: tuple[Marker, ...] = ()
-    arrows: tuple[Arrow, ...] = ()
+    arrows: tuple[BoardArrow, ...] = ()
     description: str = ""
     """The picture in a few sentences, for screen readers."""
     subjects: tuple[str, ...] = ()
@@ -214,29 +214,29 @@ class Board:
             band.style == "tinted" and band.first <= column <= band.last for band in self.bands
         )
 
-    def ends_at_cursor(self, arrow: Arrow) -> bool:
+    def ends_at_cursor(self, arrow: BoardArrow) -> bool:
         """Whether an arrow brings an event from a tile to the cursor of a row."""
         leaves_tile = any(tile.id == arrow.source for tile in self.tiles)
         has_cursor = any(line.is_cursor and line.row == arrow.target for line in self.lines)
         return leaves_tile and has_cursor
 
-    def lane_arrows(self, row: Row) -> list[Arrow]:
+    def lane_arrows(self, row: BoardRow) -> list[BoardArrow]:
         """The arrows that start or end at the head of a row. Each needs a lane of its own."""
         arrows = (arrow for arrow in self.arrows if row.id in (arrow.source, arrow.target))
         return [arrow for arrow in arrows if not self.ends_at_cursor(arrow)]
 
-    def tile_arrows(self, tile: str) -> list[Arrow]:
+    def tile_arrows(self, tile: str) -> list[BoardArrow]:
         """The arrows of a tile, from left to right. The longest is last, so that none cross."""
         order = {row.id: number for number, row in enumerate(self.rows)}
 
-        def row_number(arrow: Arrow) -> int:
+        def row_number(arrow: BoardArrow) -> int:
             """The row at whose head an arrow starts or ends; -1 if it joins two tiles."""
             return max(order.get(arrow.source, -1), order.get(arrow.target, -1))
 
         arrows = (arrow for arrow in self.arrows if tile in (arrow.source, arrow.target))
         return sorted(arrows, key=row_number)
 
-    def end_columns(self, row: Row) -> list[int]:
+    def end_columns(self, row: BoardRow) -> list[int]:
         """The last column of each part on a row, including the events that reach its cursor."""
         incoming = [arrow for arrow in self.arrows if arrow.target == row.id]
         events = {arrow.source for arrow in incoming if self.ends_at_cursor(arrow)}
@@ -245,7 +245,7 @@ class Board:
         return ends + [marker.column for marker in self.markers if marker.row == row.id]
 
 
-def group_new_arrows(before: Board, after: Board) -> tuple[list[Arrow], list[Arrow]]:
+def group_new_arrows(before: Board, after: Board) -> tuple[list[BoardArrow], list[BoardArrow]]:
     """The new arrows: those that leave the head of a row, and those that leave a tile.
 
     The first, the requests, travel before the tiles change. The others travel afterward.

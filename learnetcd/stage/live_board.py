@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.stage.board import Board, Card, CountdownRing, Row, Text
+from learnetcd.stage.board import Board, BoardRow, Card, CountdownRing, Text
 from learnetcd.stage.model import Beat, Client, Frame
 
 ROW_ID = "waiting"
@@ -24,7 +24,7 @@ def with_progress(beat: Beat, queued: Sequence[Client]) -> Beat:
     )
 
 
-def _with_row(board: Board | None, row: Row | None) -> Board | None:
+def _with_row(board: Board | None, row: BoardRow | None) -> Board | None:
     if board is None or row is None or row.card is None:
         return board
     text = ", ".join(line.text for line in (*row.card.lines, *row.notes))
@@ -32,7 +32,7 @@ def _with_row(board: Board | None, row: Row | None) -> Board | None:
     return replace(board, rows=(*board.rows, row), description=description)
 
 
-def _progress_row(frame: Frame, queued: Sequence[Client]) -> Row | None:
+def _progress_row(frame: Frame, queued: Sequence[Client]) -> BoardRow | None:
     """The progress of an admitted request, or else the first queued one."""
     if any(client.state == "waiting" and client not in queued for client in frame.clients):
         return _commit_row(frame)
@@ -42,18 +42,18 @@ def _progress_row(frame: Frame, queued: Sequence[Client]) -> Row | None:
     if len(queued) > 1:
         notes.append(Text(f"and {len(queued) - 1} more", "muted"))
     card = Card((Text("waiting…", "active"),), "active")
-    return Row(ROW_ID, "New request", card, notes=tuple(notes))
+    return BoardRow(ROW_ID, "New request", card, notes=tuple(notes))
 
 
-def _commit_row(frame: Frame) -> Row:
+def _commit_row(frame: Frame) -> BoardRow:
     """How many members have the leader's last entry on disk, unless it is committed."""
     leaders = [member for member in frame.members if member.up and member.role == "leader"]
     if not leaders:
-        return Row(ROW_ID, "Raft", Card((Text("no leader", "bad"),), "bad"))
+        return BoardRow(ROW_ID, "Raft", Card((Text("no leader", "bad"),), "bad"))
     leader = max(leaders, key=lambda member: member.term)
     if leader.commit_index >= leader.last_index or not leader.log:
         lines = Text(f"{leader.name} is the leader"), Text("its log is committed", "good")
-        return Row(ROW_ID, "Raft", Card(lines, "active"))
+        return BoardRow(ROW_ID, "Raft", Card(lines, "active"))
     last = leader.log[-1]
     holders = [
         member.name
@@ -64,4 +64,4 @@ def _commit_row(frame: Frame) -> Row:
     size = len(frame.members)
     ring = CountdownRing(len(holders) / size, f"{len(holders)}/{size}")
     lines = Text(f"on {len(holders)} of {size} disks"), Text("not committed yet", "active")
-    return Row(ROW_ID, "Raft", Card(lines, "active", ring))
+    return BoardRow(ROW_ID, "Raft", Card(lines, "active", ring))

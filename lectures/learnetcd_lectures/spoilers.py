@@ -22,7 +22,7 @@ from typing import TypeVar
 
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
-from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
+from learnetcd.stage.board import Board, BoardArrow, BoardRow, Line, Tile, Tone
 from learnetcd.stage.meters import with_commit_meters
 from learnetcd.stage.model import Meter, map_frames
 from learnetcd.stage.pictures.author_notes import AuthorNote
@@ -31,7 +31,7 @@ from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
 
-_Colored = TypeVar("_Colored", Tile, Line, Arrow)
+_Colored = TypeVar("_Colored", Tile, Line, BoardArrow)
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +135,7 @@ def _client_without_warning(client: Client) -> Client:
     return client
 
 
-def _row_without_warnings(row: Row, is_voting: bool) -> Row:
+def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
     if card := row.card:
         tone = "plain" if card.tone == "bad" else card.tone
         lines = tuple(line for line in card.lines if line.tone != "bad")

@@ -10,7 +10,7 @@ from learnetcd.core.raft.roles import TRANSITIONS
 from learnetcd.errors import UserError
 from learnetcd.figures import layout as layouts
 from learnetcd.figures.cause_graph import draw_cause_graph
-from learnetcd.figures.graph import Arrow, Box, Graph
+from learnetcd.figures.graph import Graph, GraphArrow, GraphBox
 from learnetcd.figures.layout import find_graphviz, layout, parse_layout
 from learnetcd.figures.quorum_overlap import quorum_overlap
 from learnetcd.figures.role_diagram import draw_role_diagram
@@ -161,7 +161,10 @@ def test_system_graphviz_is_preferred_to_the_python_package(
 def test_special_characters_are_quoted_for_dot():
     nasty = 'a "b" \\ -> {c}; <d>'
     figure = Graph(
-        "t", "d", (Box(nasty, (nasty,)), Box("x", ("x",))), (Arrow(nasty, "x", nasty),)
+        "t",
+        "d",
+        (GraphBox(nasty, (nasty,)), GraphBox("x", ("x",))),
+        (GraphArrow(nasty, "x", nasty),),
     ).figure()
     assert nasty in svg_texts(figure.svg)
 

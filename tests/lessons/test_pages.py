@@ -15,7 +15,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
 from learnetcd_tui.app import Application
 from learnetcd_tui.canvas import code_lines
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import Guide, GuidePage
 from learnetcd_tui.lesson_page import build_parser, to_markdown
 from tests.tui.terminal_user import screen_after, use
 
@@ -44,7 +44,7 @@ def test_every_page_of_every_chapter_opens(chapter):
             page.open_session()
 
 
-def app_with(*pages: Page) -> Application:
+def app_with(*pages: GuidePage) -> Application:
     return Application(Controller(Session.open()), guide=Guide(pages), animates=False)
 
 
@@ -65,7 +65,9 @@ async def read_page(user) -> str:
 
 @pytest.mark.parametrize("size", SIZES)
 def test_pages_are_beside_the_cluster_and_scroll_through_every_line_before_they_turn(size):
-    app = app_with(Page("Long", numbered("Line", "\n\n")), Page("Second [b]", "The **end**."))
+    app = app_with(
+        GuidePage("Long", numbered("Line", "\n\n")), GuidePage("Second [b]", "The **end**.")
+    )
 
     async def scenario(user):
         assert "follower" in user.screen
@@ -86,7 +88,11 @@ def test_pages_are_beside_the_cluster_and_scroll_through_every_line_before_they_
 
 
 def test_keys_that_are_typed_ahead_skip_no_text():
-    app = app_with(Page("Short", "Before."), Page("Long", numbered("Line", "\n\n")), Page("", "."))
+    app = app_with(
+        GuidePage("Short", "Before."),
+        GuidePage("Long", numbered("Line", "\n\n")),
+        GuidePage("", "."),
+    )
     text = screen_after(app, "pagedown", "pagedown", size=(80, 24))
     assert "2 of 3" in text
     assert "Line 0." not in text
@@ -94,7 +100,9 @@ def test_keys_that_are_typed_ahead_skip_no_text():
 
 @pytest.mark.parametrize("verdict", ["You said: [S2].", numbered("Reason", "\n")], ids=len)
 def test_a_verdict_stays_in_sight_and_scrolls_if_it_is_long(verdict: str):
-    question = Page("Who leads?", numbered("Line", "\n\n"), check_answer=lambda _: (verdict, None))
+    question = GuidePage(
+        "Who leads?", numbered("Line", "\n\n"), check_answer=lambda _: (verdict, None)
+    )
     lines = verdict.split("\n")
 
     async def scenario(user):
@@ -105,7 +113,7 @@ def test_a_verdict_stays_in_sight_and_scrolls_if_it_is_long(verdict: str):
         assert all(line in text for line in lines)
         assert lines[-1] in text[text.rindex("Who leads?") :]
 
-    use(app_with(question, Page("After", "The end.")), scenario, (80, 24))
+    use(app_with(question, GuidePage("After", "The end.")), scenario, (80, 24))
 
 
 def test_a_scene_page_opens_at_the_start_of_its_run():
@@ -176,7 +184,7 @@ def letters(text: str) -> str:
 def test_a_command_is_whole_on_a_narrow_page():
     path = "/v3" + "/maintenance" * 6
     command = f"$ curl -s http://127.0.0.1:2379{path} -d '{{}}' | grep -o 'one and two'"
-    app = app_with(Page("Try it", f"```\n{command}\n```"))
+    app = app_with(GuidePage("Try it", f"```\n{command}\n```"))
     page = "".join(row.partition("│")[0] for row in screen_after(app).splitlines())
     assert "".join(command.split()) in "".join(page.replace("\\", "").split())
 

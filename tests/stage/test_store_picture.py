@@ -12,7 +12,7 @@ from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Submit
 from learnetcd.stage import Stage
-from learnetcd.stage.board import Board, Row
+from learnetcd.stage.board import Board, BoardRow
 from tests.board_checks import defects_of_run
 from tests.tiers import IS_LONG
 
@@ -47,7 +47,7 @@ def last_board(stage: Stage) -> Board:
     return board
 
 
-def row(board: Board, label: str) -> Row:
+def row(board: Board, label: str) -> BoardRow:
     return next(row for row in board.rows if row.label == label)
 
 

@@ -20,7 +20,7 @@ from learnetcd.core.wire.rpcpb.kv import PutRequest
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import DataFiles, read_data_files
 from learnetcd.data_files.database import ReadOnlyFile
-from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.findings import ReadingProgress
 from learnetcd.data_files.paths import DataPaths, locate
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
@@ -315,7 +315,7 @@ def test_files_of_etcd_3_5_are_intact_and_fully_decoded(tmp_path: Path):
 def test_reading_a_database_costs_the_same_for_each_key_and_reports_progress(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
-    progress, fractions, read_bytes = Progress(), list[float](), ReadOnlyFile.read
+    progress, fractions, read_bytes = ReadingProgress(), list[float](), ReadOnlyFile.read
 
     def record(file: ReadOnlyFile, offset: int, size: int) -> bytes:
         fractions.append(progress.fraction)

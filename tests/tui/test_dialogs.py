@@ -7,7 +7,7 @@ from terminal_user import screen_after, use
 
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import HIDDEN, KEYS
-from learnetcd.controller.lists import Row
+from learnetcd.controller.lists import ListRow
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
@@ -194,7 +194,8 @@ def test_the_menu_opens_tabs_and_scenes_and_presses_a_key_for_another_member():
 
 def test_a_list_shows_foreign_text_as_text_and_takes_a_whole_paste():
     rows = [
-        Row(f"[b]{number}\x1b", "", "[/]text", f"[i]group {number // 20}") for number in range(40)
+        ListRow(f"[b]{number}\x1b", "", "[/]text", f"[i]group {number // 20}")
+        for number in range(40)
     ]
     results = []
 

@@ -11,7 +11,7 @@ from learnetcd.stage.run import Film
 from learnetcd.tiny_cluster.run import open_run
 from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.app.run_application import RunApplication
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import Guide, GuidePage
 from tests.lectures.helpers import lecture_app, start_presentation
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app, scene_app
 from tests.tui.terminal_user import screen_after, use
@@ -140,7 +140,9 @@ def test_a_paste_onto_the_picture_says_why_nothing_happens():
 
 @pytest.mark.parametrize(("keys", "answer"), [("b", "B"), ("A", "A"), ("ab\r", "B"), ("a\r", "A")])
 def test_the_letter_of_an_option_answers_a_quiz(keys, answer):
-    page = Page("Quiz", "Who?\n\n  A  S1\n  B  S2", check_answer=lambda text: (text.upper(), None))
+    page = GuidePage(
+        "Quiz", "Who?\n\n  A  S1\n  B  S2", check_answer=lambda text: (text.upper(), None)
+    )
     app = new_app(guide=Guide([page]))
     screen_after(app, keys, size=SMALL)
     assert (app.guide.verdict, app.tab) == (answer, "")

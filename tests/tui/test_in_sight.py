@@ -5,7 +5,7 @@ from terminal_user import screen_after, use
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import Guide, GuidePage
 
 SMALL = (80, 24)
 LONG_TEXT = "\n\n".join(f"Paragraph {number}." for number in range(1, 30))
@@ -13,7 +13,7 @@ LONG_TEXT = "\n\n".join(f"Paragraph {number}." for number in range(1, 30))
 
 def app_with_long_page(verdict: str) -> Application:
     """A page that is longer than the screen, with a question."""
-    page = Page("Who leads?", LONG_TEXT, check_answer=lambda answer: (verdict, None))
+    page = GuidePage("Who leads?", LONG_TEXT, check_answer=lambda answer: (verdict, None))
     return Application(Controller(Session.open()), guide=Guide([page]), animates=False)
 
 

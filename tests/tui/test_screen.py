@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import Guide, GuidePage
 from tests.paths import ROOT
 from tests.tui.screen_helpers import (
     ELECTION,
@@ -122,7 +122,7 @@ def test_a_lesson_shares_the_screen_and_turns_pages():
         await user.type("0", "7", "enter")
         assert "Second page." not in user.screen
 
-    guide = Guide([Page("One", "First page."), Page("Two", "Second page.")])
+    guide = Guide([GuidePage("One", "First page."), GuidePage("Two", "Second page.")])
     use(scene_app("first-leader", guide=guide), scenario, LARGE)
 
 

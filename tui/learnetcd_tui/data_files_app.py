@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
-from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.findings import ReadingProgress
 from learnetcd.data_files.paths import DataPaths
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
@@ -59,7 +59,7 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     for name in ("scene", "own", "members", "profile", "seed"):
         if getattr(args, name) is not None:
             raise UserError(f"{flag_for_attribute(name)} cannot be used with etcd's files.")
-    progress = Progress()
+    progress = ReadingProgress()
     with show_elapsed(progress.describe):
         files = read_data_files(paths, progress)
     browser = Browser(files, Redaction(shows_keys=True, shows_values=args.show_secrets))

@@ -1,6 +1,6 @@
 """The guide: a lesson's pages, shown next to the cluster. A page may open its own cluster.
 
-    guide = Guide([Page("When votes split", "All three may wake ...", open_session=open_split)])
+    guide = Guide([GuidePage("When votes split", "All three ...", open_session=open_split)])
     Application(Controller(guide.page.open_session()), guide=guide)
 
 A page may check the run after each action (`check_run`: has the goal been reached?) and may ask a
@@ -52,7 +52,7 @@ GUIDE_KEYS = {
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Page:
+class GuidePage:
     """One page."""
 
     title: str
@@ -97,14 +97,14 @@ CourseSearch = Callable[[str], Sequence[SearchResult]]
 class Guide:
     """A sequence of pages and the reader's position in it."""
 
-    def __init__(self, pages: Sequence[Page], position: int = 0) -> None:
+    def __init__(self, pages: Sequence[GuidePage], position: int = 0) -> None:
         self.pages = tuple(pages)
         self.position = position
         self.verdict = ""
         """The verdict on the last answer, or on the run."""
 
     @property
-    def page(self) -> Page:
+    def page(self) -> GuidePage:
         """The open page."""
         return self.pages[self.position]
 

@@ -16,7 +16,7 @@ from textual.widgets.markdown import MarkdownFence
 from learnetcd.text import printable, printable_lines
 from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.drawing import turn_page
-from learnetcd_tui.guide import OPTION, Guide, Page
+from learnetcd_tui.guide import OPTION, Guide, GuidePage
 
 MAX_LAYOUT_S = 3
 
@@ -44,7 +44,7 @@ class LessonPage(Vertical):
     def __init__(self, guide: Guide) -> None:
         super().__init__()
         self._guide = guide
-        self._page: Page | None = None
+        self._page: GuidePage | None = None
         self._title = Static(id="page-title", markup=False)
         self._number = Static(id="page-number")
         self._markdown = PageMarkdown(parser_factory=build_parser, open_links=False)
@@ -78,7 +78,7 @@ class LessonPage(Vertical):
             # In the application's queue, so that the next key waits for the page's height.
             self.app.call_later(self._load, guide.page, guide.position + 1, len(guide.pages))
 
-    async def _load(self, page: Page, number: int, count: int) -> None:
+    async def _load(self, page: GuidePage, number: int, count: int) -> None:
         if not self.is_attached:
             return
         self._title.update(printable(page.title))
@@ -132,6 +132,6 @@ def build_parser() -> MarkdownIt:
     return MarkdownIt("commonmark", {"html": False})
 
 
-def to_markdown(page: Page) -> str:
+def to_markdown(page: GuidePage) -> str:
     """The page's text, in which each answer option is an item of a list."""
     return OPTION.sub(r"- **\1** ", printable_lines(page.text.expandtabs()))

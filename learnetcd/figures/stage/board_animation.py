@@ -21,7 +21,7 @@ from learnetcd.figures.stage.board_layout import lay_out_boards
 from learnetcd.figures.stage.board_routes import Route, route_arrows
 from learnetcd.figures.stage.board_sprites import TONES, Level, board_sprites, label_id
 from learnetcd.figures.stage.film import FADE_MS, FLIGHT_MS, LAND_MS, Keyframe, KeyframeAnimation
-from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.stage.stage_layout import PixelBox
 from learnetcd.figures.stage.stage_sprites import Sprite
 from learnetcd.figures.stage.stage_still import assemble
 from learnetcd.figures.svg import Markup, element
@@ -129,11 +129,11 @@ class BoardAnimationBuilder(KeyframeAnimation):
         dot = element("circle", r=7, fill=TONES[route.arrow.tone])
         sprite = Sprite(Level.ARROW, dot, owner=len(self.tracks))
         distances = list(accumulate(math.dist(*pair) for pair in pairwise(route.points)))
-        self._fade_in(sprite, departs - FADE_MS, Box(*route.points[0]))
+        self._fade_in(sprite, departs - FADE_MS, PixelBox(*route.points[0]))
         for point, distance in zip(route.points[1:], distances, strict=True):
             ms = departs + FLIGHT_MS * distance / (distances[-1] or 1)
-            self.tracks[sprite].append(Keyframe(ms, Box(*point), opacity=1))
-        self._fade_out(sprite, departs + FLIGHT_MS, Box(*route.points[-1]))
+            self.tracks[sprite].append(Keyframe(ms, PixelBox(*point), opacity=1))
+        self._fade_out(sprite, departs + FLIGHT_MS, PixelBox(*route.points[-1]))
 
     def _show_sprite(self, part: str, sprite: Sprite, ms: float) -> None:
         # Sprites are the keys of `tracks`, so a unique owner gives this one a track of its own.

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from learnetcd.figures.stage.board_layout import lay_out_boards
 from learnetcd.labels import Label, fit_label
-from learnetcd.stage.board import Board, Row, Text
+from learnetcd.stage.board import Board, BoardRow, Text
 
 MAX_DISPLAYED_WIDTH = 840
 """JupyterLab does not shrink an SVG. This fits its output area on a screen of 1280 pixels."""
@@ -38,7 +38,7 @@ def _fit_board(board: Board, column_width: int, neighbors: Collection[str]) -> B
     def fit_lines(lines: Iterable[Text], width: int) -> tuple[Text, ...]:
         return tuple(replace(line, text=fit(line.text, width)) for line in lines)
 
-    def fit_row(row: Row) -> Row:
+    def fit_row(row: BoardRow) -> BoardRow:
         card = row.card
         if card:
             ring = card.ring and replace(card.ring, text=fit(card.ring.text))

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from itertools import accumulate
 from typing import NamedTuple
 
-from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, prose_width
+from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, PixelBox, prose_width
 from learnetcd.labels import width_in_cells
-from learnetcd.stage.board import Board, Row, Text, Tile
+from learnetcd.stage.board import Board, BoardRow, Text, Tile
 
 MARGIN = 18
 GUTTER = 30
@@ -49,27 +49,27 @@ def line_width(line: Text) -> float:
     return text_width(line.text, 14, is_code=False)
 
 
-def between(left: float, top: float, right: float, bottom: float) -> Box:
+def between(left: float, top: float, right: float, bottom: float) -> PixelBox:
     """The box with these edges."""
-    return Box((left + right) / 2, (top + bottom) / 2, abs(right - left), abs(bottom - top))
+    return PixelBox((left + right) / 2, (top + bottom) / 2, abs(right - left), abs(bottom - top))
 
 
 @dataclass(frozen=True, slots=True)
-class RowLayout:
+class SvgRowLayout:
     """The places on one row."""
 
     top: float
     bottom: float
-    head: Box
+    head: PixelBox
     y: float
     """The middle of its tiles and lines."""
     lanes: dict[str, float]
     """The y coordinate of each arrow that starts or ends at the head."""
-    notes: Box | None
+    notes: PixelBox | None
 
 
 @dataclass(frozen=True, slots=True)
-class BoardLayout:
+class SvgBoardLayout:
     """The places of everything on one board, except for its arrows."""
 
     width: float
@@ -77,7 +77,7 @@ class BoardLayout:
     head_right: float
     edges: tuple[float, ...]
     """The left edge of each column, and then the right edge of the last."""
-    rows: dict[str, RowLayout]
+    rows: dict[str, SvgRowLayout]
 
     def span(self, first: int, last: int) -> tuple[float, float]:
         """The left and right edges of a range of columns."""
@@ -88,10 +88,10 @@ class BoardLayout:
         left, right = self.span(first, last)
         return (left + right) / 2
 
-    def tile(self, tile_box: Tile) -> Box:
+    def tile(self, tile_box: Tile) -> PixelBox:
         """The place of a tile."""
         left, right = self.span(tile_box.first, tile_box.last)
-        return Box(
+        return PixelBox(
             (left + right) / 2, self.rows[tile_box.row].y, right - left - TILE_GAP, TILE_HEIGHT
         )
 
@@ -105,7 +105,7 @@ class _RowArea(NamedTuple):
     min_height: float = 0
 
 
-def lay_out_boards(boards: Sequence[Board], width: float) -> list[BoardLayout]:
+def lay_out_boards(boards: Sequence[Board], width: float) -> list[SvgBoardLayout]:
     """A layout for each board, all of one size: `width`, or wider if their text needs it."""
     rows = [row for board in boards for row in board.rows]
     axes = (text_width(board.axis, is_code=False) for board in boards)
@@ -123,7 +123,7 @@ def lay_out_boards(boards: Sequence[Board], width: float) -> list[BoardLayout]:
     bottoms = [row.bottom for placed in all_rows for row in placed.values()]
     height = max([120, *bottoms]) + MARGIN
     return [
-        BoardLayout(width, height, head_right, edges, placed)
+        SvgBoardLayout(width, height, head_right, edges, placed)
         for edges, placed in zip(all_edges, all_rows, strict=True)
     ]
 
@@ -157,7 +157,7 @@ def _row_heights(
     return heights
 
 
-def has_boxed_notes(row: Row) -> bool:
+def has_boxed_notes(row: BoardRow) -> bool:
     """Whether a row's notes get a frame, as several lines do, such as a transaction."""
     return len(row.notes) > 1
 
@@ -169,7 +169,7 @@ def _column_edges(edges: Sequence[float], first: int, last: int) -> tuple[float,
     return edge(first), edge(last + 1)
 
 
-def _row_header_width(row: Row) -> float:
+def _row_header_width(row: BoardRow) -> float:
     title = text_width(row.label, 16, is_code=row.is_code)
     if row.card is None:
         return title + 10 if row.group else title
@@ -179,7 +179,7 @@ def _row_header_width(row: Row) -> float:
     return width
 
 
-def _card_height(row: Row) -> float:
+def _card_height(row: BoardRow) -> float:
     if row.card is None:
         return 0
     height = 34 + LINE_HEIGHT * len(row.card.lines)
@@ -205,16 +205,20 @@ def _column_widths(board: Board) -> list[float]:
     return widths
 
 
-def _notes_size(row: Row) -> Box:
+def _notes_size(row: BoardRow) -> PixelBox:
     width = max(map(line_width, row.notes), default=0)
     height = LINE_HEIGHT * len(row.notes)
-    return Box(0, 0, width + 24, height + 12) if has_boxed_notes(row) else Box(0, 0, width, height)
+    return (
+        PixelBox(0, 0, width + 24, height + 12)
+        if has_boxed_notes(row)
+        else PixelBox(0, 0, width, height)
+    )
 
 
 def _stack_rows(
     board: Board, edges: Sequence[float], area: _RowArea, heights: dict[str, float]
-) -> dict[str, RowLayout]:
-    placed: dict[str, RowLayout] = {}
+) -> dict[str, SvgRowLayout]:
+    placed: dict[str, SvgRowLayout] = {}
     top = float(ROWS_TOP)
     group = ""
     for row in board.rows:
@@ -231,7 +235,9 @@ def _stack_rows(
     return placed
 
 
-def _lay_out_row(board: Board, row: Row, edges: Sequence[float], area: _RowArea) -> RowLayout:
+def _lay_out_row(
+    board: Board, row: BoardRow, edges: Sequence[float], area: _RowArea
+) -> SvgRowLayout:
     """Make a row tall enough for its contents, and center them vertically in it."""
     notes = _notes_size(row)
     notes_left = _notes_left(board, row, edges)
@@ -261,10 +267,10 @@ def _lay_out_row(board: Board, row: Row, edges: Sequence[float], area: _RowArea)
     notes_x = min(notes_left, area.width - MARGIN - notes.width) + notes.width / 2
     notes_y = content_top + content_height - notes.height / 2 if are_notes_below else y
     notes_box = notes._replace(x=notes_x, y=notes_y) if row.notes else None
-    return RowLayout(area.top, area.top + height, head, y, lane_ys, notes_box)
+    return SvgRowLayout(area.top, area.top + height, head, y, lane_ys, notes_box)
 
 
-def _notes_left(board: Board, row: Row, edges: Sequence[float]) -> float:
+def _notes_left(board: Board, row: BoardRow, edges: Sequence[float]) -> float:
     """Return the x coordinate just past everything else on a row."""
     ends = board.end_columns(row)
     if not ends:
@@ -273,7 +279,7 @@ def _notes_left(board: Board, row: Row, edges: Sequence[float]) -> float:
     return right + 10
 
 
-def _parts_height(board: Board, row: Row) -> float:
+def _parts_height(board: Board, row: BoardRow) -> float:
     """Return the height of a row's tiles, or else of its lines and markers."""
     if any(tile.row == row.id for tile in board.tiles):
         return TILE_HEIGHT

@@ -12,13 +12,13 @@ from learnetcd.figures.stage.board_layout import (
     MARKER_HEIGHT,
     TILE_GAP,
     TILE_HEIGHT,
-    BoardLayout,
+    SvgBoardLayout,
     between,
     text_width,
 )
-from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.stage.stage_layout import PixelBox
 from learnetcd.figures.svg import Point
-from learnetcd.stage.board import Arrow, Board, Marker
+from learnetcd.stage.board import Board, BoardArrow, Marker
 
 LABEL_HEIGHT = 22
 
@@ -26,11 +26,11 @@ LABEL_HEIGHT = 22
 class Route(NamedTuple):
     """The corners of an arrow, from its source to its target."""
 
-    arrow: Arrow
+    arrow: BoardArrow
     points: tuple[Point, ...]
 
 
-def route_arrows(board: Board, layout: BoardLayout) -> list[Route]:
+def route_arrows(board: Board, layout: SvgBoardLayout) -> list[Route]:
     """The routes of the arrows whose ends are both on the board."""
     tiles = {tile.id: layout.tile(tile) for tile in board.tiles}
     known = tiles.keys() | layout.rows.keys()
@@ -38,7 +38,9 @@ def route_arrows(board: Board, layout: BoardLayout) -> list[Route]:
     return [Route(arrow, tuple(_route(board, layout, arrow, tiles))) for arrow in arrows]
 
 
-def _route(board: Board, layout: BoardLayout, arrow: Arrow, tiles: dict[str, Box]) -> list[Point]:
+def _route(
+    board: Board, layout: SvgBoardLayout, arrow: BoardArrow, tiles: dict[str, PixelBox]
+) -> list[Point]:
     if arrow.source in layout.rows and arrow.target in layout.rows:
         return _route_between_rows(layout, arrow)
     if arrow.source in tiles and arrow.target in tiles:
@@ -51,7 +53,7 @@ def _route(board: Board, layout: BoardLayout, arrow: Arrow, tiles: dict[str, Box
     return points if arrow.source in tiles else points[::-1]
 
 
-def _route_between_rows(layout: BoardLayout, arrow: Arrow) -> list[Point]:
+def _route_between_rows(layout: SvgBoardLayout, arrow: BoardArrow) -> list[Point]:
     """Go from the head of one row into the gutter, and back to the head of the other."""
     start = layout.rows[arrow.source].lanes[arrow.id]
     end = layout.rows[arrow.target].lanes[arrow.id]
@@ -60,7 +62,7 @@ def _route_between_rows(layout: BoardLayout, arrow: Arrow) -> list[Point]:
     return [(near, start), (far, start), (far, end), (near, end)]
 
 
-def _route_between_tiles(source: Box, target: Box) -> list[Point]:
+def _route_between_tiles(source: PixelBox, target: PixelBox) -> list[Point]:
     """Go straight if the tiles are in line, or else sideways and then up or down."""
     right = 1 if target.x > source.x else -1
     down = 1 if target.y > source.y else -1
@@ -75,7 +77,7 @@ def _route_between_tiles(source: Box, target: Box) -> list[Point]:
 
 
 def _route_tile_to_row(
-    board: Board, layout: BoardLayout, arrow: Arrow, tiles: dict[str, Box]
+    board: Board, layout: SvgBoardLayout, arrow: BoardArrow, tiles: dict[str, PixelBox]
 ) -> list[Point]:
     """Go vertically from a tile to a row, and then left to the row's head or cursor."""
     if arrow.source in tiles:
@@ -104,13 +106,15 @@ def _route_tile_to_row(
     return [*points, (x, y - down * 7)]
 
 
-def marker_x(marker: Marker, layout: BoardLayout) -> float:
+def marker_x(marker: Marker, layout: SvgBoardLayout) -> float:
     """Return the middle of a marker's column, or the right edge for a divider."""
     left, right = layout.span(marker.column, marker.column)
     return right if marker.style == "divider" else (left + right) / 2
 
 
-def place_labels(board: Board, layout: BoardLayout, routes: Sequence[Route]) -> dict[str, Box]:
+def place_labels(
+    board: Board, layout: SvgBoardLayout, routes: Sequence[Route]
+) -> dict[str, PixelBox]:
     """The place of the label of each band, marker and arrow, by ID: where it hides the least."""
     taken = [layout.tile(tile) for tile in board.tiles]
     taken += [box for row in layout.rows.values() for box in (row.head, row.notes) if box]
@@ -119,7 +123,7 @@ def place_labels(board: Board, layout: BoardLayout, routes: Sequence[Route]) -> 
         route.arrow.id: [_segment_box(start, end) for start, end in pairwise(route.points)]
         for route in routes
     }
-    placed: dict[str, Box] = {}
+    placed: dict[str, PixelBox] = {}
     for part, candidates in _labels_to_place(board, layout, routes):
         lines = [box for owner, boxes in strokes.items() if owner != part for box in boxes]
         inside = [_keep_inside(box, layout.width) for box in candidates]
@@ -128,55 +132,59 @@ def place_labels(board: Board, layout: BoardLayout, routes: Sequence[Route]) -> 
     return placed
 
 
-def _keep_inside(box: Box, width: float) -> Box:
+def _keep_inside(box: PixelBox, width: float) -> PixelBox:
     min_x = box.width / 2 + 4
     max_x = width - box.width / 2 - 4
     return box._replace(x=max(min_x, min(box.x, max_x)))
 
 
-def _least_overlapping(candidates: list[Box], shapes: list[Box], lines: list[Box]) -> Box:
+def _least_overlapping(
+    candidates: list[PixelBox], shapes: list[PixelBox], lines: list[PixelBox]
+) -> PixelBox:
     """Return the first candidate that covers the fewest shapes, and then the fewest lines."""
 
-    def cost(box: Box) -> tuple[int, int]:
+    def cost(box: PixelBox) -> tuple[int, int]:
         return sum(map(box.overlaps, shapes)), sum(map(box.overlaps, lines))
 
     return min(candidates, key=cost)
 
 
 def _labels_to_place(
-    board: Board, layout: BoardLayout, routes: Sequence[Route]
-) -> Iterator[tuple[str, Iterator[Box]]]:
+    board: Board, layout: SvgBoardLayout, routes: Sequence[Route]
+) -> Iterator[tuple[str, Iterator[PixelBox]]]:
     """Yield the ID of each part that has a label, and the possible places for the label."""
     for band in board.bands:
         if band.label:
             x = layout.middle(band.first, band.last)
-            box = Box(x, AXIS_Y - 25, text_width(band.label, is_code=False) + 6, 16)
+            box = PixelBox(x, AXIS_Y - 25, text_width(band.label, is_code=False) + 6, 16)
             yield band.id, _horizontal_candidates(box)
     for marker in board.markers:
         if marker.label:
             has_tiles = any(tile.row == marker.row for tile in board.tiles)
             row_height = TILE_HEIGHT if has_tiles else MARKER_HEIGHT
             y = layout.rows[marker.row].y + row_height / 2 + 11
-            box = Box(marker_x(marker, layout), y, text_width(marker.label, is_code=False) + 6, 16)
+            box = PixelBox(
+                marker_x(marker, layout), y, text_width(marker.label, is_code=False) + 6, 16
+            )
             yield marker.id, _horizontal_candidates(box)
     for arrow, points in routes:
         if arrow.label:
-            size = Box(0, 0, text_width(arrow.label) + 16, LABEL_HEIGHT)
+            size = PixelBox(0, 0, text_width(arrow.label) + 16, LABEL_HEIGHT)
             yield arrow.id, _label_candidates(points, size)
 
 
-def _segment_box(start: Point, end: Point) -> Box:
+def _segment_box(start: Point, end: Point) -> PixelBox:
     box = between(*start, *end)
     return box._replace(width=box.width + 6, height=box.height + 6)
 
 
-def _horizontal_candidates(box: Box) -> Iterator[Box]:
+def _horizontal_candidates(box: PixelBox) -> Iterator[PixelBox]:
     """A box, and then the places to its left and right, from near to far."""
     for shift in sorted(range(-200, 201, 8), key=abs):
         yield box._replace(x=box.x + shift)
 
 
-def _label_candidates(points: Sequence[Point], size: Box) -> Iterator[Box]:
+def _label_candidates(points: Sequence[Point], size: PixelBox) -> Iterator[PixelBox]:
     """The places for a label, best first: on a horizontal part, or else next to a vertical one."""
     segments = [between(*start, *end) for start, end in pairwise(points)]
     for segment in segments:

@@ -19,13 +19,13 @@ from learnetcd.figures.stage.board_layout import (
     MARGIN,
     RING_WIDTH,
     TILE_HEIGHT,
-    BoardLayout,
+    SvgBoardLayout,
     between,
     has_boxed_notes,
 )
 from learnetcd.figures.stage.board_routes import Route, marker_x, place_labels, route_arrows
 from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
-from learnetcd.figures.stage.stage_layout import Box, prose_width
+from learnetcd.figures.stage.stage_layout import PixelBox, prose_width
 from learnetcd.figures.stage.stage_sprites import (
     BOLD,
     MONO,
@@ -43,7 +43,16 @@ from learnetcd.figures.stage.stage_sprites import (
 )
 from learnetcd.figures.svg import Markup, Point, element
 from learnetcd.stage import Frame
-from learnetcd.stage.board import Board, ColumnBand, CountdownRing, Line, Marker, Row, Text, Tile
+from learnetcd.stage.board import (
+    Board,
+    BoardRow,
+    ColumnBand,
+    CountdownRing,
+    Line,
+    Marker,
+    Text,
+    Tile,
+)
 
 TONES = {"plain": INK, "muted": DIM, "good": colors.COMMITTED, "active": ENTRY, "bad": colors.FAULT}
 BADGE_COLORS = {"leader": colors.LEADER, "candidate": colors.VOTE}
@@ -60,7 +69,7 @@ AXIS_HEIGHT = 28
 AXIS_TEXT_Y = AXIS_Y + 4
 HATCH_SPACING = 12
 
-BADGE_POSITION = Box(MARGIN + 16, 19)
+BADGE_POSITION = PixelBox(MARGIN + 16, 19)
 BADGE_RADIUS = 13
 COUNTDOWN_RADIUS = 16
 CURSOR_HEIGHT = 26
@@ -74,7 +83,7 @@ class Level(IntEnum):
 
 
 def board_sprites(
-    board: Board, layout: BoardLayout, frame: Frame | None, subjects: Collection[str] = ()
+    board: Board, layout: SvgBoardLayout, frame: Frame | None, subjects: Collection[str] = ()
 ) -> dict[str, Sprite]:
     """The shapes by ID, from back to front. The frame is for the badge of the cluster."""
     routes = route_arrows(board, layout)
@@ -101,8 +110,8 @@ def board_sprites(
     return _dim_other_parts(shapes, board, subjects)
 
 
-def _marker_sprite(marker: Marker, board: Board, layout: BoardLayout) -> Sprite:
-    at = Box(marker_x(marker, layout), layout.rows[marker.row].y)
+def _marker_sprite(marker: Marker, board: Board, layout: SvgBoardLayout) -> Sprite:
+    at = PixelBox(marker_x(marker, layout), layout.rows[marker.row].y)
     is_on_tile = any(
         tile.row == marker.row and tile.text and tile.first <= marker.column <= tile.last
         for tile in board.tiles
@@ -133,7 +142,7 @@ def _notes_id(row: str) -> str:
     return f"notes of {row}"
 
 
-def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
+def _draw_background(board: Board, layout: SvgBoardLayout) -> Iterator[tuple[str, Sprite]]:
     """The boxes of the groups, the bands, and the axis."""
     titles = []
     for title, members in groupby(board.rows, lambda row: row.group):
@@ -144,7 +153,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
             box = between(left, top, layout.width - left, rows[-1].bottom + 2)
             border = draw_rectangle(box, rx=10, fill=WHITE, stroke=RULE)
             yield f"group {title}", Sprite(Level.GROUP, border, box)
-            titles.append((title, Box(MARGIN + 2, top + 14)))
+            titles.append((title, PixelBox(MARGIN + 2, top + 14)))
     for band in sorted(board.bands, key=lambda band: band.style == "framed"):  # frames on top
         box = _band_box(band, board, layout)
         yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
@@ -154,7 +163,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
     yield from _draw_axis(board, layout)
 
 
-def _band_box(band: ColumnBand, board: Board, layout: BoardLayout) -> Box:
+def _band_box(band: ColumnBand, board: Board, layout: SvgBoardLayout) -> PixelBox:
     # A hatched band marks what is gone, which also concerns the rows that have cards. The other
     # bands end above those rows.
     rows = [layout.rows[row.id] for row in board.rows if not row.card or band.style == "hatched"]
@@ -165,19 +174,19 @@ def _band_box(band: ColumnBand, board: Board, layout: BoardLayout) -> Box:
     return between(left, AXIS_Y - AXIS_HEIGHT / 2, right, bottom)
 
 
-def _draw_axis(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
+def _draw_axis(board: Board, layout: SvgBoardLayout) -> Iterator[tuple[str, Sprite]]:
     name = text(0, 0, board.axis, DIM, text_anchor="end")
-    yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_TEXT_Y))
+    yield "name of the axis", Sprite(Level.AXIS, name, PixelBox(layout.head_right, AXIS_TEXT_Y))
     for column, label in enumerate(board.columns):
         if label:
             ink, weight = (INK, BOLD) if board.is_present(column) else (DIM, REGULAR)
             markup = text(0, 0, label, ink, font_size=PROSE_SIZE, font_weight=weight)
-            at = Box(layout.middle(column, column), AXIS_TEXT_Y)
+            at = PixelBox(layout.middle(column, column), AXIS_TEXT_Y)
             repeats = board.columns[:column].count(label)
             yield f"column {label} {repeats}", Sprite(Level.AXIS, markup, at)
 
 
-def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Markup]]:
+def _draw_labels(board: Board, boxes: dict[str, PixelBox]) -> Iterator[tuple[str, Markup]]:
     for band in board.bands:
         if band.label:
             color = ENTRY if band.style == "framed" else DIM
@@ -209,7 +218,7 @@ def draw_cluster_badge(frame: Frame) -> Markup:
             fill = BADGE_COLORS.get(member.role, colors.FOLLOWER)
             parts.append(element("circle", cx=x, cy=y, r=dot_radius, fill=fill, stroke=INK))
         else:
-            parts.append(cross(Box(x, y), size=4))
+            parts.append(cross(PixelBox(x, y), size=4))
     return element("g", *parts, stroke_width=1.2)
 
 
@@ -225,7 +234,7 @@ def _badge_positions(frame: Frame) -> dict[int, Point]:
     return positions
 
 
-def draw_band(band: ColumnBand, box: Box) -> Markup:
+def draw_band(band: ColumnBand, box: PixelBox) -> Markup:
     """A tinted, hatched or framed range of columns."""
     if band.style == "tinted":
         return draw_rectangle(box._replace(width=box.width - 2), CORNER_RADIUS, colors.BAND)
@@ -235,7 +244,7 @@ def draw_band(band: ColumnBand, box: Box) -> Markup:
     return Markup(draw_rectangle(box, rx=0, fill=colors.BAND) + _draw_hatching(box))
 
 
-def _draw_hatching(box: Box) -> Markup:
+def _draw_hatching(box: PixelBox) -> Markup:
     """Draw diagonals from the top or right edge of a band to its left or bottom edge."""
     width = box.width
     height = box.height - AXIS_HEIGHT  # the axis stays clear
@@ -255,7 +264,7 @@ def _draw_hatching(box: Box) -> Markup:
     return element("path", d="".join(strokes), stroke=RULE)
 
 
-def draw_line(line: Line, layout: BoardLayout) -> Markup:
+def draw_line(line: Line, layout: SvgBoardLayout) -> Markup:
     """The life of a key, or a cursor with a bar at its end."""
     y = layout.rows[line.row].y
     color = TONES[line.tone]
@@ -295,7 +304,7 @@ def _point_toward(start: Point, goal: Point, distance: float) -> Point:
     return interpolate(start, goal, min(1, distance / (math.dist(start, goal) or 1)))
 
 
-def draw_row_header(row: Row, box: Box) -> Markup:
+def draw_row_header(row: BoardRow, box: PixelBox) -> Markup:
     """The label of a row, or its card."""
     font: dict[str, str | float] = {"font_size": 16, "font_weight": BOLD}
     if row.is_code:
@@ -330,7 +339,7 @@ def draw_countdown_ring(ring: CountdownRing) -> Markup:
     return Markup(track + arc + text(0, 0, ring.text, color, font_weight=BOLD))
 
 
-def draw_notes(row: Row, box: Box) -> Markup:
+def draw_notes(row: BoardRow, box: PixelBox) -> Markup:
     """The notes of a row, on a background that keeps other rows' arrows out of the text."""
     left = -box.width / 2
     if has_boxed_notes(row):
@@ -373,7 +382,7 @@ def _draw_refusal(words: str, left: float, y: float) -> Markup:
     return Markup(bar + fitted_text(left, y, words, WHITE, PROSE_SIZE, is_bold=True))
 
 
-def draw_tile(tile: Tile, box: Box) -> Markup:
+def draw_tile(tile: Tile, box: PixelBox) -> Markup:
     """A filled, outlined or dashed value."""
     color = TONES[tile.tone]
     fill, ink = (color, WHITE) if tile.style == "filled" else (WHITE, color)
@@ -384,7 +393,7 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
         stroke_width=2,
         stroke_dasharray=dashes,
     )
-    return Markup(frame + value(Box(0, 0), tile.text, tile.was, ink))
+    return Markup(frame + value(PixelBox(0, 0), tile.text, tile.was, ink))
 
 
 def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
@@ -395,5 +404,5 @@ def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
         return element("path", d="M0,-25V19", stroke=color, stroke_width=3.5)
     if marker.style == "cross":
         disc = element("circle", cy=y, r=8, fill=WHITE)
-        return Markup(disc + cross(Box(0, y), size=3.5, color=color))
+        return Markup(disc + cross(PixelBox(0, y), size=3.5, color=color))
     return element("circle", cy=y, r=6.5, fill=color, stroke=WHITE, stroke_width=2)

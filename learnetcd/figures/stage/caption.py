@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from learnetcd.figures.stage import colors
-from learnetcd.figures.stage.board_layout import BoardLayout
+from learnetcd.figures.stage.board_layout import SvgBoardLayout
 from learnetcd.figures.stage.log_sprites import LogLayout
-from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width
+from learnetcd.figures.stage.stage_layout import PixelBox, RingLayout, prose_width
 from learnetcd.figures.stage.stage_sprites import draw_rectangle, fitted_text, text
 from learnetcd.figures.svg import Markup, element
 from learnetcd.labels.wrapping import break_lines
@@ -28,7 +28,7 @@ CHIPS = {
 
 
 def caption(
-    sentence: str, layout: Layout | BoardLayout | LogLayout, size: int
+    sentence: str, layout: RingLayout | SvgBoardLayout | LogLayout, size: int
 ) -> tuple[Markup, float]:
     """Draw a sentence below the picture, and also return the height of both together."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
@@ -51,7 +51,7 @@ def _draw_row(parts: list[str | Noun], middle: float, y: float, size: int) -> Ma
         if isinstance(part, Noun):
             fill, ink = CHIPS[part.look]
             outline = ink if fill == colors.WHITE else ""
-            chip = Box(left + width / 2, y, width, 1.3 * size)
+            chip = PixelBox(left + width / 2, y, width, 1.3 * size)
             shapes.append(draw_rectangle(chip, 5, fill, outline, at=chip))
             shapes.append(fitted_text(left + PADDING, y, part.text, ink, size, is_bold=True))
         else:

@@ -8,7 +8,13 @@ from math import ceil
 
 from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.colors import DIM, RULE, WHITE, in_focus
-from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, Layout, cells_in, prose_width
+from learnetcd.figures.stage.stage_layout import (
+    CHARACTER_WIDTH,
+    PixelBox,
+    RingLayout,
+    cells_in,
+    prose_width,
+)
 from learnetcd.figures.stage.stage_sprites import (
     BOLD,
     CORNER_RADIUS,
@@ -54,7 +60,7 @@ TWO_LINE_HEIGHT = 38
 
 def entry_sprites(
     frame: Frame,
-    layout: Layout,
+    layout: RingLayout,
     subjects: Collection[str],
     subject_index: int = 0,
     end: Frame | None = None,
@@ -106,30 +112,30 @@ def _whole_width(tiles: Sequence[Tile]) -> int:
     return max(PLAIN_COLUMN, min(ceil(longest * CHARACTER_WIDTH) + margins, MAX_COLUMN))
 
 
-def _slots(widths: dict[int, int], row: Box) -> dict[int, Box]:
+def _slots(widths: dict[int, int], row: PixelBox) -> dict[int, PixelBox]:
     slots = {}
     left = row.x - row.width / 2
     for index, width in widths.items():
         gap = NARROW_GAP if width < MIN_TEXT_WIDTH else SLOT_GAP
-        slots[index] = Box(left + width / 2, row.y, width - gap, row.height - ROW_GAP)
+        slots[index] = PixelBox(left + width / 2, row.y, width - gap, row.height - ROW_GAP)
         left += width
     return slots
 
 
-def _index_sprites(frame: Frame, slots: dict[int, Box]) -> Iterator[Sprite]:
+def _index_sprites(frame: Frame, slots: dict[int, PixelBox]) -> Iterator[Sprite]:
     """The heading of each column, with an ellipsis wherever indexes are skipped."""
     clearance = 12
     after_gaps = {index for previous, index in pairwise(slots) if index > previous + 1}
     for index, slot in slots.items():
         y = slot.y - slot.height / 2 - clearance
         if label := index_label(frame, index, slots):
-            yield Sprite(Layer.BACKDROP, text(0, 0, label, DIM), Box(slot.x, y))
+            yield Sprite(Layer.BACKDROP, text(0, 0, label, DIM), PixelBox(slot.x, y))
         if index in after_gaps:
             gap_x = slot.x - (slot.width + NARROW_GAP) / 2
-            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), Box(gap_x, y))
+            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), PixelBox(gap_x, y))
 
 
-def _empty_log_sprite(member: Member, row: Box, slots: dict[int, Box]) -> Sprite:
+def _empty_log_sprite(member: Member, row: PixelBox, slots: dict[int, PixelBox]) -> Sprite:
     """A member's name, and the outlines of the slots after the end of its log."""
     name_width = 30
     left = row.x - row.width / 2
@@ -144,13 +150,15 @@ def _empty_log_sprite(member: Member, row: Box, slots: dict[int, Box]) -> Sprite
     return Sprite(Layer.BACKDROP, Markup("".join(parts)))
 
 
-def _across(first: Box, last: Box) -> Box:
+def _across(first: PixelBox, last: PixelBox) -> PixelBox:
     left = first.x - first.width / 2
     width = last.x + last.width / 2 - left
-    return Box(left + width / 2, first.y, width, first.height)
+    return PixelBox(left + width / 2, first.y, width, first.height)
 
 
-def _stretch_sprite(stretch: Sequence[Tile], slots: dict[int, Box], *, shows_term: bool) -> Sprite:
+def _stretch_sprite(
+    stretch: Sequence[Tile], slots: dict[int, PixelBox], *, shows_term: bool
+) -> Sprite:
     """One pale tile across committed entries of one term. Their texts are a tooltip."""
     first = stretch[0]
     box = _across(slots[first.index], slots[stretch[-1].index])
@@ -167,7 +175,9 @@ def _stretch_sprite(stretch: Sequence[Tile], slots: dict[int, Box], *, shows_ter
     return Sprite(Layer.TILE, Markup("".join(parts)), box)
 
 
-def _snapshot_sprite(member: Member, first: Box, last: Box, subjects: Collection[str]) -> Sprite:
+def _snapshot_sprite(
+    member: Member, first: PixelBox, last: PixelBox, subjects: Collection[str]
+) -> Sprite:
     """One tile across the entries that a snapshot replaces."""
     box = _across(first, last)
     fitting = (word for word in ("snapshot", "snap") if prose_width(word, is_bold=True) < box.width)
@@ -176,7 +186,9 @@ def _snapshot_sprite(member: Member, first: Box, last: Box, subjects: Collection
     return Sprite(Layer.TILE, in_focus(markup, f"snapshot-{member.id}", subjects), box, member.id)
 
 
-def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term: bool) -> Markup:
+def _draw_tile(
+    entry: Tile, box: PixelBox, neighbors: Collection[str], *, shows_term: bool
+) -> Markup:
     """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
     color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
@@ -185,7 +197,7 @@ def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term:
         parts.append(element("title", entry.text))
         parts += _draw_narrow_face(entry, box, ink, shows_term=shows_term)
         return Markup("".join(parts))
-    room = Box(0, 0, box.width - 2 * TILE_PADDING)
+    room = PixelBox(0, 0, box.width - 2 * TILE_PADDING)
     if shows_term:
         term_band, room = _draw_term_band(entry, box)
         parts.append(term_band)
@@ -195,7 +207,9 @@ def _draw_tile(entry: Tile, box: Box, neighbors: Collection[str], *, shows_term:
     return Markup("".join(parts))
 
 
-def _draw_narrow_face(entry: Tile, box: Box, ink: str, *, shows_term: bool) -> Iterator[Markup]:
+def _draw_narrow_face(
+    entry: Tile, box: PixelBox, ink: str, *, shows_term: bool
+) -> Iterator[Markup]:
     """Only the state, above the term."""
     offset = min(ROW_HEIGHT / 2, box.height / 4) if shows_term else 0
     if shows_term:
@@ -207,7 +221,7 @@ def _draw_narrow_face(entry: Tile, box: Box, ink: str, *, shows_term: bool) -> I
 
 
 def _draw_entry_text(
-    entry: Tile, room: Box, height: float, neighbors: Collection[str], ink: str
+    entry: Tile, room: PixelBox, height: float, neighbors: Collection[str], ink: str
 ) -> Markup:
     """Draw an entry's text, on two lines if it needs them and the tile has them."""
     cells = cells_in(room.width)
@@ -220,30 +234,30 @@ def _draw_entry_text(
     rows = wrap_label(entry.text, cells, max_lines, neighbors)
     if len(rows) < 2:
         return value(room, "".join(rows), was, ink)
-    upper = value(Box(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
-    lower = value(Box(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
+    upper = value(PixelBox(room.x, -ROW_HEIGHT / 2), rows[0], was="", ink=ink)
+    lower = value(PixelBox(room.x, ROW_HEIGHT / 2), rows[1], was="", ink=ink)
     return Markup(upper + lower)
 
 
-def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
+def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
     """Draw the term at the bottom or the left of a tile, and also return the room that remains."""
     inner_width = box.width - 2 * TILE_PADDING
     inner_height = box.height - 2 * TILE_PADDING
     is_one_line = not entry.was and width_in_cells(entry.text) <= cells_in(inner_width)
     if box.height >= TWO_LINE_HEIGHT and is_one_line:
-        band = Box(0, (inner_height - TERM_BAND) / 2, inner_width, TERM_BAND)
+        band = PixelBox(0, (inner_height - TERM_BAND) / 2, inner_width, TERM_BAND)
         label = f"term {entry.term}"
-        room = Box(0, -TERM_BAND / 2, inner_width)
+        room = PixelBox(0, -TERM_BAND / 2, inner_width)
     else:
-        band = Box((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
+        band = PixelBox((TERM_BAND - inner_width) / 2, 0, TERM_BAND, inner_height)
         label = str(entry.term)
-        room = Box(TERM_BAND / 2, 0, inner_width - TERM_BAND)
+        room = PixelBox(TERM_BAND / 2, 0, inner_width - TERM_BAND)
     fill = colors.TERMS[entry.term % len(colors.TERMS)]
     background = draw_rectangle(band, rx=4, fill=fill, at=band)
     return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
 
 
-def _draw_check_mark(box: Box, color: str) -> Markup:
+def _draw_check_mark(box: PixelBox, color: str) -> Markup:
     """Draw a check mark on the top right corner of a tile."""
     inset = 4
     radius = 7

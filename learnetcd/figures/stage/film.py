@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import NamedTuple
 
-from learnetcd.figures.stage.board_layout import BoardLayout
+from learnetcd.figures.stage.board_layout import SvgBoardLayout
 from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.log_sprites import LogLayout
-from learnetcd.figures.stage.stage_layout import Box, Layout
+from learnetcd.figures.stage.stage_layout import PixelBox, RingLayout
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Beat
@@ -36,7 +36,7 @@ class Keyframe(NamedTuple):
     """A sprite's position and opacity at one time."""
 
     ms: float
-    at: Box
+    at: PixelBox
     opacity: int
 
 
@@ -68,7 +68,9 @@ class KeyframeAnimation:
             for sprite, keys in self.tracks.items()
         ]
 
-    def _end_beat(self, beat: Beat, layout: Layout | BoardLayout | LogLayout, ends: float) -> None:
+    def _end_beat(
+        self, beat: Beat, layout: RingLayout | SvgBoardLayout | LogLayout, ends: float
+    ) -> None:
         """Show a beat's caption until there has been time to read it, and advance `now` to then."""
         markup, _ = caption(beat.caption, layout, CAPTION_SIZE)
         sprite = Sprite(Layer.CAPTION, markup)
@@ -78,13 +80,13 @@ class KeyframeAnimation:
         self._fade_out(sprite, self.now, sprite.at)
         self.last_caption = sprite
 
-    def _fade_in(self, sprite: Sprite, ms: float, at: Box) -> None:
+    def _fade_in(self, sprite: Sprite, ms: float, at: PixelBox) -> None:
         self._fade(sprite, ms, at, opacity=1)
 
-    def _fade_out(self, sprite: Sprite, ms: float, at: Box) -> None:
+    def _fade_out(self, sprite: Sprite, ms: float, at: PixelBox) -> None:
         self._fade(sprite, ms, at, opacity=0)
 
-    def _fade(self, sprite: Sprite, ms: float, at: Box, opacity: int) -> None:
+    def _fade(self, sprite: Sprite, ms: float, at: PixelBox, opacity: int) -> None:
         """Change the opacity gradually from `ms` on, or at once at the start of the film."""
         track = self.tracks[sprite]
         if ms:

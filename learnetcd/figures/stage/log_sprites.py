@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.colors import DIM, INK
-from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, cells_in, prose_width
+from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, PixelBox, cells_in, prose_width
 from learnetcd.figures.stage.stage_sprites import (
     BOLD,
     MONO,
@@ -79,7 +79,7 @@ def log_sprites(grid: LogGrid, layout: LogLayout, subjects: Collection[str]) -> 
         yield from _label_sprites(row, y, layout)
         for cell in row.cells:
             if cell.index in xs:
-                box = Box(xs[cell.index], y, layout.column_width - GAP, CELL_HEIGHT)
+                box = PixelBox(xs[cell.index], y, layout.column_width - GAP, CELL_HEIGHT)
                 is_subject = f"entry-{row.member}-{cell.index}" in subjects
                 fitted = replace(
                     cell, text=fit_label(cell.text, cells_in(box.width), layout.labels)
@@ -89,7 +89,7 @@ def log_sprites(grid: LogGrid, layout: LogLayout, subjects: Collection[str]) -> 
 
 
 def _label_sprites(row: LogRow, y: float, layout: LogLayout) -> Iterator[Sprite]:
-    box = Box(layout.left - (MARGIN + layout.name_width) / 2, y, layout.name_width, 26)
+    box = PixelBox(layout.left - (MARGIN + layout.name_width) / 2, y, layout.name_width, 26)
     fill, ink = ROLE_COLORS.get(row.role, (colors.GROUND, INK))
     name = text(0, 0, row.name, ink, font_size=15, font_weight=BOLD)
     yield Sprite(Layer.MEMBER, Markup(draw_rectangle(box, 13, fill) + name), box)
@@ -101,18 +101,18 @@ def _label_sprites(row: LogRow, y: float, layout: LogLayout) -> Iterator[Sprite]
         yield Sprite(Layer.NOTE, text(x, y + 17, note, DIM, text_anchor="start"))
 
 
-def _cell_sprites(cell: LogCell, box: Box, *, is_outlined: bool) -> Iterator[Sprite]:
+def _cell_sprites(cell: LogCell, box: PixelBox, *, is_outlined: bool) -> Iterator[Sprite]:
     yield Sprite(Layer.TILE, _draw_cell(cell, box, is_outlined=is_outlined), box)
     bottom = box.y + box.height / 2
     if cell.is_underlined:
-        line = Box(box.x, bottom + 4, box.width + GAP, 4)
+        line = PixelBox(box.x, bottom + 4, box.width + GAP, 4)
         yield Sprite(Layer.NOTE, draw_rectangle(line, 0, colors.COMMITTED), line)
     if cell.marks:
         color = MARK_COLORS.get(cell.marks, INK)
         yield Sprite(Layer.METER, text(box.x, bottom + 11, cell.marks, color, font_weight=BOLD))
 
 
-def _draw_cell(cell: LogCell, box: Box, *, is_outlined: bool) -> Markup:
+def _draw_cell(cell: LogCell, box: PixelBox, *, is_outlined: bool) -> Markup:
     if cell.state == "snapshot":
         label = text(0, 0, fit_label("snapshot", cells_in(box.width)), DIM)
         return Markup(draw_rectangle(box, 5, colors.BAND) + label)

@@ -28,7 +28,7 @@ from learnetcd.figures.stage.film import (
     keyframe_css,
 )
 from learnetcd.figures.stage.log_animation import LogAnimationBuilder
-from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
+from learnetcd.figures.stage.stage_layout import PixelBox, RingLayout, lay_out
 from learnetcd.figures.stage.stage_sprites import (
     Layer,
     Sprite,
@@ -137,7 +137,7 @@ def _style_sheet(rules: str, *, light: bool) -> Markup:
 class AnimationBuilder(KeyframeAnimation):
     """The keyframes of the cluster's sprites, recorded beat by beat."""
 
-    def __init__(self, layout: Layout, longest_ms: int, opening: Beat) -> None:
+    def __init__(self, layout: RingLayout, longest_ms: int, opening: Beat) -> None:
         """Start with the frame after a beat."""
         super().__init__()
         self.layout = layout
@@ -217,7 +217,7 @@ class AnimationBuilder(KeyframeAnimation):
             return arrives
         keys.append(Keyframe(arrives, goal, opacity=1))
         if flight.fate == "lost":
-            mark = self._make_unique(cross(Box(0, 0), 12))
+            mark = self._make_unique(cross(PixelBox(0, 0), 12))
             self._fade_in(mark, arrives, goal)
             arrives += FADE_MS + HOLD_MS / beat.speed
             self._fade_out(mark, arrives, goal)

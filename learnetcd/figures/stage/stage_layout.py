@@ -43,7 +43,7 @@ NOTE_SIDES = ((0, 1), (1, 0), (-1, 0), (0, -1))
 """Where a note can be, best first: below its member, to the right, to the left, or above."""
 
 
-class Box(NamedTuple):
+class PixelBox(NamedTuple):
     """A rectangle, by its center."""
 
     x: float
@@ -56,39 +56,39 @@ class Box(NamedTuple):
         """The center as a point."""
         return self.x, self.y
 
-    def toward(self, other: Box, part: float) -> Box:
+    def toward(self, other: PixelBox, part: float) -> PixelBox:
         """This box, moved a part of the way to another."""
         x = self.x + (other.x - self.x) * part
         y = self.y + (other.y - self.y) * part
         return self._replace(x=x, y=y)
 
-    def overlaps(self, other: Box) -> bool:
+    def overlaps(self, other: PixelBox) -> bool:
         """Whether two boxes share any area."""
         is_beside = abs(self.x - other.x) >= (self.width + other.width) / 2
         return not is_beside and abs(self.y - other.y) < (self.height + other.height) / 2
 
 
 @dataclass(frozen=True, slots=True)
-class Layout:
+class RingLayout:
     """The places of everything in a series of frames."""
 
     width: float
     height: float
     radius: float
-    positions: dict[int, Box]
+    positions: dict[int, PixelBox]
     """The members in the order of their rows, then the client if there is one."""
-    first_log: Box | None
+    first_log: PixelBox | None
     """The room for the first member's entries; None if there are no logs."""
-    meters: Box
+    meters: PixelBox
     labels: Collection[str]
 
-    def log_row(self, member: int) -> Box:
+    def log_row(self, member: int) -> PixelBox:
         """The room for a member's entries."""
         assert self.first_log is not None
         row = list(self.positions).index(member)
         return self.first_log._replace(y=self.first_log.y + row * self.first_log.height)
 
-    def notes(self, frame: Frame) -> dict[int, tuple[Box, list[str]]]:
+    def notes(self, frame: Frame) -> dict[int, tuple[PixelBox, list[str]]]:
         """The place and the rows of each member's notes: next to it, where they cover nothing."""
         taken = list(self.positions.values())
         if self.width < MIN_WIDE_WIDTH:
@@ -97,7 +97,7 @@ class Layout:
             right, bottom = self.meters.x - self.meters.width / 2, self.height
         wires = self._dots_along_links(frame)
 
-        def cost(candidate: tuple[Box, list[str]]) -> tuple[bool, int, int]:
+        def cost(candidate: tuple[PixelBox, list[str]]) -> tuple[bool, int, int]:
             """Leaving the cluster's area is worst, then covering a shape, then covering a link."""
             box, _ = candidate
             is_inside = box.width / 2 <= box.x <= right - box.width / 2
@@ -113,18 +113,18 @@ class Layout:
                 taken.append(box)
         return placed
 
-    def _dots_along_links(self, frame: Frame) -> list[Box]:
+    def _dots_along_links(self, frame: Frame) -> list[PixelBox]:
         """Approximate each link by a dozen small boxes, which can be tested for overlaps."""
         dots = []
         for link in frame.links:
-            start = Box(*self.positions[link.a].center, width=4, height=4)
+            start = PixelBox(*self.positions[link.a].center, width=4, height=4)
             dots += [start.toward(self.positions[link.b], n / 12) for n in range(12)]
         return dots
 
-    def resting_positions(self, frame: Frame) -> dict[str, Box]:
+    def resting_positions(self, frame: Frame) -> dict[str, PixelBox]:
         """Where each message rests on its link. One for which there is no room is left out."""
         taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
-        placed: dict[str, Box] = {}
+        placed: dict[str, PixelBox] = {}
         for message in sorted(frame.drawn_messages, key=lambda message: not message.label):
             if not {message.sender, message.receiver} <= self.positions.keys():
                 continue
@@ -144,18 +144,18 @@ class Layout:
         suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
         return fit_label(Label(message.label, suffix), MESSAGE_CELLS, self.labels)
 
-    def position_on_link(self, message: Message, part: float) -> Box:
+    def position_on_link(self, message: Message, part: float) -> PixelBox:
         """A message that has traveled a part of its link."""
         label = self.message_text(message)
         width = max(width_in_cells(label) * CHARACTER_WIDTH, prose_width(label, is_bold=True))
         size = (width + 14, 26) if label else (DOT, DOT)
-        start = Box(*self.positions[message.sender].center, *size)
+        start = PixelBox(*self.positions[message.sender].center, *size)
         return start.toward(self.positions[message.receiver], part)
 
 
 def _note_candidates(
-    notes: Sequence[str], member: Box, right: float
-) -> Iterator[tuple[Box, list[str]]]:
+    notes: Sequence[str], member: PixelBox, right: float
+) -> Iterator[tuple[PixelBox, list[str]]]:
     """Yield each way to place and wrap a member's notes, best first."""
     for columns, (dx, dy) in product(NOTE_COLUMNS, NOTE_SIDES):
         rows = [row for note in notes for row in wrap(note, columns)] or [""]
@@ -167,7 +167,7 @@ def _note_candidates(
         y = member.y + dy * ((member.height + height) / 2 + 3)
         if dy < 0:
             y -= 14  # above a crown
-        yield Box(x, y, width, height), rows
+        yield PixelBox(x, y, width, height), rows
 
 
 class _Panel(NamedTuple):
@@ -180,7 +180,7 @@ class _Panel(NamedTuple):
     row_height: float
 
 
-def lay_out(frames: Sequence[Frame], width: float) -> Layout:
+def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     """Return a layout that suits all the frames. Below `MIN_WIDE_WIDTH` it is narrow."""
     members = [member for frame in frames for member in frame.members]
     ids = sorted({member.id for member in members})
@@ -210,16 +210,16 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
         meters_top = 0
     height = panel.bottom
     meters_x = panel.left + panel.width / 2
-    meters = Box(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
+    meters = PixelBox(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
     if not is_narrow and any(member.notes for member in members):
         height += 20
     labels = {label for frame in frames for label in frame.labels}
-    return Layout(width, height, radius, positions, first_log, meters, labels)
+    return RingLayout(width, height, radius, positions, first_log, meters, labels)
 
 
-def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[Box, _Panel]:
+def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[PixelBox, _Panel]:
     """Return the area of the cluster, and the panel below it."""
-    cluster = Box(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
+    cluster = PixelBox(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
     row_height = 28.0
     top = cluster.height + 4
     logs_height = row_height * member_count + INDEX_HEIGHT if has_logs else 0
@@ -227,33 +227,33 @@ def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[B
     return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
 
 
-def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[Box, _Panel]:
+def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[PixelBox, _Panel]:
     """Return the area of the cluster, and the panel to its right."""
     height = 350 if member_count <= 3 else 400
     panel_width = width * panel_share
     row_height = min(52, (height - 2 * METER_HEIGHT - 36) / member_count)
     divide = width - panel_width
-    cluster = Box(divide / 2, height / 2, divide - 16, height)
+    cluster = PixelBox(divide / 2, height / 2, divide - 16, height)
     panel = _Panel(divide - 12, top=14, width=panel_width, bottom=height, row_height=row_height)
     return cluster, panel
 
 
-def _first_log(panel: _Panel) -> Box:
+def _first_log(panel: _Panel) -> PixelBox:
     room = panel.width - NAME_WIDTH
     x = panel.left + NAME_WIDTH + room / 2
     y = panel.top + INDEX_HEIGHT + panel.row_height / 2
-    return Box(x, y, room, panel.row_height)
+    return PixelBox(x, y, room, panel.row_height)
 
 
-def _client_position(cluster: Box, members: Sequence[Box]) -> Box:
+def _client_position(cluster: PixelBox, members: Sequence[PixelBox]) -> PixelBox:
     """The top left corner, or the middle of a large ring that reaches into that corner."""
-    corner = Box(cluster.x - cluster.width / 2 + 58, 36, 104, 56)
+    corner = PixelBox(cluster.x - cluster.width / 2 + 58, 36, 104, 56)
     if len(members) > 3 and any(corner.overlaps(box) for box in members):
         return corner.toward(cluster, 1)
     return corner
 
 
-def ring(count: int, area: Box, radius: float) -> list[Box]:
+def ring(count: int, area: PixelBox, radius: float) -> list[PixelBox]:
     """The corners of a polygon that fills an area, clockwise from the top."""
     size = 2 * radius + 14
     margin = radius + 26
@@ -261,14 +261,14 @@ def ring(count: int, area: Box, radius: float) -> list[Box]:
     down = area.height - 2 * margin
     if count <= 2:
         offsets = [0.0] if count == 1 else [-0.5, 0.5]
-        return [Box(area.x + offset * across, area.y + 24, size, size) for offset in offsets]
+        return [PixelBox(area.x + offset * across, area.y + 24, size, size) for offset in offsets]
     angles = [2 * math.pi * index / count for index in range(count)]
     right = max(map(math.sin, angles))
     bottom = max(1 - math.cos(angle) for angle in angles)
     scale_x = min(across, down * 1.5) / 2 / right
     scale_y = down / bottom
     return [
-        Box(
+        PixelBox(
             area.x + scale_x * math.sin(angle), margin + scale_y * (1 - math.cos(angle)), size, size
         )
         for angle in angles

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from learnetcd.figures.stage import colors, stage_layout
 from learnetcd.figures.stage.colors import DIM, FAULT, GROUND, INK, RULE, WHITE, WIRE, in_focus
-from learnetcd.figures.stage.stage_layout import Box, Layout, cells_in, prose_width
+from learnetcd.figures.stage.stage_layout import PixelBox, RingLayout, cells_in, prose_width
 from learnetcd.figures.svg import Markup, Point, element
 from learnetcd.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter
@@ -70,7 +70,7 @@ class Sprite(NamedTuple):
 
     depth: int
     markup: Markup
-    at: Box = Box(0, 0)
+    at: PixelBox = PixelBox(0, 0)
     owner: int = CLIENT
     log_index: int = 0
 
@@ -81,7 +81,7 @@ class _ClientRow(NamedTuple):
     font: str
 
 
-def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
+def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
     """Everything but the logs, and the messages and timers' arcs, which move continuously."""
     for link in frame.links:
         markup = in_focus(draw_link(link, layout), f"link-{link.a}-{link.b}", subjects)
@@ -102,7 +102,7 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
     yield from _meter_sprites(frame, layout, subjects)
 
 
-def _meter_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
+def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
     """Stack as many meters (counts toward a majority) as fit, preferring the latest term."""
     terms = {member.id: member.term for member in frame.members}
 
@@ -116,13 +116,13 @@ def _meter_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> I
     fitting = ranked[: max(1, int(layout.meters.height // pitch))]
     meters = sorted(fitting, key=lambda count: count.group == "new")
     for row, count in enumerate(meters):
-        at = Box(layout.meters.x, layout.meters.y + pitch * (row - (len(meters) - 1) / 2) + 6)
+        at = PixelBox(layout.meters.x, layout.meters.y + pitch * (row - (len(meters) - 1) / 2) + 6)
         name = f"meter-{count.kind}-{count.owner}"
         markup = in_focus(meter(count, frame, layout), name, subjects)
         yield Sprite(Layer.METER, markup, at, count.owner)
 
 
-def draw_link(link: Link, layout: Layout) -> Markup:
+def draw_link(link: Link, layout: RingLayout) -> Markup:
     """A link. A cut one is crossed, and dashed or, if one direction works, an arrow."""
     a = layout.positions[link.a]
     b = layout.positions[link.b]
@@ -174,7 +174,7 @@ def draw_member(member: Member, radius: float, *, shows_term: bool, is_subject: 
     if member.outdated:
         parts.append(_draw_outdated_tag(radius))
     if is_crashed:
-        parts.append(cross(Box(radius * 0.8, -radius * 0.8), size=7))
+        parts.append(cross(PixelBox(radius * 0.8, -radius * 0.8), size=7))
     return Markup("".join(parts))
 
 
@@ -205,12 +205,12 @@ def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
 
 
 def _draw_outdated_tag(radius: float) -> Markup:
-    tag = Box(0, radius + 3, width=66, height=ROW_HEIGHT)
+    tag = PixelBox(0, radius + 3, width=66, height=ROW_HEIGHT)
     border = draw_rectangle(tag, ROW_HEIGHT / 2, WHITE, FAULT, at=tag)
     return Markup(border + text(tag.x, tag.y, "outdated", FAULT, font_weight=BOLD))
 
 
-def draw_notes(rows: list[str], box: Box) -> Markup:
+def draw_notes(rows: list[str], box: PixelBox) -> Markup:
     """What a member wrongly believes or has just lost."""
     pitch = stage_layout.NOTE_HEIGHT
     lines = (
@@ -242,7 +242,7 @@ def draw_timer_arc(radius: float, left: float, color: str = WIRE) -> Markup:
     )
 
 
-def client(request: Client | None, layout: Layout) -> Markup:
+def client(request: Client | None, layout: RingLayout) -> Markup:
     """The client, with its latest request and the response."""
     box = layout.positions[CLIENT]
     if request is None:
@@ -270,17 +270,17 @@ def _client_rows(request: Client, neighbors: Collection[str]) -> Iterator[_Clien
             yield _ClientRow(words, ink, font)
 
 
-def _grow_to_fit(box: Box, rows: list[_ClientRow]) -> Box:
+def _grow_to_fit(box: PixelBox, rows: list[_ClientRow]) -> PixelBox:
     """Grow the client's box, which has room for three short rows, to the right and downward."""
     padding_x, padding_y = 3, 4
     longest = max(width_in_cells(row.words) for row in rows)
     width = max(box.width, longest * stage_layout.CHARACTER_WIDTH + 2 * padding_x)
     height = ROW_HEIGHT * len(rows) + 2 * padding_y
     extra_rows = len(rows) - 3
-    return Box((width - box.width) / 2, ROW_HEIGHT * extra_rows / 2, width, height)
+    return PixelBox((width - box.width) / 2, ROW_HEIGHT * extra_rows / 2, width, height)
 
 
-def draw_message(message: Message, layout: Layout) -> Markup:
+def draw_message(message: Message, layout: RingLayout) -> Markup:
     """A message, with an arrowhead that points at its receiver."""
     box = layout.position_on_link(message, 0)
     goal = layout.positions[message.receiver]
@@ -299,7 +299,7 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     return Markup(arrow + body + label)
 
 
-def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
+def meter(count: Meter, frame: Frame, layout: RingLayout) -> Markup:
     """A slot for each member, and a mark at the majority."""
     color = _meter_color(count)
     letter_width = 7.6
@@ -316,12 +316,12 @@ def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
         x = left + (slot + 0.5) * pitch
         if slot >= count.needed:
             x += MAJORITY_GAP
-        box = Box(x, y=6, width=pitch - SLOT_GAP, height=26)
+        box = PixelBox(x, y=6, width=pitch - SLOT_GAP, height=26)
         parts += _draw_meter_slot(count, slot, box, frame)
     return Markup("".join(parts))
 
 
-def _draw_meter_slot(count: Meter, slot: int, box: Box, frame: Frame) -> Iterator[Markup]:
+def _draw_meter_slot(count: Meter, slot: int, box: PixelBox, frame: Frame) -> Iterator[Markup]:
     """Members that agree fill the slots from the left; refusals cross them out from the right."""
     color = _meter_color(count)
     if slot < len(count.yes):
@@ -341,7 +341,7 @@ def _meter_color(count: Meter) -> str:
 
 
 def draw_rectangle(
-    size: Box, rx: float, fill: str, stroke: str = "", at: Box | None = None
+    size: PixelBox, rx: float, fill: str, stroke: str = "", at: PixelBox | None = None
 ) -> Markup:
     """A rectangle, centered on the origin or on `at`."""
     x, y = at.center if at else (0, 0)
@@ -366,14 +366,14 @@ def arrowhead(start: Point, tip: Point, color: str) -> Markup:
     return element("path", d="M0,0L-11,-6V6Z", fill=color, transform=heading)
 
 
-def cross(at: Box, size: float, color: str = FAULT) -> Markup:
+def cross(at: PixelBox, size: float, color: str = FAULT) -> Markup:
     """Draw an X, which marks a fault or, in another color, a refusal."""
     far = 2 * size
     path = f"M{at.x - size:.1f},{at.y - size:.1f}l{far},{far}m0,-{far}l-{far},{far}"
     return element("path", d=path, stroke=color, stroke_width=3, stroke_linecap="round")
 
 
-def value(at: Box, label: str, was: str, ink: str) -> Markup:
+def value(at: PixelBox, label: str, was: str, ink: str) -> Markup:
     """The text of a tile, below a trace of the one that it has just replaced."""
     if not was:
         return text(at.x, at.y, label, ink, font_family=MONO, font_weight=BOLD)

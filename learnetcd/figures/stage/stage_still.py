@@ -11,13 +11,13 @@ from dataclasses import replace
 
 from learnetcd.figures.stage import stage_sprites as sprites
 from learnetcd.figures.stage.board_labels import MAX_DISPLAYED_WIDTH, fit_boards
-from learnetcd.figures.stage.board_layout import BoardLayout, lay_out_boards
+from learnetcd.figures.stage.board_layout import SvgBoardLayout, lay_out_boards
 from learnetcd.figures.stage.board_sprites import board_sprites
 from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.colors import GROUND, RULE, in_focus
 from learnetcd.figures.stage.entry_sprites import entry_sprites
 from learnetcd.figures.stage.log_sprites import LogLayout, lay_out_logs, log_sprites
-from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
+from learnetcd.figures.stage.stage_layout import PixelBox, RingLayout, lay_out
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Beat, Frame, Stage
@@ -54,7 +54,7 @@ def thumbnail(stage: Stage) -> Markup:
     # Boards differ in shape, and the pictures in a list should not.
     width = max(layout.width, layout.height * THUMBNAIL_RATIO)
     height = width / THUMBNAIL_RATIO
-    corner = Box((width - layout.width) / 2, (height - layout.height) / 2)
+    corner = PixelBox((width - layout.width) / 2, (height - layout.height) / 2)
     return image(width, height, beat.caption, placed(corner, markup))
 
 
@@ -92,7 +92,7 @@ def film_strip(stage: Stage) -> Markup:
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
         below, _ = captions[index]
         parts = divider, picture(beat.after, layout, beat.subjects, beat.subject_index), below
-        panels.append(placed(Box(index * NARROW, 0), *parts))
+        panels.append(placed(PixelBox(index * NARROW, 0), *parts))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
 
@@ -108,7 +108,7 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
         below, height = caption(beat.caption, layout, 16)
         divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
         shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
-        panels.append(placed(Box(0, top), divider, shapes, below))
+        panels.append(placed(PixelBox(0, top), divider, shapes, below))
         top += height
     return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
 
@@ -121,7 +121,7 @@ def log_strip(beats: Sequence[Beat]) -> Markup:
         shapes, layout = draw_beat(beat, WIDE)
         below, height = caption(beat.caption, layout, 16)
         divider = element("path", d=f"M0,0H{WIDE}", stroke=RULE) if top else Markup()
-        panels.append(placed(Box(0, top), divider, shapes, below))
+        panels.append(placed(PixelBox(0, top), divider, shapes, below))
         top += height
     return image(WIDE, top, " ".join(beat.caption for beat in beats), *panels)
 
@@ -157,7 +157,7 @@ def kind_rank(kind: str) -> int:
 
 
 def picture(
-    frame: Frame, layout: Layout, subjects: Collection[str], subject_index: int = 0
+    frame: Frame, layout: RingLayout, subjects: Collection[str], subject_index: int = 0
 ) -> Markup:
     """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
@@ -172,7 +172,7 @@ def picture(
         shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
         if message in frame.lost and (message.sender, message.receiver) not in cuts:
             end = resting[message.id].toward(layout.positions[message.receiver], 0.5)
-            shapes.append(Sprite(Layer.NOTE, sprites.cross(Box(0, 0), 8), end))
+            shapes.append(Sprite(Layer.NOTE, sprites.cross(PixelBox(0, 0), 8), end))
     for member, left in timers(frame, longest_timeout([frame])).items():
         if left:
             arc = sprites.draw_timer_arc(layout.radius, left)
@@ -180,7 +180,7 @@ def picture(
     return assemble(shapes)
 
 
-def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout | LogLayout]:
+def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLayout | LogLayout]:
     """The end of a beat in its own picture. A board or a log grid can be wider than `width`."""
     if grid := beat.after.log_grid:
         log_layout = lay_out_logs([grid], max(width, BOARD_WIDTH))
@@ -213,7 +213,7 @@ def longest_timeout(frames: Sequence[Frame]) -> int:
     return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
 
 
-def placed(at: Box, *parts: Markup) -> Markup:
+def placed(at: PixelBox, *parts: Markup) -> Markup:
     """Shapes that were drawn around the origin, moved to a place."""
     transform = f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
     return element("g", *parts, transform=transform)

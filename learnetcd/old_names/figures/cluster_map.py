@@ -19,7 +19,7 @@ from learnetcd.figures.cluster_text import (
 )
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage.entry_sprites import entry_sprites
-from learnetcd.figures.stage.stage_layout import NAME_WIDTH, Box, lay_out
+from learnetcd.figures.stage.stage_layout import NAME_WIDTH, PixelBox, lay_out
 from learnetcd.figures.stage.stage_still import assemble, image
 from learnetcd.figures.svg import Markup, draw_text, picture, shift_down
 from learnetcd.figures.symbols import LANDMARKS, for_screen_reader, format_ms
@@ -65,7 +65,7 @@ def logs_picture(view: ClusterView) -> str:
     text = "\n".join(describe_log(member) for member in view.members)
     frame = frame_from_view(view)
     room = ring.WIDTH - 2 * NAME_WIDTH
-    first_log = Box(ring.WIDTH / 2, LOG_ROW_HEIGHT, room, LOG_ROW_HEIGHT)
+    first_log = PixelBox(ring.WIDTH / 2, LOG_ROW_HEIGHT, room, LOG_ROW_HEIGHT)
     layout = replace(lay_out([frame], ring.WIDTH), first_log=first_log)
     shapes = assemble(entry_sprites(frame, layout, subjects=()))
     height = LOG_ROW_HEIGHT * (len(view.members) + 1)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.stage.stage_layout import PixelBox
 from learnetcd.figures.stage.stage_sprites import draw_member, draw_timer_arc
 from learnetcd.figures.stage.stage_still import placed
 from learnetcd.figures.svg import Markup, Point
@@ -30,4 +30,4 @@ class MemberShape:
         member = build_member(self.view, first=1, last=0, diverges_at=0)
         disc = draw_member(member, RADIUS, shows_term=True, is_subject=self.is_selected)
         timer = draw_timer_arc(RADIUS, (member.timer_ms or 0) / max(1, self.longest))
-        return placed(Box(*self.at), with_text_colors(disc), timer)
+        return placed(PixelBox(*self.at), with_text_colors(disc), timer)

@@ -73,7 +73,7 @@ _Causes = dict[Goal, ReviewedCommand]
 """The command that caused each consequence."""
 
 
-class Finding(NamedTuple):
+class DebriefFinding(NamedTuple):
     """What the reader is told about one of their commands."""
 
     command: ReviewedCommand
@@ -84,7 +84,7 @@ class Finding(NamedTuple):
 class Debrief(NamedTuple):
     """The verdict on a repair. `prices` and `afterward` are empty until it has succeeded."""
 
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[DebriefFinding, ...] = ()
     prices: tuple[str, ...] = ()
     afterward: tuple[str, ...] = ()
 
@@ -101,7 +101,7 @@ class Judge:
         self._incident = scene.incident
         self._causes: dict[tuple[ReviewedCommand, ...], _Causes] = {}
         self._abandoned: dict[tuple[ReviewedCommand, ...], Trials] = {}
-        self._mistakes: dict[tuple[ReviewedCommand, ...], list[Finding]] = {}
+        self._mistakes: dict[tuple[ReviewedCommand, ...], list[DebriefFinding]] = {}
 
     def remember_attempt(self, review: Sequence[ReviewedCommand]) -> None:
         """Keep the current run, because the reader is about to undo some of it."""
@@ -109,7 +109,7 @@ class Judge:
         if not any(known[: len(attempt)] == attempt for known in self._abandoned):
             self._abandoned[attempt] = Trials(self._history)
 
-    def undone_mistakes(self, review: Sequence[ReviewedCommand]) -> list[Finding]:
+    def undone_mistakes(self, review: Sequence[ReviewedCommand]) -> list[DebriefFinding]:
         """The mistakes of abandoned runs that are no part of the current one, each listed once."""
         current = {(command.step, command.line) for command in review}
         undone = {}
@@ -138,7 +138,7 @@ class Judge:
         else:
             for command in others:
                 if sentence := mistakes.why_too_early(self._history.timeline, command):
-                    findings.append(Finding(command, "early", sentence))
+                    findings.append(DebriefFinding(command, "early", sentence))
         findings.sort(key=lambda finding: finding.command.step)
         if not is_solved:
             return Debrief(tuple(findings))
@@ -147,24 +147,26 @@ class Judge:
         afterward = tuple(task.text for task in tasks if holds(task, world))
         return Debrief(tuple(findings), self._prices(world), afterward)
 
-    def _explain(self, finding: Finding, findings: Sequence[Finding]) -> Finding:
+    def _explain(
+        self, finding: DebriefFinding, findings: Sequence[DebriefFinding]
+    ) -> DebriefFinding:
         """Add what a needless command has caused. Other findings say that already."""
         if finding.kind != "needless":
             return finding
         timeline = self._history.timeline
         command = finding.command
         if sentence := mistakes.why_too_early(timeline, command):
-            return Finding(command, "early", sentence)
+            return DebriefFinding(command, "early", sentence)
         if _is_repeated_after_help(command, findings):
-            return Finding(command, "early", REPEATED)
+            return DebriefFinding(command, "early", REPEATED)
         outcome = mistakes.describe_setback(timeline, command, self._goals)
         if not outcome:
             outcome = mistakes.describe_obstacle(timeline, command, self._goals)
-        return Finding(command, "needless", f"{NEEDLESS} {outcome}".strip())
+        return DebriefFinding(command, "needless", f"{NEEDLESS} {outcome}".strip())
 
     def _find_mistakes(
         self, trials: Trials, review: Sequence[ReviewedCommand]
-    ) -> Iterator[Finding]:
+    ) -> Iterator[DebriefFinding]:
         """Find the commands of an abandoned run that harmed, came too early or broke a goal."""
         findings = self._judge_consequences(trials, review)
         judged = {finding.command.step: finding for finding in findings}
@@ -172,16 +174,16 @@ class Judge:
         for command in review:
             if finding := judged.get(command.step):
                 if finding.kind == "harmed":
-                    yield Finding(command, "undone", finding.sentence)
+                    yield DebriefFinding(command, "undone", finding.sentence)
             elif command.is_change:
                 if sentence := mistakes.why_too_early(timeline, command):
-                    yield Finding(command, "undone", f"Too early. {sentence}")
+                    yield DebriefFinding(command, "undone", f"Too early. {sentence}")
                 elif sentence := mistakes.describe_setback(timeline, command, self._goals):
-                    yield Finding(command, "undone", sentence)
+                    yield DebriefFinding(command, "undone", sentence)
 
     def _judge_consequences(
         self, trials: Trials, review: Sequence[ReviewedCommand]
-    ) -> Iterator[Finding]:
+    ) -> Iterator[DebriefFinding]:
         """Move each consequence from the command during which it appeared to its cause."""
         judged = {command: replace(command, harms=(), helps=()) for command in review}
         for count, command in enumerate(review, 1):
@@ -190,7 +192,7 @@ class Judge:
                 judged[cause] = _with_consequence(judged[cause], consequence, seen_during=command)
         for command in judged.values():
             if command.effect != "none":
-                yield Finding(command, command.effect, command.sentence)
+                yield DebriefFinding(command, command.effect, command.sentence)
 
     def _cached_causes(self, trials: Trials, review: tuple[ReviewedCommand, ...]) -> _Causes:
         """Like `_find_causes`, but a new command does not repeat the trials of earlier ones."""
@@ -200,7 +202,7 @@ class Judge:
 
     def _judge_necessity(
         self, trials: Trials, review: Sequence[ReviewedCommand], others: list[ReviewedCommand]
-    ) -> Iterator[Finding]:
+    ) -> Iterator[DebriefFinding]:
         """Omit as many of the commands without a finding as possible, and credit the rest."""
         omitted = self._find_detour(trials, review, others)
         needed: list[ReviewedCommand] = []
@@ -213,11 +215,11 @@ class Judge:
                 needed.append(command)
         for command in omitted:
             if command.is_operation:
-                yield Finding(command, "needless", NEEDLESS)
+                yield DebriefFinding(command, "needless", NEEDLESS)
         # Every trial fails if a part of the repair was not typed, but done with keys or clicks.
         if needed and (omitted or self._try_without(trials, review, []) == "works"):
             for command in needed:
-                yield Finding(command, "helped", NEEDED)
+                yield DebriefFinding(command, "helped", NEEDED)
 
     def _find_detour(
         self, trials: Trials, review: Sequence[ReviewedCommand], others: list[ReviewedCommand]
@@ -271,7 +273,7 @@ def _may_matter(command: ReviewedCommand) -> bool:
     return command.is_change or PREPARATION.match(command.line) is not None
 
 
-def _is_repeated_after_help(command: ReviewedCommand, findings: Sequence[Finding]) -> bool:
+def _is_repeated_after_help(command: ReviewedCommand, findings: Sequence[DebriefFinding]) -> bool:
     """Whether the same line helped later, but only after another command had."""
     helpful = [finding.command for finding in findings if finding.kind == "helped"]
     helpful.sort(key=lambda other: other.step)

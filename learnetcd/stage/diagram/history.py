@@ -10,7 +10,7 @@ from learnetcd.stage.captions.deferred_endings import defer_endings
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.causes import condense
 from learnetcd.stage.diagram.order import describe_move, lane_order
-from learnetcd.stage.diagram.rows import Diagram, Section, build_diagram
+from learnetcd.stage.diagram.rows import BeatSection, SequenceDiagram, build_diagram
 from learnetcd.stage.model import Beat, Client, Frame, StageView
 from learnetcd.stage.occurrences import Occurrence, Transit
 from learnetcd.stage.run import Beats
@@ -34,9 +34,9 @@ class History:
         self._earlier: tuple[Beat, ...] = ()
         self._oldest = view.number + 1
         """The number of the first beat that has been fetched."""
-        self._diagram: Diagram | None = None
+        self._diagram: SequenceDiagram | None = None
 
-    def diagram(self, rows: int, selected_step: int | None = None) -> Diagram:
+    def diagram(self, rows: int, selected_step: int | None = None) -> SequenceDiagram:
         """A diagram with at least this many rows, and with the causes of a step, if it has them."""
         oldest = self._view.number - max(rows + 2, RECENT_BEATS)  # nearly every beat has a row
         if selected_step is not None:
@@ -93,7 +93,7 @@ class History:
         members = {member.id for state in states for member in state.members}
         return lane_order(members, [*self._view.partitions, *(frame.groups for frame in frames)])
 
-    def _diagram_from(self, oldest: int) -> Diagram:
+    def _diagram_from(self, oldest: int) -> SequenceDiagram:
         self._fetch(oldest)
         if self._diagram is None:
             current = self._view.beat
@@ -115,7 +115,7 @@ class History:
             self._oldest = oldest
             self._diagram = None
 
-    def _section(self, beat: Beat, last: int) -> Section:
+    def _section(self, beat: Beat, last: int) -> BeatSection:
         last = min(last, beat.last)
         single_steps = self._view.single_steps.intersection(range(beat.first, last + 1))
         return _build_section(_Same(beat), last, single_steps)
@@ -135,7 +135,7 @@ class _Same:
 
 
 @lru_cache(maxsize=128)
-def _build_section(key: _Same, last: int, single_steps: frozenset[int]) -> Section:
+def _build_section(key: _Same, last: int, single_steps: frozenset[int]) -> BeatSection:
     def as_seen(item: Occurrence) -> Occurrence:
         """A message that the user has stepped is not routine, and neither is its reply."""
         if item.step in single_steps and isinstance(item, Transit):
@@ -147,4 +147,4 @@ def _build_section(key: _Same, last: int, single_steps: frozenset[int]) -> Secti
     beat = key.beat
     occurrences = condense(as_seen(item) for item in beat.occurrences if item.step <= last)
     backdrop = Backdrop.of(beat.before).including(beat.after)
-    return Section(backdrop, beat.before.now_ms, tuple(occurrences))
+    return BeatSection(backdrop, beat.before.now_ms, tuple(occurrences))

@@ -106,7 +106,7 @@ class Divider(NamedTuple):
 Mark = Arrow | Note | Divider
 
 
-class Row(NamedTuple):
+class DiagramRow(NamedTuple):
     """One row. It has marks of one class, or a wait, or else only lifelines."""
 
     backdrop: Backdrop

@@ -14,16 +14,16 @@ from collections.abc import Iterable, Sequence
 from operator import attrgetter
 
 from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.model import Arrow, Mark, Note, Row
+from learnetcd.stage.diagram.model import Arrow, DiagramRow, Mark, Note
 from learnetcd.stage.diagram.order import lane_of, walls
 from learnetcd.stage.occurrences import Party
 
 SAME_MOMENT_MS = 10
 
 
-def pack(rows: Iterable[Row], order: Sequence[int]) -> list[Row]:
+def pack(rows: Iterable[DiagramRow], order: Sequence[int]) -> list[DiagramRow]:
     """Join the rows of one beat, each of which has at most one mark."""
-    packed: list[Row] = []
+    packed: list[DiagramRow] = []
     for row in rows:
         position = _place_for(row, packed, order)
         if position is None:
@@ -35,7 +35,7 @@ def pack(rows: Iterable[Row], order: Sequence[int]) -> list[Row]:
     return packed
 
 
-def _place_for(row: Row, earlier: list[Row], order: Sequence[int]) -> int | None:
+def _place_for(row: DiagramRow, earlier: list[DiagramRow], order: Sequence[int]) -> int | None:
     """The position of the nearest earlier row that can take this one's mark."""
     if not row.marks:
         return None

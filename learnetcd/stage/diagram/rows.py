@@ -8,7 +8,7 @@ from typing import NamedTuple
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.diagram.bends import bent_messages, blocked_messages
 from learnetcd.stage.diagram.causes import is_routine, with_causes
-from learnetcd.stage.diagram.model import Arrow, Divider, Ending, Mark, Origin, Row, Track
+from learnetcd.stage.diagram.model import Arrow, DiagramRow, Divider, Ending, Mark, Origin, Track
 from learnetcd.stage.diagram.notes import build_note, implied_changes
 from learnetcd.stage.diagram.order import lane_of
 from learnetcd.stage.diagram.packing import pack
@@ -24,7 +24,7 @@ MAX_TRACKS = 3
 REPLIES = ("heartbeat-reply", "ack")
 
 
-class Section(NamedTuple):
+class BeatSection(NamedTuple):
     """What the diagram needs of one beat."""
 
     backdrop: Backdrop
@@ -32,11 +32,11 @@ class Section(NamedTuple):
     occurrences: tuple[Occurrence, ...]
 
 
-class Diagram(NamedTuple):
+class SequenceDiagram(NamedTuple):
     """What has happened, and below it the messages that are under way."""
 
-    rows: list[Row]
-    pending: list[Row]
+    rows: list[DiagramRow]
+    pending: list[DiagramRow]
     occurrences: list[Occurrence]
 
     def chain(self, mark: str) -> frozenset[str]:
@@ -45,8 +45,8 @@ class Diagram(NamedTuple):
 
 
 def build_diagram(
-    sections: Sequence[Section], current: Beat, order: Sequence[int], move: str
-) -> Diagram:
+    sections: Sequence[BeatSection], current: Beat, order: Sequence[int], move: str
+) -> SequenceDiagram:
     """The diagram of some sections, the last of which is the current beat's.
 
     `order` has the members from left to right, and `move` says how this beat has changed that.
@@ -61,7 +61,7 @@ def build_diagram(
         builder.announce(move)
     past = [row for beat in builder.beats for row in pack(beat, order)]
     rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after), order)]))
-    return Diagram(rows[: len(past)], rows[len(past) :], occurrences)
+    return SequenceDiagram(rows[: len(past)], rows[len(past) :], occurrences)
 
 
 def pending_messages(frame: Frame) -> list[Message]:
@@ -81,9 +81,9 @@ class _Builder:
     """Goes through the occurrences in order, and gives each drawn one a row of its own."""
 
     def __init__(
-        self, occurrences: Sequence[Occurrence], first: Section, order: Sequence[int]
+        self, occurrences: Sequence[Occurrence], first: BeatSection, order: Sequence[int]
     ) -> None:
-        self.beats: list[list[Row]] = []
+        self.beats: list[list[DiagramRow]] = []
         self._order = order
         self._backdrop = first.backdrop
         self._latest_ms = first.starts_at_ms
@@ -95,10 +95,10 @@ class _Builder:
         self._held = {item.id for item in transits if item.phase == "held"}
         self._in_flight: dict[str, Arrow] = {}
         """How the arrow of each message continues."""
-        self._folds: dict[Arrow, tuple[list[Row], int]] = {}
+        self._folds: dict[Arrow, tuple[list[DiagramRow], int]] = {}
         """Where each kind of idle arrow has been drawn since anything else happened."""
 
-    def add(self, section: Section, *, shows_replies: bool = False) -> None:
+    def add(self, section: BeatSection, *, shows_replies: bool = False) -> None:
         """Add the rows of a beat. Replies that changed nothing appear only on request."""
         self.beats.append([])
         self._backdrop = section.backdrop
@@ -130,7 +130,7 @@ class _Builder:
         """Give later heartbeats rows of their own."""
         self._folds.clear()
 
-    def pending_rows(self, frame: Frame) -> Iterator[Row]:
+    def pending_rows(self, frame: Frame) -> Iterator[DiagramRow]:
         """A row for each message that is under way."""
         backdrop = Backdrop.of(frame)
         for message in pending_messages(frame):
@@ -140,7 +140,7 @@ class _Builder:
             elif not backdrop.can_deliver(message.sender, message.receiver):
                 ending = "doomed"
             arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
-            yield Row(backdrop, arrow.step, (arrow._replace(ending=ending),))
+            yield DiagramRow(backdrop, arrow.step, (arrow._replace(ending=ending),))
 
     def _depart(self, sent: Transit) -> None:
         if sent.phase == "duplicated":
@@ -192,19 +192,19 @@ class _Builder:
                 if other.kind in REPLIES and other.sender == arrow.receiver:
                     del self._folds[other]  # later replies belong below this row
             self._folds[kind] = (self.beats[-1], len(self.beats[-1]))
-            self.beats[-1].append(Row(self._backdrop, arrow.step, (arrow,)))
+            self.beats[-1].append(DiagramRow(self._backdrop, arrow.step, (arrow,)))
             return
         rows, position = self._folds[kind]
         (earlier,) = rows[position].marks
         assert isinstance(earlier, Arrow)
         counted = arrow._replace(repeats=earlier.repeats + arrow.repeats)
-        rows[position] = Row(self._backdrop, arrow.step, (counted,))
+        rows[position] = DiagramRow(self._backdrop, arrow.step, (counted,))
 
     def _draw(self, mark: Mark, at_ms: int, backdrop: Backdrop) -> None:
         waited_ms = at_ms - self._latest_ms
         if waited_ms >= MIN_WAIT_MS:
-            self.beats[-1].append(Row(self._backdrop, mark.step, waited_ms=waited_ms))
-        self.beats[-1].append(Row(backdrop, mark.step, (mark,)))
+            self.beats[-1].append(DiagramRow(self._backdrop, mark.step, waited_ms=waited_ms))
+        self.beats[-1].append(DiagramRow(backdrop, mark.step, (mark,)))
         self._latest_ms = at_ms
         self._backdrop = backdrop
         self.end_folding()
@@ -252,7 +252,7 @@ def _approach(message: Arrow | Transit, order: Sequence[int]) -> tuple[object, b
     return message.receiver, lane_of(message.sender, order) < lane_of(message.receiver, order)
 
 
-def _with_tracks(rows: Iterable[Row]) -> Iterator[Row]:
+def _with_tracks(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
     """Draw each bent arrow through the rows between its two parts."""
     tracks: list[Track] = []
     for row in rows:

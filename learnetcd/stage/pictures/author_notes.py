@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.simulator.language.storyboard import Labels
-from learnetcd.stage.board import Board, Card, Row, Text, Tone
+from learnetcd.stage.board import Board, BoardRow, Card, Text, Tone
 from learnetcd.stage.model import Frame
 
 
@@ -22,7 +22,7 @@ def label_members(frame: Frame, labels: Labels) -> Frame:
 def label_rows(board: Board, labels: Labels) -> Board:
     """Replace the notes of the labeled rows. A name that the board lacks gets a row of its own."""
 
-    def labeled(row: Row) -> Row:
+    def labeled(row: BoardRow) -> BoardRow:
         if row.label not in dict(labels):
             return row
         is_bad = not row.card and any(note.tone == "bad" for note in row.notes)
@@ -32,7 +32,7 @@ def label_rows(board: Board, labels: Labels) -> Board:
         )
 
     known = {row.label for row in board.rows}
-    added = (Row(f"label {name}", name, Card()) for name in dict(labels) if name not in known)
+    added = (BoardRow(f"label {name}", name, Card()) for name in dict(labels) if name not in known)
     sentences = [f"{name}: {text}." for name, text in labels if text]
     description = " ".join([board.description, *sentences])
     return replace(board, rows=tuple(map(labeled, (*board.rows, *added))), description=description)

@@ -29,7 +29,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import node_text
 from learnetcd.simulator.programs import client_faults
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Card, CountdownRing, Row, Text
+from learnetcd.stage.board import BoardRow, Card, CountdownRing, Text
 from learnetcd.stage.frames.clients import request_summary
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.text import count
@@ -164,12 +164,12 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
     return max(reversed(records), key=relevance, default=None)
 
 
-def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> Row:
+def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> BoardRow:
     """The card of a request. Its ID has the client's name, so that no other client inherits it."""
     name = situation.client_names.get(record.request_id, "")
     request = brief_label(request_summary(record, situation.world))
     card = build_card(Text(request, style="code"), status)
-    return Row(f"client {name}".strip(), name or "client", card)
+    return BoardRow(f"client {name}".strip(), name or "client", card)
 
 
 def response_label(record: ClientRecord) -> Text:

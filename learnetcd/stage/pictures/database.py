@@ -16,7 +16,7 @@ from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Marker, Part, Row, Text, Tile, TileStyle
+from learnetcd.stage.board import Board, BoardRow, Marker, Part, Text, Tile, TileStyle
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
@@ -33,7 +33,7 @@ def draw(situation: BeatContext) -> Board:
     member = situation.world.machine(id_).member
     group = f"{member_name(id_)}'s database"
     if member is None:
-        row = Row("file", "file", group=group, notes=(Text("the member is down", "bad"),))
+        row = BoardRow("file", "file", group=group, notes=(Text("the member is down", "bad"),))
         return build_board("record", (), [row])
     tiles = _record_tiles(member)
     columns = max(MIN_COLUMNS, len(tiles))
@@ -47,7 +47,7 @@ def draw(situation: BeatContext) -> Board:
     return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
 
 
-def _database_rows(member: Member, group: str) -> list[Row]:
+def _database_rows(member: Member, group: str) -> list[BoardRow]:
     keys = member.v3.store.keys
     size = member.v3.database_bytes
     quota = member.config.quota_bytes
@@ -59,10 +59,10 @@ def _database_rows(member: Member, group: str) -> list[Row]:
     alarm = Text("NOSPACE: no writes", "bad") if member.v3.store.alarms else Text("none")
     current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
     return [
-        Row("file", "file", group=group, notes=notes),
-        Row("size", "file size", group=group, notes=(size_note,)),
-        Row("keys", "current keys", group=group, notes=(Text(current, style="code"),)),
-        Row("alarm", "alarm", group=group, notes=(alarm,), evidence=("size", "quota")),
+        BoardRow("file", "file", group=group, notes=notes),
+        BoardRow("size", "file size", group=group, notes=(size_note,)),
+        BoardRow("keys", "current keys", group=group, notes=(Text(current, style="code"),)),
+        BoardRow("alarm", "alarm", group=group, notes=(alarm,), evidence=("size", "quota")),
     ]
 
 

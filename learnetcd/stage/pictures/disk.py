@@ -27,7 +27,18 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk_faults import SOUND
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
+from learnetcd.stage.board import (
+    Board,
+    BoardArrow,
+    BoardRow,
+    Card,
+    Line,
+    Marker,
+    Part,
+    Text,
+    Tile,
+    Tone,
+)
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import (
     as_notes,
@@ -127,7 +138,9 @@ class DiskDrawing:
         group = f"{self.name}'s memory ({state})"
         last = self.member.raft.log.last_index if self.member and note else 0
         evidence = (f"{name} prefix", f"{name} {last}")
-        self.parts.append(Row(name, name, group=group, notes=as_notes(note), evidence=evidence))
+        self.parts.append(
+            BoardRow(name, name, group=group, notes=as_notes(note), evidence=evidence)
+        )
 
     def _draw_log(self) -> None:
         self._add_memory_row("log", self._log_note())
@@ -146,7 +159,7 @@ class DiskDrawing:
             self.parts.append(_as_gone(tile))
         if self.member and self.has_restarted:
             last = log.last_index
-            self.parts.append(Arrow("load log", f"WAL {last}", f"log {last}", "load"))
+            self.parts.append(BoardArrow("load log", f"WAL {last}", f"log {last}", "load"))
 
     def _log_note(self) -> Text | None:
         if self.member is None:
@@ -178,7 +191,9 @@ class DiskDrawing:
                 self.parts.append(tile)
         if self.has_loaded_snapshot:
             first_row = next(iter(stores))
-            self.parts.append(Arrow("load store", "snapshot prefix", f"{first_row} prefix", "load"))
+            self.parts.append(
+                BoardArrow("load store", "snapshot prefix", f"{first_row} prefix", "load")
+            )
 
     def _store_note(self, row: str, memory: Member) -> Text | None:
         applied = memory.applied_index
@@ -207,7 +222,9 @@ class DiskDrawing:
         if fault != SOUND:
             group += f" ({fault})"
         evidence = ("fsync",) if name == "WAL" else ()
-        self.parts.append(Row(name, name, group=group, notes=as_notes(note), evidence=evidence))
+        self.parts.append(
+            BoardRow(name, name, group=group, notes=as_notes(note), evidence=evidence)
+        )
 
     def _draw_wal(self) -> None:
         wal = self.wal
@@ -267,7 +284,7 @@ class DiskDrawing:
         """Draw the leader's view of this member, or the slowest follower of this leader."""
         if (peer := self.peer) is None:
             if not world_queries.has_leader(self.world):
-                self.parts.append(Row("peer", "no leader", Card(tone="muted")))
+                self.parts.append(BoardRow("peer", "no leader", Card(tone="muted")))
             return
         label = member_name(peer.id)
         if isinstance(peer.raft.role, Leader):
@@ -286,12 +303,12 @@ class DiskDrawing:
             tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
             self.parts.append(replace(tile, tone=status.tone))
             if sent.sender == self.id:
-                self.parts.append(Arrow("send", "snapshot prefix", tile.id))
+                self.parts.append(BoardArrow("send", "snapshot prefix", tile.id))
         elif index >= self.first:
             column = min(index, self.last) - self.first
             self.parts.append(Line("peer log", "peer", -1, column, note.tone, is_cursor=True))
         card = contents.build_card(contents.store_line(peer), note)
-        self.parts.append(Row("peer", label, card, notes=notes))
+        self.parts.append(BoardRow("peer", label, card, notes=notes))
 
     def _transfer_status(self, receiver: int) -> Text:
         kinds = {type(event) for event in member_events(self.situation, receiver)}

@@ -2,7 +2,7 @@
 
 One rule serves every picture: a beat is about the parts that say something new, and those that its
 caption names. They bring their context with them, such as the row of a tile. Evidence that did not
-change, such as the version that makes a belief stale, comes in through `Row.evidence`.
+change, such as the version that makes a belief stale, comes in through `BoardRow.evidence`.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 
-from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
+from learnetcd.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Line, Marker, Part, Tile
 from learnetcd.stage.model import Beat
 from learnetcd.stage.sentence import Noun, Sentence
 
@@ -62,7 +62,7 @@ def _markers_on_tiles(board: Board, ids: set[str]) -> set[str]:
 def _facts(part: Part, board: Board) -> set[Hashable]:
     """What a part says. It says nothing new when it scrolls, fades or is superseded."""
     match part:
-        case Row():
+        case BoardRow():
             return {line.text for line in part.texts if line.tone != "muted"}
         case Tile(text=text, tone=tone, style=style):
             emphasis = {tone, style} - {"muted", "outline", "dashed"}
@@ -71,12 +71,12 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
             return {board.columns[part.last]}
         case Marker():
             return {(part.label, board.columns[part.column])}
-        case Arrow() if part.tone != "muted":
+        case BoardArrow() if part.tone != "muted":
             return {(part.source, part.target)}
     return set()
 
 
-def _with_refill(row: Row, before: Board) -> Row:
+def _with_refill(row: BoardRow, before: Board) -> BoardRow:
     """If a row's countdown has gone up in this beat, mark on its ring where it was before."""
     if row.card is None or row.card.ring is None:
         return row

@@ -20,20 +20,20 @@ from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import (
     MAX_NOTES,
-    Arrow,
     Board,
+    BoardArrow,
+    BoardRow,
     Card,
     Line,
     Marker,
     Part,
-    Row,
     Text,
     Tile,
     Tone,
 )
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.pictures.calls import wording
-from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
+from learnetcd.stage.pictures.calls.call import RECENT, ClientCall, StoreKey, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
 from learnetcd.stage.pictures.contents import client_fault_notes
@@ -47,7 +47,7 @@ MAX_KEYS = 2
 BY_START = attrgetter("start")
 
 
-class Chart:
+class HistoryChart:
     """The latest calls that fit on a board, with their rows and columns."""
 
     def __init__(self, situation: BeatContext) -> None:
@@ -73,7 +73,7 @@ class Chart:
         """Each client's latest call, even if it does not fit."""
         self.has_hidden_calls = len(self.calls) < len(calls)
 
-    def _last_activity(self, call: Call) -> float:
+    def _last_activity(self, call: ClientCall) -> float:
         point = self.point_of.get(call)
         return max(call.end, point.time) if point and call.has_unknown_outcome else call.end
 
@@ -92,9 +92,9 @@ class Chart:
     def _fits(self) -> bool:
         return self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
 
-    def _assign_lanes(self) -> dict[str, list[Call]]:
+    def _assign_lanes(self) -> dict[str, list[ClientCall]]:
         """Put each call on its client's first free row: `Ann`, `Ann 2`, and so on."""
-        lanes: dict[str, list[Call]] = {}
+        lanes: dict[str, list[ClientCall]] = {}
         for call in sorted(self.calls, key=BY_START):
             name = self.names.get(call.id)
             prefix = name or "Client"
@@ -106,7 +106,7 @@ class Chart:
                     break
         return lanes
 
-    def _can_share_row(self, earlier: Call, call: Call, *, is_named: bool) -> bool:
+    def _can_share_row(self, earlier: ClientCall, call: ClientCall, *, is_named: bool) -> bool:
         """Whether a call can follow another on one row. An open write needs the rest of its row."""
         point = self.point_of.get(earlier)
         if earlier.is_indeterminate_write and not is_named:
@@ -114,7 +114,7 @@ class Chart:
             return is_over and self._was_applied_when_sent(earlier, call)
         return earlier.end < call.start
 
-    def _was_applied_when_sent(self, write: Call, call: Call) -> bool:
+    def _was_applied_when_sent(self, write: ClientCall, call: ClientCall) -> bool:
         """Whether a write had taken effect when a call appeared, which must then keep its row."""
         worlds = (*self.situation.earlier, self.situation.world)
         then = next(world for world in worlds if world.step >= call.start)
@@ -137,7 +137,7 @@ class Chart:
         room = MAX_COLUMNS - 2
         return [*old_values, *later][-room:]
 
-    def actor(self, call: Call) -> Actor:
+    def actor(self, call: ClientCall) -> Actor:
         """The client on whose row a call is."""
         name = next(name for name, lane in self.lanes.items() if call in lane)
         return Actor(name, (f"client {name}",))
@@ -145,12 +145,12 @@ class Chart:
 
 def draw(situation: BeatContext) -> Board:
     """Draw the keys, the clients, and the members that are in trouble."""
-    chart = Chart(situation)
+    chart = HistoryChart(situation)
     world = situation.world
     parts: list[Part] = []
     for key in sorted(chart.changes):
         _, key_name = key
-        parts.append(Row(f"key {key}", key_label(key_name), is_code=True))
+        parts.append(BoardRow(f"key {key}", key_label(key_name), is_code=True))
         parts += _value_tiles(chart, key)
     names = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
     if len(names) > MAX_CLIENTS:
@@ -164,16 +164,16 @@ def draw(situation: BeatContext) -> Board:
             parts += _marks(chart, row, call)
     faults = {id_: wording.describe_member_fault(world, id_) for id_ in world.member_ids}
     if notes := tuple(Text(f"S{member}: {fault}") for member, fault in faults.items() if fault):
-        parts.append(Row("cluster", "cluster now", notes=notes[:MAX_NOTES]))
+        parts.append(BoardRow("cluster", "cluster now", notes=notes[:MAX_NOTES]))
     columns = [""] * chart.columns.now + ["now"]
     if chart.has_hidden_calls:
         columns[0] = f"{len(world.clients) - len(chart.calls)} earlier"
     if not parts:
-        parts.append(Row("empty", "", notes=(Text("no requests yet", "muted"),)))
+        parts.append(BoardRow("empty", "", notes=(Text("no requests yet", "muted"),)))
     return build_board("time →", columns, parts)
 
 
-def _value_tiles(chart: Chart, key: StoreKey) -> Iterator[Tile]:
+def _value_tiles(chart: HistoryChart, key: StoreKey) -> Iterator[Tile]:
     """One tile for each of a key's values, from the change that set it to the next one."""
     _, key_name = key
     changes = chart.changes[key]
@@ -192,14 +192,14 @@ def _value_id(change: Point, copy: int = 0) -> str:
     return f"value {change.call.id} {copy}"
 
 
-def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
+def _client_row(chart: HistoryChart, row: str, name: str, lane: Sequence[ClientCall]) -> BoardRow:
     faults = client_fault_notes(chart.situation.world, name)
     latest = lane[-1] if lane else chart.latest_calls.get(name)
     if latest is None:  # its requests, if any, are too old or are not for keys
         last_id = chart.situation.world.clients.last_id
         has_sent = any(id_ <= last_id and sender == name for id_, sender in chart.names.items())
         text = "requests not shown" if has_sent else "no request yet"
-        return Row(row, name, Card((Text(text, "muted"),), "muted"), notes=faults)
+        return BoardRow(row, name, Card((Text(text, "muted"),), "muted"), notes=faults)
     card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
     notes = (*faults, *_open_write_notes(chart, lane))
     evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
@@ -207,10 +207,10 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
         changes = chart.changes.get(latest.store_key, [])
         if earlier := [change for change in changes if change.time <= point.time]:
             evidence.append(_value_id(earlier[-1]))
-    return Row(row, name, card, notes=notes, evidence=tuple(evidence))
+    return BoardRow(row, name, card, notes=notes, evidence=tuple(evidence))
 
 
-def _open_write_notes(chart: Chart, lane: Sequence[Call]) -> tuple[Text, ...]:
+def _open_write_notes(chart: HistoryChart, lane: Sequence[ClientCall]) -> tuple[Text, ...]:
     """What can still become of the writes that have neither a response nor an effect."""
     writes = [call for call in lane if call.is_indeterminate_write and call not in chart.point_of]
     writes = [call for call in writes if not call.has_written]
@@ -225,7 +225,7 @@ def _open_write_notes(chart: Chart, lane: Sequence[Call]) -> tuple[Text, ...]:
     return (Text("may take effect", "active"),)
 
 
-def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
+def _call_bar(chart: HistoryChart, row: str, call: ClientCall) -> Tile:
     place = (f"call {call.id}", row, *chart.columns.bars[call])
     text = wording.call_text(call)
     point = chart.point_of.get(call)
@@ -242,7 +242,7 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
     return Tile(*place, text, "good", "filled")
 
 
-def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
+def _marks(chart: HistoryChart, row: str, call: ClientCall) -> Iterator[Part]:
     """Where a call takes effect. A write without a response is extended until it does."""
     point = chart.point_of.get(call)
     _, last = chart.columns.bars[call]
@@ -260,7 +260,7 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
         yield Marker(id_, row, column, "cross", label, "bad")
         if point.is_stale and (old := _source_of_read(chart, call)):
             ends = _value_id(old), f"call {call.id}"
-            yield Arrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
+            yield BoardArrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
     elif call.is_rejected:
         # A failed comparison, or a v3 delete of a missing key, is no error.
         label = "no change" if call.record.outcome == "done" else "rejected"
@@ -276,7 +276,7 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
         yield Marker(id_, row, column, "dot", "not checked", "muted")
 
 
-def _source_of_read(chart: Chart, read: Call) -> Point | None:
+def _source_of_read(chart: HistoryChart, read: ClientCall) -> Point | None:
     """The last visible point at which the key got the value that a read returned."""
     for change in reversed(chart.changes.get(read.store_key, [])):
         if read.response and change.value == read.response.found:
@@ -286,7 +286,7 @@ def _source_of_read(chart: Chart, read: Call) -> Point | None:
 
 def describe(situation: BeatContext) -> Caption | None:
     """Report the beat's stale read if it has one, or else its latest request or response."""
-    chart = Chart(situation)
+    chart = HistoryChart(situation)
     start = situation.before.step + 1
     new = [call for call in chart.calls if _last_event_time(call) >= start]
     misfits = [call for call in new if (point := chart.point_of.get(call)) and not point.is_valid]
@@ -308,7 +308,7 @@ def describe(situation: BeatContext) -> Caption | None:
     return None
 
 
-def _last_event_time(call: Call) -> float:
+def _last_event_time(call: ClientCall) -> float:
     return call.start if call.is_pending else call.end
 
 

@@ -18,7 +18,7 @@ from learnetcd.session.build_views.request_outcomes import is_read
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Card, Row, Text, Tile
+from learnetcd.stage.board import Board, BoardRow, Card, Text, Tile
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import as_notes, format_contents
@@ -51,10 +51,10 @@ def draw(situation: BeatContext) -> Board:
     return replace(board, request=path.record.request_id) if path.record else board
 
 
-def _client_row(path: RequestPath) -> Row:
+def _client_row(path: RequestPath) -> BoardRow:
     record = path.record
     if record is None:
-        return Row("client", "client", Card((Text("no request yet", "muted"),)))
+        return BoardRow("client", "client", Card((Text("no request yet", "muted"),)))
     status = _client_status(path.world, record)
     pending = (tile.id for tile in path.tiles if (tile.tone, tile.style) == ("active", "outline"))
     return replace(contents.client_row(path.situation, record, status), evidence=tuple(pending))
@@ -76,10 +76,10 @@ def _client_status(world: World, record: ClientRecord) -> Text:
     return Text("answered at once")
 
 
-def _part_rows(path: RequestPath) -> list[Row]:
+def _part_rows(path: RequestPath) -> list[BoardRow]:
     group = f"inside {path.name} ({world_queries.displayed_role(path.world, path.id)})"
     notes = _part_notes(path)
-    return [Row(part, part, group=group, notes=as_notes(notes.get(part))) for part in PARTS]
+    return [BoardRow(part, part, group=group, notes=as_notes(notes.get(part))) for part in PARTS]
 
 
 def _part_notes(path: RequestPath) -> dict[str, Text]:
@@ -102,7 +102,7 @@ def _shows_store_contents(path: RequestPath) -> bool:
     return all(tile.row != STORE for tile in path.tiles)
 
 
-def _peer_rows(path: RequestPath) -> list[Row]:
+def _peer_rows(path: RequestPath) -> list[BoardRow]:
     """The rows of the peers. The last one counts those that do not fit."""
     rows = [_peer_row(path, peer) for peer in path.peers]
     if hidden := len(path.world.member_ids) - 1 - len(rows):
@@ -111,19 +111,19 @@ def _peer_rows(path: RequestPath) -> list[Row]:
     return rows
 
 
-def _peer_row(path: RequestPath, peer: int) -> Row:
+def _peer_row(path: RequestPath, peer: int) -> BoardRow:
     world = path.world
     name = member_name(peer)
     label = f"{name} (leader)" if world_queries.role_name(world, peer) == "leader" else name
     if not world.alive(peer):
         state = "crashed" if peer in world_queries.remaining_ids(world) else "removed"
-        return Row(name, label, Card((Text(state, "bad"),), "bad"))
+        return BoardRow(name, label, Card((Text(state, "bad"),), "bad"))
     lines = [contents.store_line(world.member(peer))]
     if {(path.id, peer), (peer, path.id)} & world.cuts:
         lines.append(Text(f"cut off from {path.name}", "bad"))
     elif slow_disk := _slow_disk_note(world, peer):
         lines.append(slow_disk)
-    return Row(name, label, Card(tuple(lines)), notes=as_notes(path.notes.get(name)))
+    return BoardRow(name, label, Card(tuple(lines)), notes=as_notes(path.notes.get(name)))
 
 
 def _slow_disk_note(world: World, member: int) -> Text | None:

@@ -15,7 +15,7 @@ from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.simulator.incidents.node import MEMBER, Layer
 from learnetcd.simulator.kubernetes.objects import key_of
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Part, Row, Tile
+from learnetcd.stage.board import Board, BoardRow, Part, Tile
 from learnetcd.stage.pictures.picture import build_board
 from learnetcd.text import count
 
@@ -28,7 +28,7 @@ def draw(world: World, alert: World) -> Board:
     """Draw the layers that matter in an incident, given the world at its alert."""
     layers = world.node | {"member": _member(world)}
     names = TLS if alert.node["certificates"].problem else STORAGE
-    parts: list[Part] = [Row(name, name) for name in names]
+    parts: list[Part] = [BoardRow(name, name) for name in names]
     for name in names:
         tile = Tile(f"state of {name}", name, 0, 0, layers[name].state, "plain")
         if layers[name].problem:

@@ -11,7 +11,7 @@ from learnetcd.labels import Label, fit_label, width_in_cells
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
+from learnetcd.stage.board import Board, BoardArrow, BoardRow, ColumnBand, Line, Marker, Part, Tile
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.reasons.requests import request_reason
 from learnetcd.stage.sentence import MAX_LABEL_WIDTH
@@ -73,11 +73,11 @@ def build_board(axis: str, columns: Iterable[str], parts: Iterable[Part], state:
     """
     by_id = {part.id: part for part in parts}
     unique = by_id.values()
-    arrows = [part for part in unique if isinstance(part, Arrow)]
+    arrows = [part for part in unique if isinstance(part, BoardArrow)]
     board = Board(
         axis=axis,
         columns=tuple(columns),
-        rows=tuple(part for part in unique if isinstance(part, Row)),
+        rows=tuple(part for part in unique if isinstance(part, BoardRow)),
         tiles=tuple(part for part in unique if isinstance(part, Tile)),
         lines=tuple(part for part in unique if isinstance(part, Line)),
         bands=tuple(part for part in unique if isinstance(part, ColumnBand)),
@@ -92,7 +92,7 @@ def describe_rows(board: Board) -> str:
     return " ".join(_describe_row(board, row) for row in board.rows)
 
 
-def _describe_row(board: Board, row: Row) -> str:
+def _describe_row(board: Board, row: BoardRow) -> str:
     tiles = sorted(board.tiles, key=lambda tile: tile.first)
     texts = [_describe_tile(board, tile) for tile in tiles if tile.row == row.id]
     texts += [mark.label for mark in board.markers if mark.row == row.id and mark.label]

@@ -23,7 +23,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Text, Tile, TileStyle, Tone
+from learnetcd.stage.board import BoardArrow, Text, Tile, TileStyle, Tone
 from learnetcd.stage.captions.phrases import describe_entry
 from learnetcd.stage.captions.requests import describe_absence, describe_request, describe_response
 from learnetcd.stage.pictures import contents
@@ -79,7 +79,7 @@ class RequestPath:
         self.leader = leader
         """The leader that has handled the request."""
         self.tiles: list[Tile] = []
-        self.arrows: list[Arrow] = []
+        self.arrows: list[BoardArrow] = []
         self.notes: dict[str, Text] = {}
         """By row."""
         self.is_overwritten = False
@@ -303,7 +303,7 @@ class RequestPath:
         fans_out = tile.first == _REPLICATE and sources == (_stage_id(RAFT, _DISPATCH),)
         for source in sources:
             id_ = f"{source} to {tile.id}"
-            self.arrows.append(Arrow(id_, source, tile.id, starts_vertically=fans_out))
+            self.arrows.append(BoardArrow(id_, source, tile.id, starts_vertically=fans_out))
 
 
 def _counted_copies(world: World, decisions: Iterable[Decision], index: int) -> Collection[int]:

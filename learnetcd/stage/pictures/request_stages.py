@@ -48,7 +48,7 @@ V3_READ = "learnetcd.core.member.api_v3.v3_reads:read_from"
 
 
 @dataclass(frozen=True, slots=True)
-class RequestStage:
+class TracedStage:
     """What one part of one member did with a request."""
 
     name: str
@@ -61,7 +61,7 @@ class RequestStage:
     """The event that reported it, or else the symbol of the function that did it."""
 
 
-def stages_of(timeline: Timeline, record: ClientRecord) -> list[RequestStage]:
+def stages_of(timeline: Timeline, record: ClientRecord) -> list[TracedStage]:
     """The stages after `receive`, in order, up to the timeline's current step."""
     tracker = _Tracker(record)
     last = min(timeline.step, record.asked_in + MAX_STEPS)
@@ -76,7 +76,7 @@ class _Tracker:
     """Picks the events that concern one request."""
 
     def __init__(self, record: ClientRecord) -> None:
-        self.stages: dict[str, RequestStage] = {}
+        self.stages: dict[str, TracedStage] = {}
         self._record = record
         self._name = member_name(record.member)
         self._entry: Entry | None = None
@@ -113,7 +113,7 @@ class _Tracker:
 
     def _add(self, name: str, part: str, text: str, source: TraceEvent | str) -> None:
         """The first time counts: a restarted member applies its entries again."""
-        stage = RequestStage(name, part, text, self._member, self._step, source)
+        stage = TracedStage(name, part, text, self._member, self._step, source)
         self.stages.setdefault(name, stage)
 
     def _follow_proposal(self, world: World, event: TraceEvent) -> None:

@@ -11,12 +11,12 @@ from dataclasses import replace
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import reaches_a_quorum
-from learnetcd.stage.board import Board, ColumnBand, Line, Part, Row, Text
+from learnetcd.stage.board import Board, BoardRow, ColumnBand, Line, Part, Text
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
-from learnetcd.stage.pictures.keys.clients import Client, Run, build_store_situation
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun, build_store_situation
 from learnetcd.stage.pictures.keys.grid import Axis, draw_v2, draw_v3
 from learnetcd.stage.pictures.keys.versions import V3Versions, revision_of
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
@@ -30,7 +30,7 @@ def draw(situation: BeatContext) -> Board:
     """Draw the recent versions of the keys, and the most recently active clients."""
     run = build_store_situation(situation)
     if run is None:
-        down = Row("empty", "", notes=(Text("all members are down", "bad"),))
+        down = BoardRow("empty", "", notes=(Text("all members are down", "bad"),))
         return Board("revision", ("",), (down,), description="All members are down.")
     store = run.store
     cut_off = _cut_off_member(situation.world)
@@ -38,17 +38,19 @@ def draw(situation: BeatContext) -> Board:
     key_rows = MAX_ROWS - 1 if cut_off else MAX_ROWS
     axis, parts = draw_grid(run, key_rows)
     if not parts:
-        parts.append(Row("empty", "", notes=(Text("no keys yet", "muted"),)))
+        parts.append(BoardRow("empty", "", notes=(Text("no keys yet", "muted"),)))
     if cut_off:
         parts += _draw_cut_off_member(run, axis, cut_off)
-    is_full = sum(isinstance(part, Row) for part in parts) >= MAX_ROWS
+    is_full = sum(isinstance(part, BoardRow) for part in parts) >= MAX_ROWS
     card_rows = MAX_CARDS if is_full else MAX_CARDS + 1
     clients = _visible_clients(run, card_rows)
     tiles = {part.id for part in parts}
     for client in clients:
         parts += ClientActivityDrawing(run, axis, tiles, client).parts
     if hidden := len(run.clients) - len(clients):
-        parts.append(Row("more clients", "…", notes=(Text(count(hidden, "more client"), "muted"),)))
+        parts.append(
+            BoardRow("more clients", "…", notes=(Text(count(hidden, "more client"), "muted"),))
+        )
     now = axis.column(store.revision)
     state = f"The store is at {store.unit} {store.revision}."
     if isinstance(store, V3Versions) and store.compacted > 1:
@@ -58,12 +60,12 @@ def draw(situation: BeatContext) -> Board:
     return replace(build_board(store.axis, axis.labels, parts, state), subjects=tuple(active))
 
 
-def _draw_cut_off_member(run: Run, axis: Axis, member: int) -> list[Part]:
+def _draw_cut_off_member(run: StoreRun, axis: Axis, member: int) -> list[Part]:
     """Draw a row with a cursor that shows how far the member's store has come."""
     row = f"member {member}"
     revision = revision_of(run.situation.world.member(member), run.store)
     return [
-        Row(row, f"S{member}", notes=(Text("cut off", "bad"),)),
+        BoardRow(row, f"S{member}", notes=(Text("cut off", "bad"),)),
         Line("behind", row, -1, axis.column(revision), "muted", is_cursor=True),
     ]
 
@@ -78,12 +80,12 @@ def _cut_off_member(world: World) -> int:
     return next((member for member in cut if (leader, member) in world.cuts), 0)
 
 
-def _visible_clients(run: Run, room: int) -> list[Client]:
+def _visible_clients(run: StoreRun, room: int) -> list[StoreClient]:
     """The clients that acted last, in their usual order."""
     if len(run.clients) <= room:
         return list(run.clients)
 
-    def last_request(client: Client) -> int:
+    def last_request(client: StoreClient) -> int:
         return client.exchanges[-1].record.asked_in if client.exchanges else 0
 
     cards = room - 1  # the count of the other clients takes a row, too

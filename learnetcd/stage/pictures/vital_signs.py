@@ -16,7 +16,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Row, Tile
+from learnetcd.stage.board import Board, BoardRow, Tile
 from learnetcd.stage.pictures.picture import build_board
 from learnetcd.text import count
 
@@ -71,5 +71,5 @@ def draw(world: World, labels: Collection[str]) -> Board:
                 if is_bad:
                     tile = replace(tile, tone="bad", style="filled")
                 tiles.append(tile)
-    rows = [Row(label, label) for label in dict.fromkeys(tile.row for tile in tiles)]
+    rows = [BoardRow(label, label) for label in dict.fromkeys(tile.row for tile in tiles)]
     return build_board("member", map(member_name, world.member_ids), [*rows, *tiles])

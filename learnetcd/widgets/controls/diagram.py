@@ -10,7 +10,7 @@ from learnetcd.labels.fitting import forms_by_label
 from learnetcd.pages import Subject
 from learnetcd.stage import to_json
 from learnetcd.stage.diagram.history import History
-from learnetcd.stage.diagram.model import Arrow, Divider, Mark, Note, Row
+from learnetcd.stage.diagram.model import Arrow, DiagramRow, Divider, Mark, Note
 from learnetcd.stage.diagram.order import walls
 from learnetcd.stage.occurrences import Party
 
@@ -57,7 +57,7 @@ def _mark_id(selected: Target | None) -> str:
     return selected.mark if selected else ""
 
 
-def _row_to_json(row: Row, order: tuple[int, ...]) -> dict[str, Any]:
+def _row_to_json(row: DiagramRow, order: tuple[int, ...]) -> dict[str, Any]:
     return {
         "lifelines": [lifeline._asdict() for lifeline in row.backdrop.lifelines],
         "marks": [_mark_to_json(mark) | {"text": str(_text_of(mark))} for mark in row.marks],

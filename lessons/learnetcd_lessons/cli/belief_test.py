@@ -69,11 +69,11 @@ def review_question(form: str, number: int) -> int:
         if given := answers.get(form, number):
             feedback = f"You answered: {answer_text(given)}. {feedback}"
     if sys.stdin.isatty() and sys.stdout.isatty():
-        from learnetcd_tui.guide import Guide, Page  # the TUI takes a while to import
+        from learnetcd_tui.guide import Guide, GuidePage  # the TUI takes a while to import
         from learnetcd_tui.main import run_on_screen
 
         text = f"{round_.question}\n\n{feedback} Press → to step through the run."
-        guide = Guide([Page(f"Question {number}, {form} the course", text)])
+        guide = Guide([GuidePage(f"Question {number}, {form} the course", text)])
         session = pages.played(answer_sheet.question_to_scene(round_))
         return run_on_screen(session, light=False, guide=guide)
     run, asked_at = answer_sheet.play_round(round_)

@@ -48,7 +48,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import optional_note, relative_path
 from learnetcd_lessons.terminal.output import answer_with_output
 from learnetcd_lessons.terminal.page_text import paragraphs, part_markdown, prose_markdown
-from learnetcd_tui.guide import AnswerResult, Guide, Page
+from learnetcd_tui.guide import AnswerResult, Guide, GuidePage
 
 STEP_HINT = " Press → to step through it."
 REPAIR_IT = "Press Enter to type commands, and Esc to return to the lesson."
@@ -62,7 +62,7 @@ def guide(chapter: Chapter, here: Path | None) -> Guide:
 
 def unnumbered_guide(page: unnumbered.UnnumberedPage, here: Path | None) -> Guide:
     """The pages of an unnumbered page of the course, such as the appendix on the v2 API."""
-    all_pages: list[Page] = []
+    all_pages: list[GuidePage] = []
     for chapter, parts in page.sections():
         all_pages += pages(chapter, WorkSaver(chapter, here), parts)
     return Guide(all_pages)
@@ -164,7 +164,7 @@ def with_note(text: str, note: str) -> str:
 
 def pages(
     chapter: Chapter, notebook: WorkSaver, parts: Iterable[lesson.Part] = ()
-) -> Iterator[Page]:
+) -> Iterator[GuidePage]:
     """Split the text into pages at each section and at each part that opens a cluster."""
     title = chapter.title
     texts: list[str] = []
@@ -172,7 +172,7 @@ def pages(
     for part in parts or chapter.parts():
         if solution := chapter.solution_in(part):
             yield from text_page(title, [*texts, "The next page gives an exercise away."])
-            yield Page(solution.fold, prose_markdown(solution.text))
+            yield GuidePage(solution.fold, prose_markdown(solution.text))
             texts = []
             continue
         match part:
@@ -188,7 +188,7 @@ def pages(
                 scene = chapter.scene(name)
                 instructions = REPAIR_IT if scene.incident else scene.claim + STEP_HINT
                 texts.append(instructions)
-                yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
+                yield GuidePage(title, "\n\n".join(texts), open_session=partial(played, scene))
                 texts = []
             case lesson.Suggestion():
                 texts.append(part_markdown(chapter, part, progress))
@@ -197,7 +197,7 @@ def pages(
                 texts = [prose_markdown(answer_with_output(chapter, part))]
             case lesson.WalkPart():
                 texts.insert(1, "Press → to step through the code, and q to come back here.")
-                yield Page(title, "\n\n".join(texts), command=walk.COMMAND)
+                yield GuidePage(title, "\n\n".join(texts), command=walk.COMMAND)
                 texts = []
             case lesson.QuizPart(name):
                 yield from text_page(title, texts)
@@ -211,17 +211,17 @@ def pages(
             case lesson.StatementPart(text, name):
                 texts.append(f"{text} Press → to step through the run.")
                 opener = partial(played, chapter.scene(name))
-                yield Page(title, "\n\n".join(texts), open_session=opener)
+                yield GuidePage(title, "\n\n".join(texts), open_session=opener)
                 texts = []
             case _:
                 texts.append(part_markdown(chapter, part, progress))
     yield from text_page(title, texts)
 
 
-def text_page(title: str, texts: list[str]) -> Iterator[Page]:
+def text_page(title: str, texts: list[str]) -> Iterator[GuidePage]:
     """Yield a page with these paragraphs, if there are any."""
     if texts:
-        yield Page(title, "\n\n".join(texts))
+        yield GuidePage(title, "\n\n".join(texts))
 
 
 def open_scene_session(scene: Scene) -> Session:
@@ -292,7 +292,7 @@ def invalid_option_reply(count: int) -> AnswerResult:
 # --- quizzes --------------------------------------------------------------------------------------
 
 
-def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> Page:
+def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> GuidePage:
     """A question; a wrong answer opens the run that refutes it."""
     options = answer_sheet.shuffled_options(quiz)
 
@@ -310,13 +310,15 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> Page:
         return with_note(message + STEP_HINT, warning), refutation
 
     texts = answer_sheet.option_texts(quiz)
-    return Page("Quiz", f"{quiz.question}\n\n{options_text(texts)}", check_answer=on_answer)
+    return GuidePage("Quiz", f"{quiz.question}\n\n{options_text(texts)}", check_answer=on_answer)
 
 
 # --- exercises ------------------------------------------------------------------------------------
 
 
-def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) -> Iterator[Page]:
+def exercise_pages(
+    chapter: Chapter, exercise: Exercise, notebook: WorkSaver
+) -> Iterator[GuidePage]:
     """A page for each question of a `Predict`, one for any other exercise."""
     id_ = chapter.id_of(exercise)
     label = chapter.label_of(exercise)
@@ -324,21 +326,21 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) ->
     task = prose_markdown(exercise.task.strip())
     match exercise:
         case Predict():
-            yield Page(title, task)
+            yield GuidePage(title, task)
             for number, round_ in enumerate(exercise.rounds, 1):
                 count = f"{number} of {len(exercise.rounds)}"
                 yield round_page(f"{title} ({count})", id_, number, round_, notebook)
         case MakeIt() | BreakIt():
             open_session = partial(open_exercise_session, exercise, notebook)
             on_step = make_run_grader(chapter, exercise, notebook)
-            yield Page(title, task, open_session=open_session, check_run=on_step)
+            yield GuidePage(title, task, open_session=open_session, check_run=on_step)
         case OwnMember():
             how = f"Run `learnetcd lesson check {label}` to check {chapter.file_of(exercise)}."
-            yield Page(title, f"{task}\n\n{how}")
+            yield GuidePage(title, f"{task}\n\n{how}")
         case Code() | Commands():
             file = relative_path(notebook.lessons_dir, chapter, exercise)
             how = f"Edit {file}, then run `learnetcd lesson check {label}`."
-            yield Page(title, f"{task}\n\n{how}")
+            yield GuidePage(title, f"{task}\n\n{how}")
 
 
 def make_run_grader(
@@ -359,7 +361,7 @@ def make_run_grader(
     return grade_session
 
 
-def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> Page:
+def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> GuidePage:
     """Return the page for one round of a prediction: a question, and then the run to check it."""
     options = one.options
     scene = answer_sheet.question_to_scene(one)
@@ -383,7 +385,7 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSave
 
     texts = tuple(option.text for option in options)
     text = f"{one.question}\n\n{summarize_commands(scene)}\n\n{options_text(texts)}"
-    return Page(
+    return GuidePage(
         title,
         text,
         open_session=partial(open_scene_session, scene),

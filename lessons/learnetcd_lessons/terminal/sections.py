@@ -15,7 +15,7 @@ from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage
 from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
-from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.guide import Guide, GuidePage
 
 V2_SCENE = "ttl"
 DEFAULT_SCENE = "one-write"
@@ -97,7 +97,7 @@ def open_section(
     return played(scene), Guide(pages, position)
 
 
-def find_page(pages: Sequence[Page], all_headings: list[str], heading: str) -> int:
+def find_page(pages: Sequence[GuidePage], all_headings: list[str], heading: str) -> int:
     """Return the position of a section's first page, or 0 without a heading.
 
     A section that consists only of exercises has no page with its title, so an earlier one is used.

@@ -25,7 +25,7 @@ from learnetcd.prompt.shell.shell import PS1
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd.text import printable
 from learnetcd_tui.console.command_line import CommandLine
-from learnetcd_tui.console.transcript import Transcript
+from learnetcd_tui.console.transcript import TranscriptView
 from learnetcd_tui.drawing import turn_page
 from learnetcd_tui.long_work import LongWork
 from learnetcd_tui.terminal_app import TerminalApp
@@ -77,7 +77,7 @@ class Console(VerticalScroll, can_focus=False, inherit_bindings=False):
         super().__init__()
         self._controller = controller
         self._run_line = run_line
-        self._transcript = Transcript()
+        self._transcript = TranscriptView()
         self._candidates = Static(id="candidates", markup=False)
         self._ps1_label = Label(markup=False)
         self._input = CommandLine(controller)

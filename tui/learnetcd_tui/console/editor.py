@@ -85,7 +85,7 @@ class FileArea(TextArea):
         return True
 
 
-class Status(Label, can_focus=True):
+class EditorStatus(Label, can_focus=True):
     """The last row. It has the focus while it waits for a single key."""
 
 
@@ -100,7 +100,7 @@ class Editor(Screen[None]):
         & > #hint { text-style: none; background: $surface; }
         & FileArea { height: 1fr; background: $background; scrollbar-size: 1 1; }
         & FileArea { scrollbar-color: $panel; }
-        & Status { padding-left: 1; text-style: bold; color: $accent; }
+        & EditorStatus { padding-left: 1; text-style: bold; color: $accent; }
     }
     """
 
@@ -111,7 +111,7 @@ class Editor(Screen[None]):
         self._area = FileArea(text)
         self._hint = Label(id="hint", markup=False)
         self._hint.display = False
-        self._status = Status(markup=False, classes="-terminal")
+        self._status = EditorStatus(markup=False, classes="-terminal")
         self._input = ShellInput(classes="-terminal")
         self._asked = KEYS
         self._query = ""

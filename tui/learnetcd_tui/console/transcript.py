@@ -18,7 +18,7 @@ STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}
 MAX_ROWS_PER_LINE = 50
 
 
-class Transcript(Static):
+class TranscriptView(Static):
     """Textual wraps its lines, so a long one is copied whole."""
 
     def __init__(self) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.pages.branches import Difference, Outcome
+from learnetcd.pages.branches import BranchOutcome, Difference
 from learnetcd.stage import Client
 from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.text import count
@@ -28,7 +28,9 @@ def comparison_text(difference: Difference, width: int) -> list[Line]:
     return lines
 
 
-def _parts(outcome: Outcome, other: Outcome, title: str, width: int) -> list[list[Line]]:
+def _parts(
+    outcome: BranchOutcome, other: BranchOutcome, title: str, width: int
+) -> list[list[Line]]:
     start = prose(title, width, "key")
     for caption in outcome.captions:
         start += draw_sentence(caption, width)
@@ -38,7 +40,7 @@ def _parts(outcome: Outcome, other: Outcome, title: str, width: int) -> list[lis
     return parts
 
 
-def _draw_end(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
+def _draw_end(outcome: BranchOutcome, other: BranchOutcome, width: int) -> list[Line]:
     end = outcome.end
     leaders = [member for member in end.members if member.role == "leader"]
     facts = [f"{leader.name} leads term {leader.term}" for leader in leaders] or ["no leader"]
@@ -55,7 +57,7 @@ def _draw_end(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
     return lines + prose("; ".join(facts), width)
 
 
-def _entries(outcome: Outcome) -> dict[str, tuple[int, str]]:
+def _entries(outcome: BranchOutcome) -> dict[str, tuple[int, str]]:
     return {
         f"entry-{member.id}-{tile.index}": (tile.term, tile.text)
         for member in outcome.end.members
@@ -63,7 +65,7 @@ def _entries(outcome: Outcome) -> dict[str, tuple[int, str]]:
     }
 
 
-def _draw_clients(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
+def _draw_clients(outcome: BranchOutcome, other: BranchOutcome, width: int) -> list[Line]:
     """If there are too many requests, those that differ come first."""
     shown = sorted(outcome.clients, key=lambda client: client in other.clients)[:MAX_CLIENTS]
     lines = [Line("What the clients were told", "title")]
@@ -76,5 +78,5 @@ def _draw_clients(outcome: Outcome, other: Outcome, width: int) -> list[Line]:
     return lines if shown else [*lines, Line("no requests", "dim")]
 
 
-def _style(client: Client, other: Outcome) -> str:
+def _style(client: Client, other: BranchOutcome) -> str:
     return "dim" if client in other.clients else CLIENT_STYLES.get(client.state, "strong")

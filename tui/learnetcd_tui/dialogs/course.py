@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.controller.controller import Controller
-from learnetcd.controller.lists import Row, scene_rows
+from learnetcd.controller.lists import ListRow, scene_rows
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.search import normalize, search
 from learnetcd.simulator.language.library import INCIDENTS, load_scene
@@ -41,9 +41,9 @@ class CourseDialog(ListDialog):
     def __init__(
         self,
         title: str,
-        rows: Sequence[Row],
+        rows: Sequence[ListRow],
         search_course: CourseSearch,
-        unlisted_rows: Sequence[Row] = (),
+        unlisted_rows: Sequence[ListRow] = (),
     ) -> None:
         """Only a search finds the `unlisted_rows`."""
         super().__init__(title, rows)
@@ -55,7 +55,7 @@ class CourseDialog(ListDialog):
         self.results: dict[str, SearchResult] = {}
         """What the course has found, other than the rows of the list."""
 
-    def find(self, typed: str) -> Sequence[Row]:
+    def find(self, typed: str) -> Sequence[ListRow]:
         """Return the list's own matches and the course's, without duplicates."""
         if not typed:
             return self.rows
@@ -68,8 +68,8 @@ class CourseDialog(ListDialog):
         if self.is_about_everything:  # a section explains more than a scene that has the word
             first = [row for row in own if normalize(row.name).startswith(normalize(typed))]
             first += [row for row in own if row.name in USES and typed.lower() in row.keywords]
-        rows: dict[str, Row] = {}
-        for row in (*first, *(Row(result.name, "", result.text) for result in found), *own):
+        rows: dict[str, ListRow] = {}
+        for row in (*first, *(ListRow(result.name, "", result.text) for result in found), *own):
             rows.setdefault(row.name, row)
         return list(rows.values())
 
@@ -93,10 +93,11 @@ def start_dialog(controller: Controller, search_course: CourseSearch) -> CourseD
     scenes = scene_rows(controller)
     keywords = {row.name: row.keywords for row in scenes}
     rows = [
-        Row(name, "", text, keywords=keywords.get(name, ())) for name, text in START_ROWS.items()
+        ListRow(name, "", text, keywords=keywords.get(name, ()))
+        for name, text in START_ROWS.items()
     ]
     incidents = [
-        Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
+        ListRow(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
     ]
     return CourseDialog("Scenes and lessons", rows, search_course, [*scenes, *incidents])
 
@@ -104,4 +105,4 @@ def start_dialog(controller: Controller, search_course: CourseSearch) -> CourseD
 def uses_dialog(controller: Controller) -> ListDialog:
     """List the scenes that show what etcd is used for."""
     claims = {row.name: row.text for row in scene_rows(controller)}
-    return ListDialog("Uses of etcd", [Row(name, "", claims[name]) for name in USES])
+    return ListDialog("Uses of etcd", [ListRow(name, "", claims[name]) for name in USES])

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from learnetcd.controller.acts import file_export, membership
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.glossary import GLOSSARY
-from learnetcd.controller.lists import LISTS, Row
+from learnetcd.controller.lists import LISTS, ListRow
 from learnetcd.controller.menu.cluster import QUOTA_ITEM
 from learnetcd.controller.menu.item import MenuItem
 from learnetcd.controller.target import Target
@@ -181,7 +181,7 @@ class Dialogs:
 
     def _choose_lesson(self) -> None:
         lessons = {f"{lesson.number} {lesson.title}": lesson for lesson in self.lessons()}
-        rows = [Row(name, "", lesson.summary) for name, lesson in lessons.items()]
+        rows = [ListRow(name, "", lesson.summary) for name, lesson in lessons.items()]
         dialog = course.CourseDialog("Lessons", rows, self.search)
         self._search_course(dialog, lambda name: self.host.open_lesson(lessons[name]))
 

@@ -14,7 +14,7 @@ from functools import partial
 from typing import NamedTuple
 
 from learnetcd.controller.glossary import ALIASES, ENTRIES
-from learnetcd.controller.lists import Row
+from learnetcd.controller.lists import ListRow
 from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import ViewState
 from learnetcd.session.views import MemberView
@@ -33,16 +33,16 @@ Terms = Iterator[tuple[*tuple[str, ...], Example]]
 """Terms, followed by the example that they share. A later example replaces an earlier one."""
 
 
-def glossary_rows(examples: Mapping[str, Example]) -> list[Row]:
+def glossary_rows(examples: Mapping[str, Example]) -> list[ListRow]:
     """List all terms, starting with those that have an example."""
     here = []
     others = []
     for entry in ENTRIES:
         if example := examples.get(entry.name):
             text = f"{entry.meaning} Here: {example.description}."
-            here.append(Row(entry.name, "", text, "in this run", entry.keywords))
+            here.append(ListRow(entry.name, "", text, "in this run", entry.keywords))
         else:
-            others.append(Row(entry.name, "", entry.meaning, "other terms", entry.keywords))
+            others.append(ListRow(entry.name, "", entry.meaning, "other terms", entry.keywords))
     return here + others
 
 

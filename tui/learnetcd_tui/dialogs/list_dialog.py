@@ -7,20 +7,22 @@ from itertools import zip_longest
 
 from textual.content import Content
 
-from learnetcd.controller.lists import Row
+from learnetcd.controller.lists import ListRow
 from learnetcd.search import search
 from learnetcd.text import printable
 from learnetcd_tui.canvas import fit, width_of, wrap
-from learnetcd_tui.dialogs.picker import Choice, Picker
+from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 
 FRAME_ROWS = 4
 """The border, the search field and the gap below it."""
 
 
-class ListDialog(Picker[str]):
+class ListDialog(PickerDialog[str]):
     """A list of names and descriptions. Its result is the selected name."""
 
-    def __init__(self, title: str, rows: Sequence[Row], *, allows_free_text: bool = False) -> None:
+    def __init__(
+        self, title: str, rows: Sequence[ListRow], *, allows_free_text: bool = False
+    ) -> None:
         """If `allows_free_text`, the rows are examples, and Enter submits the typed text."""
         super().__init__(title, "↑↓ move   Enter select", "type to search")
         if allows_free_text:
@@ -37,18 +39,18 @@ class ListDialog(Picker[str]):
             lines = sum(str(option.prompt).count("\n") + 1 for option in self.options.options)
             self.frame.styles.height = lines + FRAME_ROWS
 
-    def find(self, typed: str) -> Sequence[Row]:
+    def find(self, typed: str) -> Sequence[ListRow]:
         """Return the rows that contain every typed word."""
         return search(typed, self.rows, lambda row: f"{row.text} {row.group}")
 
-    def choices(self) -> Iterable[Choice[str]]:
+    def choices(self) -> Iterable[DialogChoice[str]]:
         """List any free text first, and then the rows that match."""
         if self.allows_free_text and self.typed:
-            yield Choice(self.typed, Content(f" {printable(self.typed)}"), "")
+            yield DialogChoice(self.typed, Content(f" {printable(self.typed)}"), "")
         for row in self.find(self.typed):
-            yield Choice(row.name, self._label(row), row.group)
+            yield DialogChoice(row.name, self._label(row), row.group)
 
-    def _label(self, item: Row) -> Content:
+    def _label(self, item: ListRow) -> Content:
         """Draw the status, the name and the description, each in its column."""
         name_width = min(self.name_width(), self.text_width * 2 // 5)
         text_width = self.text_width - self.status_width - name_width - len("   ")

@@ -22,12 +22,12 @@ from learnetcd.pages.menu import Menu
 from learnetcd.pages.places import Place
 from learnetcd.text import printable
 from learnetcd_tui.canvas import fit, width_of
-from learnetcd_tui.dialogs.picker import Choice, Picker
+from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 
 PLACEHOLDER = "type what you want: kill the leader, snapshot, lease, WAL"
 
 
-class MenuDialog(Picker[MenuItem]):
+class MenuDialog(PickerDialog[MenuItem]):
     """The menu, with the details of the highlighted item below it."""
 
     DEFAULT_CSS = """
@@ -52,10 +52,10 @@ class MenuDialog(Picker[MenuItem]):
         self.detail = Static(id="detail")
         self.below = [self.detail]
 
-    def choices(self) -> Iterable[Choice[MenuItem]]:
+    def choices(self) -> Iterable[DialogChoice[MenuItem]]:
         """Search the menu."""
         items = self.menu.find(self.typed)
-        return (Choice(item, self._label(item), item.group.value) for item in items)
+        return (DialogChoice(item, self._label(item), item.group.value) for item in items)
 
     def _label(self, item: MenuItem) -> Content:
         """Draw what the item does and, if there is room, the key or command that does the same."""

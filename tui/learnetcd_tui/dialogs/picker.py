@@ -30,7 +30,7 @@ from learnetcd_tui.shell_input import ShellInput
 
 
 @dataclass(frozen=True, slots=True)
-class Choice(Generic[Result]):
+class DialogChoice(Generic[Result]):
     """One item of the list."""
 
     result: Result
@@ -39,11 +39,11 @@ class Choice(Generic[Result]):
     """The group under which it is listed until the user types."""
 
 
-class Picker(Dialog[Result]):
+class PickerDialog(Dialog[Result]):
     """The field and the list. A subclass says what matches, and how it looks."""
 
     DEFAULT_CSS = """
-    Picker {
+    PickerDialog {
         #search { height: 1; margin-bottom: 1; }
         #search > Static { width: 2; color: $accent; text-style: bold; }
         #frame > OptionList {
@@ -81,7 +81,7 @@ class Picker(Dialog[Result]):
         self.shown: dict[int, Result] = {}
         """The results by their position in the list, which also has headings."""
 
-    def choices(self) -> Iterable[Choice[Result]]:
+    def choices(self) -> Iterable[DialogChoice[Result]]:
         """Return the items that match the typed text, best first."""
         raise NotImplementedError
 

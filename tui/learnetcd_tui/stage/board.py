@@ -19,11 +19,11 @@ from math import ceil
 
 from learnetcd.stage import Frame
 from learnetcd.stage.board import (
-    Arrow,
     Board,
+    BoardArrow,
+    BoardRow,
     ColumnBand,
     Marker,
-    Row,
     Text,
     Tile,
     group_new_arrows,
@@ -62,7 +62,7 @@ def draw_board(
     board = fit_board(board, width, height)
     layout = lay_out(board, width, height)
     paths = route_arrows(board, layout)
-    traveled: dict[Arrow, float] = {}
+    traveled: dict[BoardArrow, float] = {}
     if before and progress < 1:
         board, traveled = _interpolate_arrows(before, board, progress)
     grid = Grid(width, max(height, layout.height), subjects)
@@ -103,7 +103,7 @@ def draw_cluster_badge(frame: Frame) -> Line:
 
 def _interpolate_arrows(
     before: Board, after: Board, progress: float
-) -> tuple[Board, dict[Arrow, float]]:
+) -> tuple[Board, dict[BoardArrow, float]]:
     """The board while its new arrows travel, and how far each has come: negative if it waits."""
     requests, responses = group_new_arrows(before, after)
     waves = [wave for wave in (requests, responses) if wave]
@@ -166,7 +166,7 @@ def _draw_lines(grid: Grid, board: Board, layout: BoardLayout) -> None:
         grid.of(line.id).put(start, y, stroke, TONES[line.tone])
 
 
-def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
+def _draw_row(grid: Grid, row: BoardRow, layout: BoardLayout) -> None:
     place = layout.rows[row.id]
     for number, note in enumerate(row.notes):
         text = layout.fit(note.text, place.notes.width)
@@ -178,7 +178,7 @@ def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
         _draw_card(grid, row, layout)
 
 
-def _draw_card(grid: Grid, row: Row, layout: BoardLayout) -> None:
+def _draw_card(grid: Grid, row: BoardRow, layout: BoardLayout) -> None:
     assert row.card is not None
     place = layout.rows[row.id]
     width = layout.head_width
@@ -283,8 +283,8 @@ def _draw_labels(
     grid: Grid,
     board: Board,
     layout: BoardLayout,
-    paths: Mapping[Arrow, Path],
-    traveled: Mapping[Arrow, float],
+    paths: Mapping[BoardArrow, Path],
+    traveled: Mapping[BoardArrow, float],
 ) -> None:
     """Put each label where it hides the least. A moving arrow carries its label at its tip."""
     taken = [layout.tile(tile) for tile in board.tiles]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 
-from learnetcd.stage.board import Arrow, Board
+from learnetcd.stage.board import Board, BoardArrow
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.board_layout import BoardLayout
 from learnetcd_tui.stage.grid import Box, Grid
@@ -33,7 +33,7 @@ STROKES = {
 }
 
 
-def route_arrows(board: Board, layout: BoardLayout) -> dict[Arrow, Path]:
+def route_arrows(board: Board, layout: BoardLayout) -> dict[BoardArrow, Path]:
     """The paths of the arrows whose ends are both on the board."""
     tiles = {tile.id: layout.tile(tile) for tile in board.tiles}
     paths = {}
@@ -88,7 +88,7 @@ def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path
 
 
 def _route_tile_to_row(
-    board: Board, layout: BoardLayout, arrow: Arrow, tiles: Mapping[str, Box]
+    board: Board, layout: BoardLayout, arrow: BoardArrow, tiles: Mapping[str, Box]
 ) -> Path:
     """Return the corners of a path from the arrow's tile to its row's head or cursor."""
     if arrow.source in tiles:

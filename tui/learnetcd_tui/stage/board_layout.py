@@ -13,7 +13,7 @@ from itertools import accumulate
 from typing import NamedTuple
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.stage.board import Board, Row, Text, Tile
+from learnetcd.stage.board import Board, BoardRow, Text, Tile
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.grid import Box, clip_text
 
@@ -114,7 +114,7 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
     return layout
 
 
-def card_lines(row: Row, count: int) -> list[Text]:
+def card_lines(row: BoardRow, count: int) -> list[Text]:
     """Return at most `count` lines of a row's card, preferring warnings and refusals."""
     lines = list(row.card.lines) if row.card else []
     if len(lines) > count:
@@ -186,11 +186,11 @@ def _preferred_widths(board: Board, width: int) -> list[int]:
     return widths
 
 
-def _notes_width(row: Row) -> int:
+def _notes_width(row: BoardRow) -> int:
     return max((width_of(note.text) for note in row.notes), default=0)
 
 
-def _row_header_width(row: Row) -> int:
+def _row_header_width(row: BoardRow) -> int:
     if row.card is None:
         indent = 2 if row.group else 0
         return indent + width_of(row.label)
@@ -222,7 +222,9 @@ def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
     return replace(layout, axis_y=axis_y, rows=rows, height=top)
 
 
-def _lay_out_row(board: Board, row: Row, layout: BoardLayout, top: int, width: int) -> RowLayout:
+def _lay_out_row(
+    board: Board, row: BoardRow, layout: BoardLayout, top: int, width: int
+) -> RowLayout:
     """From the top, a row has its arrows' lanes, its tiles, and its markers' labels."""
     density = layout.density
     in_lanes = board.lane_arrows(row)

@@ -11,13 +11,13 @@ from learnetcd.pages.page import (
     Clause,
     Code,
     Command,
-    Divider,
     Heading,
     Listing,
     Page,
+    PageDivider,
     Paragraph,
-    Row,
     Table,
+    TableRow,
 )
 from learnetcd_tui.canvas import (
     Line,
@@ -34,7 +34,7 @@ from learnetcd_tui.tabs.dump import hex_dump
 
 
 @dataclass(slots=True)
-class Layout:
+class PageLayout:
     """The lines of a page."""
 
     width: int
@@ -44,9 +44,9 @@ class Layout:
     is_anchor_at_top: bool = False
 
 
-def lay_out(page: Page, width: int) -> Layout:
+def lay_out(page: Page, width: int) -> PageLayout:
     """Wrap a page."""
-    layout = Layout(width)
+    layout = PageLayout(width)
     for block in page.blocks:
         _add_block(block, layout)
     if page.starts_over and layout.anchor is None:
@@ -59,7 +59,7 @@ def target_of(line: Line) -> Target | None:
     return line.spans[0].target if line.spans else None
 
 
-def _add_block(block: Block, layout: Layout) -> None:
+def _add_block(block: Block, layout: PageLayout) -> None:
     lines = layout.lines
     width = layout.width
     match block:
@@ -72,7 +72,7 @@ def _add_block(block: Block, layout: Layout) -> None:
         case Clause():
             symbol, style = ("✓ ", "good") if block.holds else ("✗ ", "warn")
             lines += item(symbol, block.text, width, style)
-        case Divider():
+        case PageDivider():
             lines.append(Line(f"── {block.text} ".ljust(width, "─"), "durable"))
         case Command():  # without its prompt, so that it can be copied whole
             rows = code_lines(f"$ {block.text}", width)
@@ -101,7 +101,7 @@ def _draw_listed(text: str, width: int) -> list[Line]:
     return item(text.removesuffix(words), words, width)
 
 
-def _add_table(table: Table, layout: Layout) -> None:
+def _add_table(table: Table, layout: PageLayout) -> None:
     widths = [width_of(row.label) + 1 for row in table.rows if row.label]
     margin = max((width for width in widths if width <= layout.width // 2), default=0)
     for row in table.rows:
@@ -112,7 +112,7 @@ def _add_table(table: Table, layout: Layout) -> None:
             layout.anchor = start if layout.is_anchor_at_top else len(layout.lines) - 1
 
 
-def _draw_row(row: Row, margin: int, width: int) -> list[Line]:
+def _draw_row(row: TableRow, margin: int, width: int) -> list[Line]:
     """A label that is too long for its column goes above the text, and such a note below it."""
     lines = []
     label = row.label

@@ -19,7 +19,7 @@ from learnetcd.pages.subject import Subject
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import TextView
-from learnetcd_tui.tabs.layout import Layout, lay_out, target_of
+from learnetcd_tui.tabs.layout import PageLayout, lay_out, target_of
 from learnetcd_tui.tabs.rows import RowList
 
 MARGINS = 2
@@ -101,7 +101,7 @@ class DetailsPane(Widget):
         self._text = TextView()
         self._list = RowList()
         self._list.display = False
-        self._shown: tuple[str, Layout, bool] | None = None
+        self._shown: tuple[str, PageLayout, bool] | None = None
         """The page on the screen, and whether it has the light theme's colors."""
         self._place: tuple[str, int, int, Target | None] | None = None
         """The section, member, step and selection that the page was last scrolled for."""
@@ -193,7 +193,7 @@ class DetailsPane(Widget):
         self._place = place
         self._show_keys()
 
-    def _set_page(self, heading: str, layout: Layout) -> None:
+    def _set_page(self, heading: str, layout: PageLayout) -> None:
         light = not self.app.current_theme.dark
         if (heading, layout, light) == self._shown:
             return
@@ -222,7 +222,7 @@ class DetailsPane(Widget):
         self._list.highlighted = row
         return row is not None
 
-    def _reveal(self, layout: Layout, has_cursor: bool) -> None:
+    def _reveal(self, layout: PageLayout, has_cursor: bool) -> None:
         """Show the highlighted row, or else put the anchor at the top or three quarters down."""
         if has_cursor and not layout.is_anchor_at_top:
             self._list.scroll_to_highlight()

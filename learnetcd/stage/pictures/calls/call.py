@@ -38,7 +38,7 @@ StoreKey = tuple[bool, str]
 
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
-class Call:
+class ClientCall:
     """A request for keys, and what became of it."""
 
     record: ClientRecord
@@ -145,7 +145,7 @@ class Call:
         return [first, *(replace(first, returned=None, told=None) for _ in range(duplicates))]
 
 
-def recent_calls(world: World) -> list[Call]:
+def recent_calls(world: World) -> list[ClientCall]:
     """The latest calls, and older ones whose outcome was unknown and which took effect lately."""
     applied = _applied_requests(world)
     records = world.clients.latest(RECENT)
@@ -156,7 +156,7 @@ def recent_calls(world: World) -> list[Call]:
     return [_with_known_effect(call, world) for call in calls if call]
 
 
-def _with_known_effect(call: Call, world: World) -> Call:
+def _with_known_effect(call: ClientCall, world: World) -> ClientCall:
     """Say whether a program's call has written. If so, its conditions no longer need a model."""
     request = call.record.request
     if call.record.client not in world.clients.states or not isinstance(request, V3Request):
@@ -196,15 +196,15 @@ def _effective_entries(world: World) -> Sequence[Entry]:
     return member.raft.log.entries(first, member.applied_index)
 
 
-def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> Call | None:
+def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> ClientCall | None:
     request = record.request
     answer = record.answer
     if isinstance(request, KeyRequest):
         if not history.is_single_key(request):
-            return Call(record, None, None, applied_at)
+            return ClientCall(record, None, None, applied_at)
         if not (answer and (answer.event or answer.error)) or answer.outcome is Outcome.UNKNOWN:
-            return Call(record, request, None, applied_at)
-        return Call(record, request, history.to_key_response(answer), applied_at)
+            return ClientCall(record, request, None, applied_at)
+        return ClientCall(record, request, history.to_key_response(answer), applied_at)
     if not isinstance(request, V3Request):
         return None
     message = request.message
@@ -213,11 +213,11 @@ def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> Call
     translated = single_key.to_key_request(message)
     if translated and isinstance(answer, V3MemberResponse) and answer.response is not None:
         response = single_key.to_key_response(translated, answer.response)
-        return Call(record, translated, response, applied_at)
-    return Call(record, translated, None, applied_at)
+        return ClientCall(record, translated, response, applied_at)
+    return ClientCall(record, translated, None, applied_at)
 
 
-def may_change_key(other: Call, call: Call) -> bool:
+def may_change_key(other: ClientCall, call: ClientCall) -> bool:
     """Whether `other` can change the key of `call` in a way that the checker has no model of."""
     request = other.record.request
     if call.request is None or other.is_v3 != call.is_v3 or other.has_written is False:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.stage.pictures.calls.call import Call
+from learnetcd.stage.pictures.calls.call import ClientCall
 from learnetcd.stage.pictures.calls.verdicts import Point
 
 REQUEST, POINT, RESPONSE = range(3)
@@ -18,7 +18,7 @@ REQUEST, POINT, RESPONSE = range(3)
 class Columns:
     """The column of each event. The last column is the present, which only open calls reach."""
 
-    def __init__(self, calls: Sequence[Call], points: Sequence[Point]) -> None:
+    def __init__(self, calls: Sequence[ClientCall], points: Sequence[Point]) -> None:
         """Pack the events from left to right."""
         events = [(call.start, REQUEST, number) for number, call in enumerate(calls)]
         events += [(point.time, POINT, number) for number, point in enumerate(points)]

@@ -27,7 +27,7 @@ from learnetcd.simulator.histories.linearizability import (
     Linearizable,
     check,
 )
-from learnetcd.stage.pictures.calls.call import Call, StoreKey, may_change_key
+from learnetcd.stage.pictures.calls.call import ClientCall, StoreKey, may_change_key
 
 MAX_SEARCH_STEPS = 3_000
 MARGIN = 0.1
@@ -45,7 +45,7 @@ INITIAL: tuple[State, int] = (UNSEEN, 0)
 class Point:
     """The instant at which a call takes effect, or the middle of a call that fits nowhere."""
 
-    call: Call
+    call: ClientCall
     time: float
     value: State
     """The value of the key after this point."""
@@ -57,9 +57,9 @@ class Point:
         return not self.is_valid and self.call.is_read
 
 
-def linearization_points(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
+def linearization_points(calls: Sequence[ClientCall], *, is_complete: bool) -> list[Point]:
     """The points in time order. Keys that the checker cannot judge have none."""
-    by_key: dict[StoreKey, list[Call]] = {}
+    by_key: dict[StoreKey, list[ClientCall]] = {}
     for call in calls:
         if call.request:
             by_key.setdefault(call.store_key, []).append(call)
@@ -73,11 +73,11 @@ def linearization_points(calls: Sequence[Call], *, is_complete: bool) -> list[Po
 class KeyModel:
     """The operations on one key, and the checker's model of it, with writes in log order."""
 
-    def __init__(self, calls: Sequence[Call], *, is_complete: bool) -> None:
+    def __init__(self, calls: Sequence[ClientCall], *, is_complete: bool) -> None:
         """`is_complete` says that the run has no earlier calls."""
         self.operations: list[Operation] = []
         # The duplicates of a write are equal, so these two are keyed by `id(operation)`.
-        self.call_of: dict[int, Call] = {}
+        self.call_of: dict[int, ClientCall] = {}
         self.index_of: dict[int, int] = {}
         """The log index of an applied write; 0 for any other operation."""
         writes = [call for call in calls if not call.is_read and call.applied_at]
@@ -157,7 +157,7 @@ class KeyModel:
         return order
 
 
-def _linearize_calls(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
+def _linearize_calls(calls: Sequence[ClientCall], *, is_complete: bool) -> list[Point]:
     model = KeyModel(calls, is_complete=is_complete)
     operations = model.operations
     misfits = []
@@ -187,7 +187,7 @@ def _assign_point_times(order: Sequence[Operation]) -> list[float]:
 
 
 def _violation_points(
-    misfits: Sequence[Call], points: Sequence[Point], *, is_complete: bool
+    misfits: Sequence[ClientCall], points: Sequence[Point], *, is_complete: bool
 ) -> Iterator[Point]:
     for call in misfits:
         time = call.end - MARGIN

@@ -14,7 +14,7 @@ from learnetcd.simulator.histories.history import Present
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
 from learnetcd.stage.captions.requests import describe_absence, describe_request
-from learnetcd.stage.pictures.calls.call import Call
+from learnetcd.stage.pictures.calls.call import ClientCall
 from learnetcd.stage.pictures.calls.single_key import sole_put
 from learnetcd.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stage.pictures.picture import BeatContext
@@ -28,7 +28,7 @@ def state_text(key: str, value: State) -> str:
     return Label("no ", key_label(key)) if value is None else pair_label(key, value)
 
 
-def call_text(call: Call) -> str:
+def call_text(call: ClientCall) -> str:
     """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
     if call.request is None:
         request = call.record.request
@@ -42,7 +42,7 @@ def call_text(call: Call) -> str:
     return Label(f"{call.request.method.value.lower()} ", key_label(call.key))
 
 
-def _has_comparison(call: Call) -> bool:
+def _has_comparison(call: ClientCall) -> bool:
     match call.record.request:
         case V3Request(TxnRequest(compare=comparisons)):
             return bool(comparisons)
@@ -69,7 +69,7 @@ def describe_member_fault(world: World, member: int) -> str:
     return ", ".join(troubles)
 
 
-def describe_fault_during_call(situation: BeatContext, call: Call) -> str:
+def describe_fault_during_call(situation: BeatContext, call: ClientCall) -> str:
     """What was wrong with the member of a call when it ended, if that is still known."""
     worlds = (*situation.earlier, situation.world)
     if call.end < worlds[0].step:
@@ -78,7 +78,7 @@ def describe_fault_during_call(situation: BeatContext, call: Call) -> str:
     return describe_member_fault(world, call.record.member)
 
 
-def build_client_card(situation: BeatContext, call: Call, point: Point | None) -> Card:
+def build_client_card(situation: BeatContext, call: ClientCall, point: Point | None) -> Card:
     """What a client asked last, and of which member. The result is on the bar of the call."""
     request = call_text(call)
     member = f"S{call.record.member}"
@@ -106,7 +106,7 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
 
 
 def build_call_caption(
-    client: Actor, call: Call, point: Point | None, trouble: str, world: World
+    client: Actor, call: ClientCall, point: Point | None, trouble: str, world: World
 ) -> str:
     """Say what has just happened to a call."""
     bar = (f"call {call.id}",)

@@ -7,11 +7,21 @@ from collections.abc import Container, Iterable
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.labels import Label, join_labels
-from learnetcd.stage.board import MAX_NOTES, Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
+from learnetcd.stage.board import (
+    MAX_NOTES,
+    BoardArrow,
+    BoardRow,
+    ColumnBand,
+    Line,
+    Marker,
+    Part,
+    Text,
+    Tone,
+)
 from learnetcd.stage.pictures.contents import client_fault_notes
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
-from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.grid import GONE, RESTORE, Axis
 from learnetcd.stage.pictures.keys.surprises import surprising_writes
@@ -28,7 +38,9 @@ _ROW_HEAD = -1
 class ClientActivityDrawing:
     """The part of the board that shows one client."""
 
-    def __init__(self, run: Run, axis: Axis, tiles: Container[str], client: Client) -> None:
+    def __init__(
+        self, run: StoreRun, axis: Axis, tiles: Container[str], client: StoreClient
+    ) -> None:
         """Draw into `parts`. `tiles` has the IDs of the grid's tiles, at which arrows can end."""
         self._run = run
         self._axis = axis
@@ -64,7 +76,9 @@ class ClientActivityDrawing:
         # Make room at the end, so that a transaction keeps its `if` line.
         notes = (*self._notes[-MAX_NOTES:][: MAX_NOTES - len(faults)], *faults)
         evidence = tuple(self._evidence)
-        self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
+        self.parts.append(
+            BoardRow(client.row_id, client.name, card, notes=notes, evidence=evidence)
+        )
 
     def _add_evidence_against_belief(self) -> None:
         """Highlight the outdated versions that the client knows, and their replacements."""
@@ -253,10 +267,10 @@ class ClientActivityDrawing:
         for tile in tiles[-MAX_ARROWS:]:
             source, target = (row, tile) if is_outgoing else (tile, row)
             text = label if tile == tiles[-1] else ""
-            self.parts.append(Arrow(f"{source} to {target}", source, target, text, tone))
+            self.parts.append(BoardArrow(f"{source} to {target}", source, target, text, tone))
 
 
-def _received_revisions(client: Client) -> list[int]:
+def _received_revisions(client: StoreClient) -> list[int]:
     """The revisions of the events that any of a client's watches has received, in order."""
     watches = [exchange for exchange in client.exchanges if exchange.kind == "watch"]
     return sorted({event.revision for watch in watches for event in watch.seen})

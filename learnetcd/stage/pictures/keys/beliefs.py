@@ -32,7 +32,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.histories.v3_operation import parts_of
 from learnetcd.simulator.language.scene_commands import YOU
-from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -101,7 +101,7 @@ class LostUpdate:
     written: Version
 
 
-def find_lost_update(store: Versions, client: Client) -> LostUpdate | None:
+def find_lost_update(store: Versions, client: StoreClient) -> LostUpdate | None:
     """The update that a named client's latest request has overwritten, if any."""
     if not (client.is_named and client.exchanges):
         return None
@@ -130,7 +130,7 @@ def _may_have_written(exchange: Exchange, version: Version) -> bool:
     return exchange.revision in (0, version.revision)  # without a response, the revision is 0
 
 
-def find_overwriting_client(run: Run, version: Version) -> Client | None:
+def find_overwriting_client(run: StoreRun, version: Version) -> StoreClient | None:
     """The client that has just overwritten a version without seeing it."""
     for client in run.clients:
         update = find_lost_update(run.store, client)
@@ -139,7 +139,7 @@ def find_overwriting_client(run: Run, version: Version) -> Client | None:
     return None
 
 
-def find_rolled_back_revision(run: Run, client: Client) -> int:
+def find_rolled_back_revision(run: StoreRun, client: StoreClient) -> int:
     """A revision that a client has seen, but that a restore from a backup has undone, or 0."""
     world = run.situation.world
     if GroundTruth(world).is_intact or not has_caught_up_leader(world):
@@ -158,7 +158,7 @@ def first_unreported_revision(store: Versions, watch: Exchange) -> int:
     return 0
 
 
-def missed_events(store: Versions, client: Client, first: int) -> list[Version]:
+def missed_events(store: Versions, client: StoreClient, first: int) -> list[Version]:
     """The changes from revision `first` on that a client's watches have skipped since its read."""
     watch = client.watch
     if watch is None or watch.keys is None or watch.is_compacted:
@@ -199,7 +199,7 @@ class Lock:
     knows_of_loss: bool
 
 
-def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
+def last_acquired_lock(store: Versions, client: StoreClient) -> Lock | None:
     """The lock that a named client last acquired, unless it has released it."""
     if not client.is_named:
         return None
@@ -222,7 +222,7 @@ def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
     return Lock(lock, is_held, _is_queued(store, client, lock), knows_of_loss)
 
 
-def has_seen_rival(client: Client, lock: Version) -> bool:
+def has_seen_rival(client: StoreClient, lock: Version) -> bool:
     """Whether a client's last read of its lock's queue showed an older key, which it waits for."""
     known = knowledge(client.exchanges)
     directory, _, _ = lock.key.rpartition(b"/")
@@ -244,7 +244,7 @@ def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
     return False
 
 
-def _joins_queue(client: Client, own: Version) -> bool:
+def _joins_queue(client: StoreClient, own: Version) -> bool:
     """Whether a client follows the protocol of etcd's locks, in which the oldest key wins."""
     directory, _, _ = own.key.rpartition(b"/")
     messages = [exchange.message for exchange in client.exchanges]
@@ -257,7 +257,7 @@ def _joins_queue(client: Client, own: Version) -> bool:
     )
 
 
-def _is_queued(store: Versions, client: Client, lock: Version) -> bool:
+def _is_queued(store: Versions, client: StoreClient, lock: Version) -> bool:
     """Whether a lock's directory is a queue of contenders, and holds an older key."""
     directory, _, _ = lock.key.rpartition(b"/")
     is_named_lock = any(word.end() == len(directory) for word in LOCK_NAME.finditer(directory))
@@ -267,7 +267,7 @@ def _is_queued(store: Versions, client: Client, lock: Version) -> bool:
     return any(rival.created < lock.revision for rival in rivals)
 
 
-def _acquired_lock(client: Client, exchange: Exchange) -> Version | None:
+def _acquired_lock(client: StoreClient, exchange: Exchange) -> Version | None:
     message = exchange.message
     request = exchange.record.request
     absent: list[bytes] = []
@@ -301,7 +301,7 @@ def _releases_lock(exchange: Exchange, lock: Version) -> bool:
     return any(version.key == lock.key and version.value is None for version in exchange.written)
 
 
-def assumed_lease_id(client: Client) -> int:
+def assumed_lease_id(client: StoreClient) -> int:
     """The lease that a client believes it has, or 0."""
     lease = 0
     # Each typed command is a process of its own, which remembers no lease.
@@ -324,7 +324,7 @@ def assumed_lease_id(client: Client) -> int:
     return lease
 
 
-def has_expired(run: Run, tombstone: Version, previous: Version | None) -> bool:
+def has_expired(run: StoreRun, tombstone: Version, previous: Version | None) -> bool:
     """Whether a key was deleted because its time ran out, and not by a client."""
     if previous is None or not previous.lease:
         return tombstone.is_expiry

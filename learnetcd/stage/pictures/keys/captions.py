@@ -20,7 +20,7 @@ from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.captions.requests import describe_absence
 from learnetcd.stage.pictures.keys import beliefs
-from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
+from learnetcd.stage.pictures.keys.clients import UNNAMED, StoreClient, StoreRun
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.surprises import unacknowledged_writes
 from learnetcd.stage.pictures.keys.versions import Version, key_text
@@ -40,7 +40,7 @@ MAX_COMPARED_KEYS = 4
 """How many of a read's keys are compared with the store, to tell whether it is out of date."""
 
 
-def build_caption(run: Run) -> Caption | None:
+def build_caption(run: StoreRun) -> Caption | None:
     """Describe a beat, or return None if nothing happened to the store or its clients."""
     situation = run.situation
     store = run.store
@@ -53,7 +53,7 @@ def build_caption(run: Run) -> Caption | None:
     return None
 
 
-def _candidate_captions(run: Run) -> Iterator[Caption | None]:
+def _candidate_captions(run: StoreRun) -> Iterator[Caption | None]:
     """Yield what could be said about a beat, the most important first. Some may be None."""
     kinds = {step.cause.kind for step in run.situation.steps if step.cause}
     if "violation" in kinds:
@@ -79,7 +79,7 @@ def _candidate_captions(run: Run) -> Iterator[Caption | None]:
         yield Caption("Time passes, and no key changes.", reason)
 
 
-def _describe_unacknowledged_write(run: Run) -> Caption | None:
+def _describe_unacknowledged_write(run: StoreRun) -> Caption | None:
     for client in run.clients:
         for revision in unacknowledged_writes(run, client):
             if revision > run.revision_before:
@@ -90,7 +90,7 @@ def _describe_unacknowledged_write(run: Run) -> Caption | None:
     return None
 
 
-def _program_note(run: Run) -> Caption | None:
+def _program_note(run: StoreRun) -> Caption | None:
     """What a demo's program says that it does, which matters more than Raft's progress."""
     notes = [step for step in run.situation.steps if step.cause and isinstance(step.decision, Note)]
     if not notes or not run.situation.world.clients.states:
@@ -98,14 +98,14 @@ def _program_note(run: Run) -> Caption | None:
     return Caption(notes[-1].sentence, NO_REASON)
 
 
-def _sender_of(run: Run, exchange: Exchange) -> Client:
+def _sender_of(run: StoreRun, exchange: Exchange) -> StoreClient:
     for client in run.clients:
         if exchange in client.exchanges:
             return client
-    return Client(UNNAMED, (exchange,), is_named=False)
+    return StoreClient(UNNAMED, (exchange,), is_named=False)
 
 
-def _actor(client: Client) -> Actor:
+def _actor(client: StoreClient) -> Actor:
     if client.name == UNNAMED and not client.is_named:
         return Actor("A client", (client.row_id,))
     return Actor(client.name, (client.row_id,))
@@ -123,7 +123,7 @@ def _key(version: Version) -> Noun:
     return Noun(key_text(version.key), "plain", (version.row_id,))
 
 
-def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
+def _request_caption(run: StoreRun, client: StoreClient, exchange: Exchange) -> Caption:
     who = _actor(client)
     if exchange.written and (update := beliefs.find_lost_update(run.store, client)):
         template = "{who} {who:overwrite} {lost} without having seen it, so that update is lost."
@@ -141,7 +141,7 @@ def _request_caption(run: Run, client: Client, exchange: Exchange) -> Caption:
     return run.situation.request_caption(sentence, record)
 
 
-def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
+def _describe_request(run: StoreRun, who: Actor, exchange: Exchange) -> str:
     record = exchange.record
     revision = exchange.requested_revision
     if record.outcome == "pending":
@@ -177,7 +177,7 @@ def _describe_request(run: Run, who: Actor, exchange: Exchange) -> str:
     return _describe_result(who, exchange, f"at {run.store.unit} {exchange.revision}")
 
 
-def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
+def _describe_new_watch(run: StoreRun, who: Actor, watch: Exchange) -> str:
     keys = range_text(watch.keys)
     if watch.requested_revision:
         keys = Label(keys, f" from {run.store.unit} {watch.requested_revision}")
@@ -193,7 +193,7 @@ def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
     return compose(template, who=who, keys=keys, events=events)
 
 
-def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
+def _describe_read(run: StoreRun, who: Actor, read: Exchange) -> str:
     existing = [version for version in read.seen if version.value is not None]
     total = getattr(read.response, "count", len(existing))  # only v3 reports a count
     compared = read.seen[:MAX_COMPARED_KEYS]
@@ -272,7 +272,7 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
     return compose(template, who=who, versions=_versions(puts), at=at, attached=attached)
 
 
-def _describe_ended_lease(run: Run) -> Caption | None:
+def _describe_ended_lease(run: StoreRun) -> Caption | None:
     for step in run.situation.steps:
         for member, event in step.events:
             if not isinstance(event, LeaseEnded):
@@ -289,7 +289,7 @@ def _describe_ended_lease(run: Run) -> Caption | None:
     return None
 
 
-def _describe_store_change(run: Run) -> Caption | None:
+def _describe_store_change(run: StoreRun) -> Caption | None:
     """A change that no response has reported in this beat, such as an expiry."""
     store = run.store
     known = run.revision_before
@@ -305,7 +305,7 @@ def _describe_store_change(run: Run) -> Caption | None:
     )
 
 
-def _describe_watch(run: Run, client: Client) -> Caption | None:
+def _describe_watch(run: StoreRun, client: StoreClient) -> Caption | None:
     watch = client.watch
     who = _actor(client)
     if watch is None:

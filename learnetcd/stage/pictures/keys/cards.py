@@ -18,7 +18,7 @@ from learnetcd.simulator.histories.v3_operation import leased_puts
 from learnetcd.stage.board import Card, Text
 from learnetcd.stage.pictures.contents import build_card
 from learnetcd.stage.pictures.keys import beliefs
-from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown
 from learnetcd.stage.pictures.keys.versions import SCAN_LIMIT, Version, key_text, latest_version
@@ -31,7 +31,7 @@ ACKNOWLEDGED = Text("✓ acknowledged", "good")
 OUTCOMES = {"pending": "waiting…", "refused": "request rejected", "done": "got a response"}
 
 
-def build_client_card(run: Run, client: Client) -> Card:
+def build_client_card(run: StoreRun, client: StoreClient) -> Card:
     """Draw a client's belief. The card is red if any line of it is."""
     if not client.exchanges:
         return Card((Text("no request yet", "muted"),))
@@ -44,7 +44,7 @@ def build_client_card(run: Run, client: Client) -> Card:
 # --- topics ---------------------------------------------------------------------------------------
 
 
-def _lock(run: Run, client: Client) -> list[Text]:
+def _lock(run: StoreRun, client: StoreClient) -> list[Text]:
     if not (lock := beliefs.last_acquired_lock(run.store, client)):
         return []
     token = _code(f"token {lock.version.revision}")
@@ -65,7 +65,7 @@ def _lock(run: Run, client: Client) -> list[Text]:
     return [Text("holds the lock"), token]
 
 
-def _lease(run: Run, client: Client) -> list[Text]:
+def _lease(run: StoreRun, client: StoreClient) -> list[Text]:
     lease = beliefs.assumed_lease_id(client)
     if not lease or client.watch or client.exchanges[-1].seen:
         return []
@@ -81,7 +81,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
     return [belief, Text(count(keys, "key"))]
 
 
-def _missing_lease(run: Run, client: Client) -> list[Text]:
+def _missing_lease(run: StoreRun, client: StoreClient) -> list[Text]:
     """The client's latest write names a lease that does not exist."""
     finished = (exchange for exchange in client.exchanges if not exchange.record.is_open)
     writes = [exchange for exchange in finished if exchange.kind not in ("read", "watch")]
@@ -96,14 +96,14 @@ def _missing_lease(run: Run, client: Client) -> list[Text]:
     return []
 
 
-def _lost_update(run: Run, client: Client) -> list[Text]:
+def _lost_update(run: StoreRun, client: StoreClient) -> list[Text]:
     if not (update := beliefs.find_lost_update(run.store, client)):
         return []
     missed = Text(f"never saw {run.store.unit} {update.lost.revision}", "bad")
     return [_code("had read ", update.read.label), missed]
 
 
-def _watch(run: Run, client: Client) -> list[Text]:
+def _watch(run: StoreRun, client: StoreClient) -> list[Text]:
     watch = client.watch
     if watch is None:
         return []
@@ -139,7 +139,7 @@ def _watch_verb(watch: Exchange) -> str:
     return "watched"
 
 
-def _read(run: Run, client: Client) -> list[Text]:
+def _read(run: StoreRun, client: StoreClient) -> list[Text]:
     last = client.exchanges[-1]
     if last.kind == "read" and last.requested_revision and last.is_done:
         as_of = Text(f"as of {run.store.unit} {last.requested_revision}", "muted")
@@ -147,7 +147,7 @@ def _read(run: Run, client: Client) -> list[Text]:
     return [] if last.written else _known_versions(run, last.seen)
 
 
-def _result(run: Run, client: Client) -> list[Text]:
+def _result(run: StoreRun, client: StoreClient) -> list[Text]:
     """The result of a successful request that read nothing."""
     last = client.exchanges[-1]
     if not last.is_done:
@@ -163,7 +163,7 @@ def _result(run: Run, client: Client) -> list[Text]:
     return [_code(last.text), Text("✓ done")] if last.kind == "other" else []
 
 
-def _comparison(run: Run, client: Client) -> list[Text]:
+def _comparison(run: StoreRun, client: StoreClient) -> list[Text]:
     """The belief behind a transaction that is pending or has failed."""
     message = client.exchanges[-1].message
     known = beliefs.knowledge(client.exchanges)
@@ -171,7 +171,7 @@ def _comparison(run: Run, client: Client) -> list[Text]:
     return _known_versions(run, [known[each.key] for each in compares if each.key in known])
 
 
-def _earlier_belief(run: Run, client: Client) -> list[Text]:
+def _earlier_belief(run: StoreRun, client: StoreClient) -> list[Text]:
     """The last request has told the client nothing, so it believes what it did before."""
     known = _newest(list(beliefs.knowledge(client.exchanges).values()))
     if known and any(known[-1] in exchange.written for exchange in client.exchanges):
@@ -180,7 +180,7 @@ def _earlier_belief(run: Run, client: Client) -> list[Text]:
     return _known_versions(run, known) or [Text(OUTCOMES.get(outcome, "no response"))]
 
 
-TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
+TOPICS: tuple[Callable[[StoreRun, StoreClient], list[Text]], ...] = (
     # These outlast a request.
     _lock,
     _lease,
@@ -199,7 +199,7 @@ TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
 # --- lines ----------------------------------------------------------------------------------------
 
 
-def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
+def _known_versions(run: StoreRun, known: Sequence[Version]) -> list[Text]:
     if not known:
         return []
     if stale := _stale_versions(run, known):
@@ -229,7 +229,7 @@ def _listing(versions: Sequence[Version]) -> list[Text]:
     return [_code(f"has {count(len(versions), 'key')}"), place]
 
 
-def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
+def _stale_versions(run: StoreRun, known: Sequence[Version]) -> list[Text]:
     """Describe the version that has been stale for the longest, if any is."""
     stale = [
         (beliefs.superseding_revision(run.store, version), version)
@@ -243,7 +243,7 @@ def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
     return [_code("has ", version.label), Text(status, "bad")]
 
 
-def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
+def _written_versions(run: StoreRun, written: Sequence[Version]) -> list[Text]:
     version = written[-1]
     if version.value is None:
         belief = _code("deleted ", key_text(version.key))

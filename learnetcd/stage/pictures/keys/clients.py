@@ -48,7 +48,7 @@ def last_step(record: ClientRecord) -> int:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Client:
+class StoreClient:
     """A client of the store and its recent requests, which the picture shows on one card."""
 
     name: str
@@ -72,13 +72,13 @@ class Client:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Run:
+class StoreRun:
     """The store and its clients at the end of one beat."""
 
     situation: BeatContext
     store: Versions
     exchanges: tuple[Exchange, ...]
-    clients: tuple[Client, ...]
+    clients: tuple[StoreClient, ...]
 
     @property
     def revision_before(self) -> int:
@@ -101,7 +101,7 @@ class Run:
         return [version for version in watch.seen if version.revision > newest]
 
 
-def build_store_situation(situation: BeatContext) -> Run | None:
+def build_store_situation(situation: BeatContext) -> StoreRun | None:
     """Find the store and the clients. Return None if no member has been running recently."""
     member = most_up_to_date_member(situation)
     if member is None:
@@ -121,7 +121,7 @@ def build_store_situation(situation: BeatContext) -> Run | None:
     else:
         store = v3_versions(situation, member)
         exchanges = tuple(map(exchange_from_record, v3))
-    return Run(situation, store, exchanges, _clients(situation, exchanges))
+    return StoreRun(situation, store, exchanges, _clients(situation, exchanges))
 
 
 def _recent_records(requests: Clients) -> list[ClientRecord]:
@@ -158,7 +158,7 @@ def _shows_v2(
     return member.v3.store.revision == 1 and next(client_nodes(member.store), None) is not None
 
 
-def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:
+def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[StoreClient, ...]:
     """Group the exchanges by client, with the clients in the order of their first requests."""
     names = situation.client_names
     has_program = bool(situation.world.clients.states)
@@ -184,5 +184,5 @@ def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[C
     for row, name in enumerate(sorted(by_name, key=lambda name: first_request[name])):
         is_shown_in_advance = row < LEADING_CLIENTS and first_request[name] > last_id
         if by_name[name] or is_shown_in_advance:
-            clients.append(Client(name, tuple(by_name[name]), is_named=name in named))
+            clients.append(StoreClient(name, tuple(by_name[name]), is_named=name in named))
     return tuple(clients)

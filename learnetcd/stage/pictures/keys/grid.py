@@ -15,9 +15,9 @@ from typing import NamedTuple
 from learnetcd.core.mvcc.key_range import KeyRange
 from learnetcd.labels import width_in_cells
 from learnetcd.simulator.world_queries import running_members
-from learnetcd.stage.board import ColumnBand, Line, Part, Row, Text, Tile, TileStyle, Tone
+from learnetcd.stage.board import BoardRow, ColumnBand, Line, Part, Text, Tile, TileStyle, Tone
 from learnetcd.stage.pictures.keys import beliefs
-from learnetcd.stage.pictures.keys.clients import Run
+from learnetcd.stage.pictures.keys.clients import StoreRun
 from learnetcd.stage.pictures.keys.timers import ttl_notes
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -67,7 +67,7 @@ class Axis(NamedTuple):
         return max(0, min(revision, self.last) - self.first + self.first_column)
 
 
-def recent_axis(run: Run, first_write: int, columns: int = MAX_COLUMNS) -> Axis:
+def recent_axis(run: StoreRun, first_write: int, columns: int = MAX_COLUMNS) -> Axis:
     """Return an axis with as many of the latest revisions as fit.
 
     It starts before the revision `first_write` only if the store or a watch is still there.
@@ -82,7 +82,7 @@ def recent_axis(run: Run, first_write: int, columns: int = MAX_COLUMNS) -> Axis:
     return Axis(now - revisions + 1, now, is_cut=True)
 
 
-def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
+def choose_keys(run: StoreRun, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
     """The keys that get a row, and how many do not."""
     store = run.store
     seen = run.exchanges[-1].seen if run.exchanges else ()
@@ -98,7 +98,7 @@ def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[b
     return shown, max(store.key_count - existing, len(keys) - len(shown))
 
 
-def _missed_or_held(run: Run, changes: Sequence[Version]) -> Iterator[Version]:
+def _missed_or_held(run: StoreRun, changes: Sequence[Version]) -> Iterator[Version]:
     """The changes that a client has missed, and the locks that are held, which cards refer to."""
     for client in run.clients:
         if changes:
@@ -108,7 +108,9 @@ def _missed_or_held(run: Run, changes: Sequence[Version]) -> Iterator[Version]:
             yield lock.version
 
 
-def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -> Iterator[Part]:
+def draw_key(
+    run: StoreRun, axis: Axis, versions: Sequence[Version], was: str = ""
+) -> Iterator[Part]:
     """Draw the row of a key, given its versions from the oldest to the current one.
 
     `was` is the text of the value that this beat has replaced, if that has no tile of its own.
@@ -117,7 +119,7 @@ def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -
     row = current.row_id
     notes = ttl_notes(run, current)
     evidence = (current.id,) if len(versions) == 1 else ()
-    yield Row(row, key_text(current.key), notes=notes, is_code=True, evidence=evidence)
+    yield BoardRow(row, key_text(current.key), notes=notes, is_code=True, evidence=evidence)
     ends = [*(version.revision for version in versions[1:]), axis.last]
     predecessors = [None, *versions[:-1]]
     for previous, version, end in zip(predecessors, versions, ends, strict=True):
@@ -140,7 +142,7 @@ def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -
                 yield Line(f"life of {version.id}", row, first, last)
 
 
-def draw_discarded(run: Run, axis: Axis, label: str) -> Iterator[Part]:
+def draw_discarded(run: StoreRun, axis: Axis, label: str) -> Iterator[Part]:
     """Hatch the columns before the oldest revision that the store still has."""
     oldest = run.store.compacted
     if oldest > 1 and axis.column(oldest) > 0:
@@ -150,7 +152,7 @@ def draw_discarded(run: Run, axis: Axis, label: str) -> Iterator[Part]:
 # --- v3: the history of each key, until it is compacted -------------------------------------------
 
 
-def draw_v3(run: Run, room: int) -> tuple[Axis, list[Part]]:
+def draw_v3(run: StoreRun, room: int) -> tuple[Axis, list[Part]]:
     """Draw the recent versions of the keys, in at most `room` rows."""
     axis = recent_axis(run, first_write=2)  # an empty v3 store is at revision 1
     parts: list[Part] = []
@@ -165,11 +167,11 @@ def draw_v3(run: Run, room: int) -> tuple[Axis, list[Part]]:
     for versions in histories:
         parts += draw_key(run, axis, versions)
     if hidden:
-        parts.append(Row("more", "…", notes=(Text(count(hidden, "more key"), "muted"),)))
+        parts.append(BoardRow("more", "…", notes=(Text(count(hidden, "more key"), "muted"),)))
     return axis, [*parts, *draw_discarded(run, axis, "compacted")]
 
 
-def _history(run: Run, axis: Axis, key: bytes, changes: Sequence[Version]) -> list[Version]:
+def _history(run: StoreRun, axis: Axis, key: bytes, changes: Sequence[Version]) -> list[Version]:
     """The value with which a key enters the grid, if it has one, and then its changes."""
     older = next((old for old in run.store.history(key) if old.revision < axis.first), None)
     recent = {change.revision: change for change in changes if change.key == key}
@@ -178,7 +180,7 @@ def _history(run: Run, axis: Axis, key: bytes, changes: Sequence[Version]) -> li
     return list(recent.values())
 
 
-def _draw_restore(run: Run, axis: Axis) -> tuple[Axis, list[Part]]:
+def _draw_restore(run: StoreRun, axis: Axis) -> tuple[Axis, list[Part]]:
     """Draw the versions that a restore from a backup has undone, and extend the axis to them."""
     members = (member for world in run.situation.earlier for member in running_members(world))
     old = max(map(V3Versions, members), key=lambda store: store.revision, default=run.store)
@@ -192,13 +194,13 @@ def _draw_restore(run: Run, axis: Axis) -> tuple[Axis, list[Part]]:
             tiles.append(Tile(f"lost {revision}", RESTORE, column, column, text, "bad", "dashed"))
     notes = (Text("lost in the restore", "bad"),)
     evidence = tuple(tile.id for tile in tiles)
-    return axis, [Row(RESTORE, "before", notes=notes, evidence=evidence), *tiles]
+    return axis, [BoardRow(RESTORE, "before", notes=notes, evidence=evidence), *tiles]
 
 
 # --- v2: only the current values, and a buffer of recent events -----------------------------------
 
 
-def draw_v2(run: Run, room: int) -> tuple[Axis, list[Part]]:
+def draw_v2(run: StoreRun, room: int) -> tuple[Axis, list[Part]]:
     """Draw the values in one column, unless the events matter: they are what a watcher follows."""
     is_watched = any(exchange.kind == "watch" for exchange in run.exchanges)
     if not is_watched and run.store.member.store.history.capacity >= MAX_COLUMNS:
@@ -211,7 +213,7 @@ def draw_v2(run: Run, room: int) -> tuple[Axis, list[Part]]:
     return axis, [*_draw_values(run, axis, room - 1), *_draw_events(run, axis)]
 
 
-def _draw_values(run: Run, axis: Axis, room: int) -> Iterator[Part]:
+def _draw_values(run: StoreRun, axis: Axis, room: int) -> Iterator[Part]:
     """Draw each key's current value, noting the old one if this beat has replaced it."""
     keys, hidden = choose_keys(run, changes_since(run.store, axis.last - MAX_COLUMNS), room)
     for key in sorted(keys):
@@ -224,11 +226,11 @@ def _draw_values(run: Run, axis: Axis, room: int) -> Iterator[Part]:
         # Counting stops after `SCAN_LIMIT` nodes, some of which may be directories.
         is_counted = run.store.key_count < SCAN_LIMIT // 2
         text = count(hidden, "more key") if is_counted else "many more keys"
-        yield Row("more", "…", notes=(Text(text, "muted"),))
+        yield BoardRow("more", "…", notes=(Text(text, "muted"),))
 
 
-def _draw_events(run: Run, axis: Axis) -> Iterator[Part]:
-    yield Row("events", "events")
+def _draw_events(run: StoreRun, axis: Axis) -> Iterator[Part]:
+    yield BoardRow("events", "events")
     for event in changes_since(run.store, axis.first):
         column = axis.column(event.revision)
         yield Tile(event.event_id, "events", column, column, event.label, "plain")

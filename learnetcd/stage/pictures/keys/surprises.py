@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from learnetcd.stage.pictures.keys import beliefs
-from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun
 
 
-def surprising_writes(run: Run, client: Client) -> dict[int, str]:
+def surprising_writes(run: StoreRun, client: StoreClient) -> dict[int, str]:
     """A label for each such write, by its revision."""
     if client.name not in run.situation.world.clients.states:
         return {}
@@ -25,7 +25,7 @@ def surprising_writes(run: Run, client: Client) -> dict[int, str]:
     return labels
 
 
-def unacknowledged_writes(run: Run, client: Client) -> Iterator[int]:
+def unacknowledged_writes(run: StoreRun, client: StoreClient) -> Iterator[int]:
     """The revisions that a client has created without receiving a response."""
     requests = run.situation.world.clients
     records = (exchange.record for exchange in client.exchanges)
@@ -39,7 +39,7 @@ def unacknowledged_writes(run: Run, client: Client) -> Iterator[int]:
             yield revision
 
 
-def _writes_without_lock(run: Run, client: Client) -> bool:
+def _writes_without_lock(run: StoreRun, client: StoreClient) -> bool:
     """Whether a client sent its last write in the belief that it held a lock that was gone."""
     write = client.exchanges[-1]
     earlier = [

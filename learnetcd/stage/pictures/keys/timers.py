@@ -8,7 +8,7 @@ from learnetcd.core.mvcc.lease_clock import SECOND_NS
 from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.board import CountdownRing, Text
 from learnetcd.stage.pictures.keys.beliefs import assumed_lease_id
-from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.clients import StoreClient, StoreRun
 from learnetcd.stage.pictures.keys.versions import Version
 
 MILLISECOND_NS = 1_000_000
@@ -30,7 +30,7 @@ def _countdown_ring(left_ns: int, ttl_s: int) -> CountdownRing:
     return CountdownRing(min(1.0, fraction), duration_text(left_ns))
 
 
-def lease_countdown(run: Run, client: Client) -> CountdownRing | None:
+def lease_countdown(run: StoreRun, client: StoreClient) -> CountdownRing | None:
     """The time left on a client's lease. Without a leader, the ring stays where it was."""
     lease_id = assumed_lease_id(client)
     world = run.situation.world
@@ -48,7 +48,7 @@ def lease_countdown(run: Run, client: Client) -> CountdownRing | None:
     return CountdownRing(1.0, "?")
 
 
-def ttl_notes(run: Run, version: Version) -> tuple[Text, ...]:
+def ttl_notes(run: StoreRun, version: Version) -> tuple[Text, ...]:
     """When a v2 key will expire, if it has a TTL."""
     if version.expires_ns is None:
         return ()

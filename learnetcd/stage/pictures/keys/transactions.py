@@ -17,7 +17,7 @@ from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.labels import Label, abbreviation, join_labels
 from learnetcd.stage.board import MAX_NOTES, Text
 from learnetcd.stage.pictures.keys.beliefs import tests_absence
-from learnetcd.stage.pictures.keys.clients import Run
+from learnetcd.stage.pictures.keys.clients import StoreRun
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text, request_text
 from learnetcd.stage.pictures.keys.versions import Version, value_text
 
@@ -36,7 +36,7 @@ RELATIONS = {CompareResult.GREATER: ">", CompareResult.LESS: "<", CompareResult.
 """The words for each operator other than equality."""
 
 
-def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Text]:
+def transaction_notes(run: StoreRun, exchange: Exchange, txn: TxnRequest) -> list[Text]:
     """Return the `if`, `then` and `else` lines of a transaction, which may still be pending."""
     response = exchange.response
     has_succeeded = isinstance(response, TxnResponse) and response.succeeded
@@ -50,7 +50,7 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
     return [*_with_outcome(lines, run, exchange, txn.compare), *branches]
 
 
-def failed_on(run: Run, exchange: Exchange) -> list[Version]:
+def failed_on(run: StoreRun, exchange: Exchange) -> list[Version]:
     """The versions that the comparisons of a failed transaction found."""
     match exchange.message, exchange.response:
         case TxnRequest(compare=compares), TxnResponse(succeeded=False):
@@ -70,7 +70,7 @@ def _condition_lines(compares: Sequence[Compare], max_lines: int) -> list[Label]
 
 
 def _with_outcome(
-    lines: list[Label], run: Run, exchange: Exchange, compares: Sequence[Compare]
+    lines: list[Label], run: StoreRun, exchange: Exchange, compares: Sequence[Compare]
 ) -> list[Text]:
     """A condition's lines, with a check mark or a cross once the response has arrived."""
     if not isinstance(exchange.response, TxnResponse):
@@ -104,7 +104,7 @@ def _describe_comparison(compare: Compare) -> str:
     return Label(subject, f" {relation} ", _field_text(compare, field))
 
 
-def _failure_reason(run: Run, compares: Sequence[Compare], revision: int) -> str | None:
+def _failure_reason(run: StoreRun, compares: Sequence[Compare], revision: int) -> str | None:
     """Say what a failed comparison found at a revision, such as `it is 4`, if that is known."""
     compare = compares[0]
     if len(compares) > 1 or compare.range_end:
@@ -141,7 +141,7 @@ def _compared_revision(exchange: Exchange) -> int:
     return exchange.revision - 1 if exchange.written else exchange.revision
 
 
-def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
+def _version_at(run: StoreRun, key: bytes, revision: int) -> Version | None:
     for version in run.store.history(key):  # the newest first
         if version.revision <= revision:
             return version

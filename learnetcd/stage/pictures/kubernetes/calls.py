@@ -102,7 +102,7 @@ class Access:
 
 
 @fast_dataclass(slots=True)
-class Call:
+class ApiCall:
     """One command of kubectl or etcdctl, or one pass of a controller."""
 
     actor: str
@@ -129,7 +129,7 @@ class Call:
         return self.last_step > situation.before.step or self.is_waiting
 
 
-def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
+def recent_calls(situation: BeatContext, keys: KeySpace) -> list[ApiCall]:
     """Return the latest calls, oldest first."""
     collector = _CallCollector(situation, keys)
     for step, event in _events(situation):
@@ -149,11 +149,11 @@ class _CallCollector:
     """Groups requests into calls. In a simulated run, one note starts a call and one ends it."""
 
     def __init__(self, situation: BeatContext, keys: KeySpace) -> None:
-        self.calls: list[Call] = []
+        self.calls: list[ApiCall] = []
         self._keys = keys
         self._names = situation.client_names
-        self._open_calls: dict[str, Call] = {}  # by client
-        self._typed_list: Call | None = None
+        self._open_calls: dict[str, ApiCall] = {}  # by client
+        self._typed_list: ApiCall | None = None
         """The call of a typed list command, which lists of further kinds may join."""
         self._listed_kinds: set[str] = set()
         requests = situation.world.clients
@@ -191,10 +191,10 @@ class _CallCollector:
             call = open_call
         elif access and access.write:  # without a note, as in a real cluster
             program = _writer_name(access.key, access.write, self._keys)
-            call = Call(program, Intent(program, access.write.verb), step, error=access.error)
+            call = ApiCall(program, Intent(program, access.write.verb), step, error=access.error)
             self.calls.append(call)
         elif name and not (record.client and open_call):
-            call = Call(name, DIRECT, step)
+            call = ApiCall(name, DIRECT, step)
             self.calls.append(call)
         else:
             return
@@ -202,13 +202,13 @@ class _CallCollector:
         call.actor = name or call.actor
         call.last_step = max(step, record.answered_in)
 
-    def _call_from_note(self, step: int, note: Note) -> Call:
+    def _call_from_note(self, step: int, note: Note) -> ApiCall:
         program = program_of(note.verb, note.kind)
         actor = note.client or program
         # The scene names requests, and the call's first one may not have been sent yet.
         if actor == KUBECTL and step > self._last_sent:
             actor = self._names.get(self._next_id, actor)
-        return Call(actor, Intent(program, note.verb, note.kind, note.resource_version), step)
+        return ApiCall(actor, Intent(program, note.verb, note.kind, note.resource_version), step)
 
 
 def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | TypeLine]]:

@@ -20,11 +20,11 @@ from learnetcd.simulator.disks.database_file import is_size_shown
 from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Card, CountdownRing, Row, Text, Tone
+from learnetcd.stage.board import BoardRow, Card, CountdownRing, Text, Tone
 from learnetcd.stage.pictures.contents import LINE_LENGTH, as_notes, build_card, response_label
 from learnetcd.stage.pictures.keys.exchanges import exchange_from_record, range_text
 from learnetcd.stage.pictures.kubernetes import texts
-from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, Call
+from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, ApiCall
 from learnetcd.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
 
 CACHE_ROW = "cache"
@@ -40,7 +40,7 @@ def card(
     return build_card(Text(first, tone), ring=ring)
 
 
-def lost_updates(calls: Sequence[Call]) -> list[str]:
+def lost_updates(calls: Sequence[ApiCall]) -> list[str]:
     """The tiles of the versions that were replaced by a client that had seen only older ones."""
     lost: list[str] = []
     seen: dict[tuple[str, bytes], int] = {}
@@ -58,7 +58,9 @@ def lost_updates(calls: Sequence[Call]) -> list[str]:
     return lost
 
 
-def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Sequence[str]) -> Card:
+def build_call_card(
+    call: ApiCall, keys: KeySpace, world: World, overwritten: Sequence[str]
+) -> Card:
     """What a program learned in its latest call."""
     if call.intent == DIRECT:
         return _direct_request_card(call.accesses[0])
@@ -77,7 +79,7 @@ def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Seque
     return _result_card(call, request, keys, overwritten)
 
 
-def _result_card(call: Call, request: str, keys: KeySpace, overwritten: Sequence[str]) -> Card:
+def _result_card(call: ApiCall, request: str, keys: KeySpace, overwritten: Sequence[str]) -> Card:
     """The result of a successful call, and whether it still holds."""
     last = call.accesses[-1]
     if last.write and last.write_revision:
@@ -117,7 +119,7 @@ def _direct_request_card(access: Access) -> Card:
     return build_card(Text(request), response)
 
 
-def _describe_request(call: Call) -> str:
+def _describe_request(call: ApiCall) -> str:
     """`create Pod a`, `replace version 2`."""
     intent = call.intent
     if intent.resource_version:
@@ -133,7 +135,7 @@ def _describe_request(call: Call) -> str:
     return Label(f"{intent.verb} ", name) if name else intent.verb
 
 
-def _controller_card(call: Call, keys: KeySpace) -> Card | None:
+def _controller_card(call: ApiCall, keys: KeySpace) -> Card | None:
     """The desired state that a controller read, next to the actual state as it knows it."""
     if not call.accesses or not (owners := call.accesses[0].found):
         return None
@@ -142,7 +144,7 @@ def _controller_card(call: Call, keys: KeySpace) -> Card | None:
     return _replica_set_card(call, owners[0], keys)
 
 
-def _deployment_card(call: Call, deployment: KeyValue, keys: KeySpace) -> Card:
+def _deployment_card(call: ApiCall, deployment: KeyValue, keys: KeySpace) -> Card:
     wants = "wants a ReplicaSet"
     replica_sets = [kv.value for access in call.accesses[1:] for kv in access.found or ()]
     replica_sets += [write.value for write in _successful_writes(call)]
@@ -153,7 +155,7 @@ def _deployment_card(call: Call, deployment: KeyValue, keys: KeySpace) -> Card:
     return _progress_card(deployment, keys, wants, has, actual)
 
 
-def _replica_set_card(call: Call, replica_set: KeyValue, keys: KeySpace) -> Card:
+def _replica_set_card(call: ApiCall, replica_set: KeyValue, keys: KeySpace) -> Card:
     desired = texts.summarize(replica_set.value).replicas
     wants = f"wants {texts.count(desired, 'Pod')}"
     owner = parse_key(replica_set.key)
@@ -171,7 +173,7 @@ def _replica_set_card(call: Call, replica_set: KeyValue, keys: KeySpace) -> Card
     return _progress_card(replica_set, keys, wants, has, counted)
 
 
-def _successful_writes(call: Call) -> list[Write]:
+def _successful_writes(call: ApiCall) -> list[Write]:
     return [access.write for access in call.accesses if access.write and access.write_revision]
 
 
@@ -188,7 +190,7 @@ def _progress_card(
     return card(wants, has, "active")
 
 
-def _lease_holder_card(call: Call, world: World) -> Card:
+def _lease_holder_card(call: ApiCall, world: World) -> Card:
     if call.error:
         return card(call.error, "exits after 10 s", "bad", CountdownRing(0, "0 s"))
     started = call.accesses[0].record.asked_at if call.accesses else world.now
@@ -200,7 +202,7 @@ def _lease_holder_card(call: Call, world: World) -> Card:
     return card("renews the Lease", "waiting…", "active", ring)
 
 
-def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error: str) -> Row:
+def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error: str) -> BoardRow:
     """The watch cache of one kind. `error` is that of its latest attempt to watch."""
     prefix = key_of(kind)
     stored = {kv.key: kv for kv in keys.in_range(key_range(prefix, end_of_prefix(prefix)))}
@@ -212,7 +214,7 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     notes = as_notes(_watch_problem(cache, keys, world, error))
     if stored == cache.kvs:
         same = Card((Text(has), Text("same as etcd", "muted")))
-        return Row(CACHE_ROW, "Watch cache", same, notes=notes)
+        return BoardRow(CACHE_ROW, "Watch cache", same, notes=notes)
     stored_names = ", ".join(map(texts.short_name, stored)) or "none"
     actual = f"but etcd has {stored_names}"
     if stored.keys() == cache.kvs.keys() or len(actual) > LINE_LENGTH:
@@ -221,7 +223,9 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     stored_tiles = {tile_id(key, kv.mod_revision) for key, kv in stored.items()}
     lost_tiles = [f"lost {id_}" for id_ in sorted(cached_tiles)]  # drawn only if etcd lost them
     evidence = ("compacted", *sorted(cached_tiles ^ stored_tiles), *lost_tiles)
-    return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence)
+    return BoardRow(
+        CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence
+    )
 
 
 def _watch_problem(cache: WatchCache, keys: KeySpace, world: World, error: str) -> Text | None:
@@ -237,11 +241,11 @@ def _watch_problem(cache: WatchCache, keys: KeySpace, world: World, error: str) 
     return None
 
 
-def etcd_row(world: World) -> Row | None:
+def etcd_row(world: World) -> BoardRow | None:
     """A card for etcd itself, if it is in trouble or its size is being tracked."""
     members = world_queries.running_members(world)
     if not members:
-        return Row("etcd", "etcd", card("all members are down", tone="bad"))
+        return BoardRow("etcd", "etcd", card("all members are down", tone="bad"))
     newest = max(members, key=lambda member: member.applied_index)
     voters = newest.raft.configuration.voters
     down = [member_name(voter) for voter in voters if voter not in world.alive_ids]
@@ -252,9 +256,9 @@ def etcd_row(world: World) -> Row | None:
         for record in world.clients.latest(1):
             if isinstance(record.request, MembershipRequest) and record.outcome != "done":
                 notes.append(Text("cannot commit the change", "bad"))
-        return Row("etcd", "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
+        return BoardRow("etcd", "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
     status = _slow_disk_card(world) or _database_card(newest, world)
-    return Row("etcd", "etcd", status) if status else None
+    return BoardRow("etcd", "etcd", status) if status else None
 
 
 def _slow_disk_card(world: World) -> Card | None:

@@ -11,10 +11,10 @@ from learnetcd.core.mvcc.key_space import KeySpace, Record
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile, Tone
+from learnetcd.stage.board import BoardRow, ColumnBand, Line, Text, Tile, Tone
 from learnetcd.stage.pictures.keys.versions import has_caught_up_leader
 from learnetcd.stage.pictures.kubernetes import texts
-from learnetcd.stage.pictures.kubernetes.calls import Access, Call
+from learnetcd.stage.pictures.kubernetes.calls import Access, ApiCall
 from learnetcd.stage.pictures.picture import BeatContext
 
 MAX_ROWS = 4
@@ -75,7 +75,11 @@ class ObjectGrid:
     """The objects that fit on the board, and the revisions that are its columns."""
 
     def __init__(
-        self, situation: BeatContext, keys: KeySpace, calls: Sequence[Call], cursors: Sequence[int]
+        self,
+        situation: BeatContext,
+        keys: KeySpace,
+        calls: Sequence[ApiCall],
+        cursors: Sequence[int],
     ) -> None:
         """`calls` are those of this beat. `cursors` are revisions that need a column."""
         self.keys = keys
@@ -161,14 +165,14 @@ class ObjectGrid:
         """The last column that is not after a revision, or -1."""
         return sum(shown <= revision for shown in self.revisions) - 1
 
-    def rows(self, *, counts_pods: bool) -> Iterator[Row]:
+    def rows(self, *, counts_pods: bool) -> Iterator[BoardRow]:
         """With `counts_pods`, a Deployment says how far it is from its desired state."""
         for key in self.versions:
             notes = self._replica_status(key) if counts_pods else ()
-            yield Row(row_id(key), texts.label(key), notes=notes)
+            yield BoardRow(row_id(key), texts.label(key), notes=notes)
         known = sum(self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY))
         if others := self.keys.key_count - known:
-            yield Row("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))
+            yield BoardRow("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))
 
     def _replica_status(self, key: bytes) -> tuple[Text, ...]:
         name = parse_key(key)

@@ -15,7 +15,7 @@ from learnetcd.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Line, Part, Row
+from learnetcd.stage.board import Board, BoardArrow, BoardRow, Line, Part
 from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
@@ -24,7 +24,7 @@ from learnetcd.stage.pictures.kubernetes.calls import (
     DIRECT,
     KUBECTL,
     Access,
-    Call,
+    ApiCall,
     etcd_request_from_record,
     recent_calls,
 )
@@ -73,7 +73,7 @@ def draw(situation: BeatContext) -> Board:
     room = 1 if is_real_cluster else MAX_CARDS - len(status_rows)
     for call in _latest_calls(calls, current, room):
         card = cards.build_call_card(call, keys, world, overwritten)
-        parts.append(Row(_row_id(call), fit_label(call.actor, LINE_LENGTH), card))
+        parts.append(BoardRow(_row_id(call), fit_label(call.actor, LINE_LENGTH), card))
     parts += status_rows
     parts += objects.tiles(overwritten)
     parts += objects.lines()
@@ -103,7 +103,7 @@ def describe(situation: BeatContext) -> Caption | None:
     return None
 
 
-def _access_caption(situation: BeatContext, call: Call, access: Access) -> Caption | None:
+def _access_caption(situation: BeatContext, call: ApiCall, access: Access) -> Caption | None:
     sentence = _describe_access(call, access)
     if not sentence:
         return STORE.describe(situation)
@@ -112,7 +112,7 @@ def _access_caption(situation: BeatContext, call: Call, access: Access) -> Capti
     return situation.request_caption(sentence, access.record)
 
 
-def _describe_kubectl_call(call: Call) -> str:
+def _describe_kubectl_call(call: ApiCall) -> str:
     who = Actor(fit_label(call.actor, LINE_LENGTH), (_row_id(call),))
     if call.accesses and not call.is_waiting:
         return compose("{who} {who:get} the apiserver's response.", who=who)
@@ -121,7 +121,7 @@ def _describe_kubectl_call(call: Call) -> str:
     return compose("{who} {who:ask} to {verb} the {noun}.", who=who, verb=intent.verb, noun=noun)
 
 
-def _describe_access(call: Call, access: Access) -> str:
+def _describe_access(call: ApiCall, access: Access) -> str:
     """What a program has done to an object, or "" for a request that is not about one."""
     name = fit_label(call.actor, LINE_LENGTH)
     if call.actor == call.intent.program and call.actor != KUBECTL:
@@ -191,8 +191,8 @@ def _caches(world: World) -> dict[str, WatchCache]:
 
 
 def _status_rows(
-    world: World, keys: KeySpace, calls: Sequence[Call], caches: dict[str, WatchCache]
-) -> list[Row]:
+    world: World, keys: KeySpace, calls: Sequence[ApiCall], caches: dict[str, WatchCache]
+) -> list[BoardRow]:
     """The cards of the watch cache and of etcd, which take priority over those of programs."""
     watches = [call for call in calls if call.intent.program == WATCH_CACHE]
     error = watches[-1].error if watches else ""
@@ -202,7 +202,7 @@ def _status_rows(
     return rows
 
 
-def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> list[Call]:
+def _latest_calls(calls: Sequence[ApiCall], current: Sequence[ApiCall], room: int) -> list[ApiCall]:
     """The last call of each of the most recent actors, in the order of their first appearance."""
     latest = {call.actor: call for call in calls if _needs_card(call, current)}
     yours = latest.get(YOU)
@@ -214,7 +214,7 @@ def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> 
     return [call for call in latest.values() if call in shown]
 
 
-def _needs_card(call: Call, current: Sequence[Call]) -> bool:
+def _needs_card(call: ApiCall, current: Sequence[ApiCall]) -> bool:
     if call.intent.program == WATCH_CACHE:
         return False  # it has a row of its own
     if call in current or call.intent.kind:
@@ -224,11 +224,11 @@ def _needs_card(call: Call, current: Sequence[Call]) -> bool:
     return not all(is_system_object(access.key) for access in call.accesses)
 
 
-def _row_id(call: Call) -> str:
+def _row_id(call: ApiCall) -> str:
     return f"actor {call.actor}"
 
 
-def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
+def _call_arrows(calls: Sequence[ApiCall], objects: ObjectGrid) -> Iterator[BoardArrow]:
     """The last writes in this beat, or else what the last call read."""
     writes = [
         (call, access, access.write)
@@ -239,25 +239,27 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
     for call, access, write in writes[-MAX_ARROWS:]:
         verb = write.verb if call.intent.verb == "reconcile" else call.intent.verb
         target = tile_id(access.key, access.write_revision or objects.keys.revision + 1)
-        yield Arrow(f"write {access.record.request_id}", _row_id(call), target, verb, access.tone)
+        yield BoardArrow(
+            f"write {access.record.request_id}", _row_id(call), target, verb, access.tone
+        )
     if not writes and calls and calls[-1].accesses:
         yield from _read_arrows(calls[-1])
 
 
-def _read_arrows(call: Call) -> Iterator[Arrow]:
+def _read_arrows(call: ApiCall) -> Iterator[BoardArrow]:
     is_list = call.intent.verb in ("list", "watch")
     row = cards.CACHE_ROW if call.intent.program == WATCH_CACHE else _row_id(call)
     for kv in (call.accesses[0].found or ())[-MAX_ARROWS:]:
         tile = tile_id(kv.key, kv.mod_revision)
         if is_list:
-            yield Arrow(f"read {tile}", tile, row, "list")
+            yield BoardArrow(f"read {tile}", tile, row, "list")
         elif call.error:
-            yield Arrow(f"rejected {tile}", row, tile, "✕ rejected", "plain")
+            yield BoardArrow(f"rejected {tile}", row, tile, "✕ rejected", "plain")
         else:
-            yield Arrow(f"read {tile}", tile, row, "read")
+            yield BoardArrow(f"read {tile}", tile, row, "read")
 
 
-def _event_arrows(situation: BeatContext, caches: dict[str, WatchCache]) -> Iterator[Arrow]:
+def _event_arrows(situation: BeatContext, caches: dict[str, WatchCache]) -> Iterator[BoardArrow]:
     """The last event that reached a watch cache in this beat."""
     for kind, cache in caches.items():
         before = watch_cache(situation.before, kind)
@@ -266,7 +268,9 @@ def _event_arrows(situation: BeatContext, caches: dict[str, WatchCache]) -> Iter
             changed = [key for key, kv in cache.kvs.items() if kv.mod_revision == revision]
             deleted = sorted(before.kvs.keys() - cache.kvs.keys())
             for key in changed or deleted[-1:]:
-                yield Arrow(f"event {revision}", tile_id(key, revision), cards.CACHE_ROW, "event")
+                yield BoardArrow(
+                    f"event {revision}", tile_id(key, revision), cards.CACHE_ROW, "event"
+                )
 
 
 KUBERNETES = Picture("kubernetes", "Show Kubernetes", draw, describe, progress)

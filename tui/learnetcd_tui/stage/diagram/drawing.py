@@ -9,7 +9,7 @@ from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 
 from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, Divider, Note, Row
+from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Note
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
 from learnetcd_tui.stage.diagram.row import Emphasis, draw_row
@@ -66,7 +66,7 @@ class Viewport:
         lines += [self._draw_blank(lanes)] * (self._height - len(lines))
         return lines[: self._height]
 
-    def _fit_pending(self, rows: Sequence[Row]) -> list[Row]:
+    def _fit_pending(self, rows: Sequence[DiagramRow]) -> list[DiagramRow]:
         """The line, and as many of the messages below it as fit around the selected one."""
         if not rows:
             return []
@@ -87,7 +87,7 @@ class Viewport:
         top = max(lit[0], lit[-1] - self._height + 2)
         return len(self._past) - self._room - top
 
-    def _draw(self, row: Row, lanes: Lanes, labels: frozenset[str]) -> Line:
+    def _draw(self, row: DiagramRow, lanes: Lanes, labels: frozenset[str]) -> Line:
         emphasis = self._emphasis(row)
         if emphasis is None:
             return self._draw_blank(lanes)
@@ -95,7 +95,7 @@ class Viewport:
             return draw_row(row, lanes, emphasis, labels)
         return draw_row(row, lanes, emphasis)
 
-    def _emphasis(self, row: Row) -> Emphasis | None:
+    def _emphasis(self, row: DiagramRow) -> Emphasis | None:
         """How to draw a row; None if the animation has not reached it."""
         state = self._state
         view = state.view
@@ -118,7 +118,7 @@ class Viewport:
             evidence = ()  # it has the index of the discarded entry, which the caption is about
         return Emphasis("now", view.beat.subjects, evidence, progress=progress)
 
-    def _hop_of(self, row: Row) -> int:
+    def _hop_of(self, row: DiagramRow) -> int:
         """The part of the animation in which a row appears. What a step sends follows it."""
         beat = self._state.view.beat
         if row.step < beat.first:
@@ -131,18 +131,18 @@ class Viewport:
         return min(hop, len(hops) - 1)
 
     def _draw_blank(self, lanes: Lanes) -> Line:
-        return draw_row(Row(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
+        return draw_row(DiagramRow(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
 
 
-def _ids(row: Row) -> set[str]:
+def _ids(row: DiagramRow) -> set[str]:
     return {mark.id for mark in row.marks}
 
 
-def _is_pending(row: Row) -> bool:
+def _is_pending(row: DiagramRow) -> bool:
     return any(isinstance(mark, Arrow) and mark.ending in UNDER_WAY for mark in row.marks)
 
 
-def _is_about_new_entry(row: Row) -> bool:
+def _is_about_new_entry(row: DiagramRow) -> bool:
     return any(isinstance(mark, Note) and mark.kind != "discarded" for mark in row.marks)
 
 
@@ -150,16 +150,18 @@ def _has_ended(arrow: Arrow) -> bool:
     return arrow.ending in ("arrives", "lost")
 
 
-def _long_labels(rows: Iterable[Row]) -> Iterator[str]:
+def _long_labels(rows: Iterable[DiagramRow]) -> Iterator[str]:
     for mark in (mark for row in rows for mark in row.marks):
         match mark:
             case Arrow(label=label) | Note(object=label) if len(label) > SHORT_LABEL:
                 yield label
 
 
-def _line_with(text: str, below: Row) -> Row:
+def _line_with(text: str, below: DiagramRow) -> DiagramRow:
     """A line across the diagram that is not a part of the run."""
-    return Row(below.backdrop, marks=(Divider("", 0, text, is_fault=False),), tracks=below.tracks)
+    return DiagramRow(
+        below.backdrop, marks=(Divider("", 0, text, is_fault=False),), tracks=below.tracks
+    )
 
 
 def _draw_legend(state: StageState, lanes: Lanes) -> Line:

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from learnetcd.labels import Label
-from learnetcd.stage.diagram.model import Arrow, Divider, Note, Row, Track
+from learnetcd.stage.diagram.model import Arrow, DiagramRow, Divider, Note, Track
 from learnetcd.stage.occurrences import Party
 from learnetcd.stage.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
@@ -59,7 +59,7 @@ class Emphasis(NamedTuple):
 
 @lru_cache(maxsize=512)
 def draw_row(
-    row: Row, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str] = frozenset()
+    row: DiagramRow, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str] = frozenset()
 ) -> Line:
     """Draw a row. Where its labels are shortened, they stay distinct from `neighbors`."""
     grid = Grid(lanes.width, 1)
@@ -87,7 +87,9 @@ def _draw_tracks(grid: Grid, tracks: Iterable[Track], lanes: Lanes, emphasis: Em
         grid.put(lanes.track_x(track), 0, "┆", style)
 
 
-def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis: Emphasis) -> None:
+def _draw_divider(
+    grid: Grid, divider: Divider, row: DiagramRow, lanes: Lanes, emphasis: Emphasis
+) -> None:
     stands_out = emphasis.age == "now" or divider.id in emphasis.lit
     line_style = "rule"
     text_style = "strong" if stands_out else "past"
@@ -106,7 +108,7 @@ def _draw_divider(grid: Grid, divider: Divider, row: Row, lanes: Lanes, emphasis
         grid.put(2, 0, f" {change} ", text_style, target)
 
 
-def _room_for(note: Note, row: Row, lanes: Lanes) -> range:
+def _room_for(note: Note, row: DiagramRow, lanes: Lanes) -> range:
     """The columns of a note: halfway to the next one, or else up to the neighboring lifelines."""
     own_x = lanes.x(note.party)
     noted = {mark.party for mark in row.marks if isinstance(mark, Note)}
@@ -150,7 +152,7 @@ def _note_style(note: Note, emphasis: Emphasis) -> str:
 
 
 def _draw_arrows(
-    grid: Grid, row: Row, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
+    grid: Grid, row: DiagramRow, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
 ) -> None:
     arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
     if not arrows:
