@@ -140,6 +140,8 @@ def _simplify_flights(beat: Beat) -> Iterator[Flight]:
         members = hops[flight.moves_in(len(hops))[0]].before.members
         labels = {("entry", member.id): member.log[-1].text for member in members if member.log}
         label = labels.get((message.kind, message.sender), message.label)
+        if message.kind == "ack":
+            label = "ack"  # this page shows no log indexes
         explains_timeout = flight.fate == "lost" and beat.kind == "timeout"
         is_shown = flight.fate == "arrives" or explains_timeout
         if is_shown and label and message.kind in MESSAGE_KINDS:

@@ -22,6 +22,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
 from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.world_queries import member_of
 from learnetcd.stage.captions.single_step import leading_step
 from learnetcd.stage.model import Beat
 from learnetcd.stage.steps import KINDS, RANKS, Step
@@ -74,6 +75,8 @@ def code_of_beat(
     """
     is_routine = beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend")
     if steps and (is_routine or not any(step.events for step in steps)):
+        if beat.kind == "routine":
+            steps = [step for step in steps if member_of(step.decision) in beat.focus] or steps
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
             symbol = f"learnetcd.core.raft.{handler}"

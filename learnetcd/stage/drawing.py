@@ -14,7 +14,7 @@ from functools import lru_cache
 from itertools import combinations
 from typing import Any, Protocol
 
-from learnetcd.labels import Label, key_label, pair_label
+from learnetcd.labels import Label, abbreviation, key_label, pair_label
 from learnetcd.stage import model
 from learnetcd.stage.meters import vote_meters, with_commit_meters
 from learnetcd.stage.model import EntryState, Fate, MessageKind, Waypoint
@@ -233,19 +233,22 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
         case "RequestVote":
             return "vote-request", "vote?"
         case "RequestVoteReply" if body.granted:
-            return "ballot", message.sender
+            return "ballot", "✓ vote"
         case "RequestVoteReply":
-            return "crossed-ballot", message.sender
+            return "crossed-ballot", "✗ reject"
         case "AppendEntries" if body.entries:
             return "entry", command_text(body.entries[-1].command)
         case "AppendEntries":
             return "heartbeat", ""
         case "AppendEntriesReply" if body.success:
-            return "ack", "ack"
+            index = index_in(body)
+            return "ack", f"ack {index}" if index else "ack"
         case "AppendEntriesReply":
-            return "reject", "reject"
+            return "reject", "✗ reject"
         case "InstallSnapshot":
             return "snapshot", "snapshot"
+        case "ForwardProposal":
+            return "other", Label(abbreviation("forward ", "fwd "), command_text(body.command))
         case name:
             return "other", name
 

@@ -96,11 +96,12 @@ class Memory:
             idle_rounds=self._idle_rounds_after(span),
         )
 
-    def annotate_frame(self, frame: Frame, since: int) -> Frame:
+    def annotate_frame(self, frame: Frame, since: int, subjects: Collection[str] = ()) -> Frame:
         """Add the remembered votes, commits and lost messages to a frame.
 
         An election's votes are shown if it was won after the step `since`. They stay while the
-        winner leads and has either no other meter or a rival in the same term.
+        winner leads and has either no other meter or a rival in the same term, and return when
+        they are among a beat's `subjects`.
         """
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
@@ -112,7 +113,8 @@ class Memory:
             is_leader = leaders.get(victory.leader) == victory.term
             is_new = victory.step > since
             if is_leader:
-                return is_new or has_rival or victory.leader not in counting
+                is_subject = any(meter.id in subjects for meter in victory.meters)
+                return is_new or is_subject or has_rival or victory.leader not in counting
             return is_new and all(other.term <= victory.term for other in self.victories)
 
         meters = list(self.defeats)

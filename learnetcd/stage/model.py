@@ -232,7 +232,7 @@ class Message:
     sender: int
     receiver: int
     label: str
-    """The text on it: `vote?`, `S1`, `x=1`, `OK`; empty for a heartbeat."""
+    """The text on it: `vote?`, `✓ vote`, `x=1`, `ack 2`, `OK`; empty for a heartbeat."""
     detail: str
     """Its full content in one line."""
     term: int = 0

@@ -72,9 +72,6 @@ ChangeKind = Literal[
 PLAIN_LABELS = {
     "heartbeat": "♥",
     "heartbeat-reply": "♥ ack",
-    "ballot": "✓ vote",
-    "crossed-ballot": "✗ reject",
-    "reject": "✗ reject",
 }
 """The words on an arrow, for the kinds of message whose label in a frame would not do."""
 

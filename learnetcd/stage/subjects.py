@@ -64,6 +64,8 @@ def evidence(span: Span) -> Iterator[str]:
             yield f"message-{message_id(*step.packet.key)}"
             if isinstance(step.decision, Drop) and span.after.alive(step.packet.receiver):
                 links.add(step.packet.link)
+            if step.cause.kind == "late-vote":
+                yield f"meter-votes-{step.packet.sender}"
         if isinstance(step.decision, Hold | Release | Duplicate):
             yield f"message-{message_id(*step.decision.key)}"
         for _, event in step.events:

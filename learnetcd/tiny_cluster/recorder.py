@@ -11,6 +11,7 @@ from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.captions.steps import describe
+from learnetcd.tiny_cluster.captions.words import kind_of
 from learnetcd.tiny_cluster.code import code_of
 from learnetcd.tiny_cluster.details import details_of
 from learnetcd.tiny_cluster.events import events_of
@@ -177,7 +178,7 @@ class Recorder(Stepper):
     def _add_beat(self, step: Step) -> stage.Beat:
         animation = self.animation
         world = self.world
-        winner = step.name if step.effect == "elected" else ""
+        winner = step.name if step.effect == "elected" or _is_late_vote(step) else ""
         # Beside a response, the count of another entry would seem to contradict it.
         frame = frames.draw(animation, world, winner=winner, counts_copies=step.cause != "response")
         before = animation.beats[-1].after if animation.beats else frame
@@ -223,6 +224,13 @@ def _landmarks(step: Step) -> tuple[object, ...]:
             return step.effect, cause
         case _:
             return (step.effect, step.name), cause
+
+
+def _is_late_vote(step: Step) -> bool:
+    """Whether a leader only handles a reply to its vote request."""
+    if step.cause != "message" or step.packet is None or step.effect:
+        return False
+    return step.new.role == "leader" and kind_of(step.packet) in ("ballot", "crossed-ballot")
 
 
 def _server_note(world: World) -> str:

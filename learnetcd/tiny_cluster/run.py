@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import count
 from pathlib import Path
 from threading import current_thread
 
@@ -218,10 +219,17 @@ class TinyRun(Run):
         if self.moment.can_take_snapshot(name):
             yield self._action(f"Take a snapshot on {name}", Command("snapshot", name))
         put = partial(self._put, name)
-        yield Action("put", f"Write to {name}", put, member.id, question="key=value", default="x=1")
+        write = self._new_write()
+        yield Action("put", f"Write to {name}", put, member.id, question="key=value", default=write)
         for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):
             get = partial(self._get, name, is_local)
             yield Action("get", text, get, member.id, question="key", default="x")
+
+    def _new_write(self) -> str:
+        """A write that differs from all earlier ones, so that its entry can be told apart."""
+        commands = (moment.command for moment in self.moments[: self.number + 1])
+        used = {command.value for command in commands if command.key == "x"}
+        return next(f"x={value}" for value in count(1) if str(value) not in used)
 
     def _isolation(self, name: str) -> Iterator[Action]:
         """Cut off a member that still has a link. An earlier partition stays."""

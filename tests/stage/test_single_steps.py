@@ -22,6 +22,7 @@ from learnetcd.stage.diagram.model import Arrow, Note
 from learnetcd.stage.diagram.notes import WORDINGS
 from learnetcd.stage.occurrences import ChangeKind
 from learnetcd.stage.steps import ACTIONS, KINDS
+from learnetcd_tui.stage.meters import meters_of
 
 ELECTION = "→→→→→→"
 
@@ -270,3 +271,27 @@ def test_a_duplicated_vote_is_not_said_to_count():
     session.execute([decisions.Duplicate(*key), decisions.Deliver(*key)])
     session.execute([decisions.Deliver(*key[:3], 1)])
     assert "count stays the same" in Stage(session).beat_at(session.view().step).caption
+
+
+@pytest.mark.parametrize("keys", ["→→..", "→→→→←←.."])
+def test_a_late_vote_is_shown_with_the_tally_of_votes(keys):
+    beat = played(keys).view().beat
+    assert "S2 has already won" in beat.caption
+    assert [meter.text for meter in meters_of(beat, beat.after)] == ["2 of 3: elected"]
+
+
+def test_the_code_of_recorded_fsyncs_is_that_of_the_first_member_named():
+    stage = played("→→→→←...")
+    beat = stage.view().beat
+    assert beat.caption.startswith("S1 and S3 fsync")
+    assert stage.code(beat).member == "S1"
+
+
+def test_a_step_that_loses_several_entries_does_not_name_just_one():
+    stage = played(ELECTION, "cut 2|13", "put S2 x=1", "put S2 x=2", "→←.")
+    assert stage.view().beat.caption == "S2's new entries cannot reach S1 and S3."
+
+
+@pytest.mark.parametrize(("keys", "label"), [("→→", "✓ vote"), ("→→→→", "ack 1")])
+def test_the_ring_labels_a_reply_as_the_diagram_does(keys, label):
+    assert {message.label for message in played(keys).view().beat.after.messages} == {label}

@@ -191,3 +191,18 @@ def test_each_later_stage_of_the_lab_serves_a_write(stage, tmp_path):
     act(run, "Write to S1")
     play_until(run, "201 Created")
     assert not run.view().beat.after.violation
+
+
+def test_a_late_vote_is_shown_with_the_tally_of_votes():
+    run = open_run()
+    play_until(run, "has already won")
+    assert [meter.kind for meter in run.view().beat.after.meters] == ["votes"]
+
+
+def test_forwarded_writes_can_be_told_apart():
+    run = idle_run()
+    for value in (1, 2):
+        act(run, "Write to S2")
+        play_until(run, "forward")
+        assert f"forward x={value}" in [one.label for one in run.view().beat.after.messages]
+        play_until(run, IDLE)

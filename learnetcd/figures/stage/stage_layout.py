@@ -17,7 +17,7 @@ from textwrap import wrap
 from typing import NamedTuple
 
 from learnetcd.graphemes import graphemes
-from learnetcd.labels import Label, fit_label, width_in_cells
+from learnetcd.labels import fit_label, width_in_cells
 from learnetcd.stage import CLIENT, Frame, Message
 
 CHARACTER_WIDTH = 7.9
@@ -141,8 +141,7 @@ class RingLayout:
 
     def message_text(self, message: Message) -> str:
         """The text on a message; empty for a dot."""
-        suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
-        return fit_label(Label(message.label, suffix), MESSAGE_CELLS, self.labels)
+        return fit_label(message.label, MESSAGE_CELLS, self.labels)
 
     def position_on_link(self, message: Message, part: float) -> PixelBox:
         """A message that has traveled a part of its link."""

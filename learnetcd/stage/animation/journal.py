@@ -89,8 +89,6 @@ class Journal:
             causes.append(self._writes.get((message.sender, index_in(subject)), ""))
         self._messages[drawn.id] = message
         label = PLAIN_LABELS.get(kind, drawn.label)
-        if kind == "ack" and (index := index_in(body)):
-            label = f"ack {index}"
         self._depart(drawn.id, kind, (drawn.sender, drawn.receiver), label, causes, is_routine)
 
     def arrive(self, message_id: str, *, is_routine: bool = False) -> None:

@@ -102,7 +102,8 @@ class Arrival:
             template = "{message} arrives, and {who} waits for the remaining voters."
             return self._say(template, routine.REJECTION)
         if self._role == "leader":
-            return self._say("{message} arrives, but {who} has already won.", routine.SURPLUS)
+            caption = self._say("{message} arrives, but {who} has already won.", routine.SURPLUS)
+            return caption._replace(evidence=(f"meter-votes-{self._packet.receiver}",))
         if self._role == "candidate":
             template = "{message} arrives, but {who} has already started its election."
             return self._say(template, routine.SURPLUS)

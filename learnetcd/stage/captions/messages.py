@@ -60,6 +60,11 @@ def loss_caption(lost: Sequence[Packet], world: World) -> Caption:
     words = _describe_message(main, world)
     alike = [packet for packet in lost if _describe_message(packet, world) == words]
     template = "{sender:'s} {message} to {receivers} is lost."
+    copies = [packet for packet in lost if _new_entries(packet, world)]
+    if any(packet not in alike for packet in copies):
+        words = "new entries"
+        alike = copies
+        template = "{sender:'s} {message} for {receivers} are lost."
     if all(packet.link in world.cuts for packet in alike):
         template = "{sender:'s} {message} cannot reach {receivers}."
     reason = faults.LOST

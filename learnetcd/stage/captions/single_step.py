@@ -58,6 +58,8 @@ def step_text(
             break
     if has_only_fsyncs:
         return _fsyncs_text(texts[leading], chains)
+    if texts[leading].kind == "lost":
+        texts[leading] = beat_text(_losses_like(leading.steps[0], span), client_names)
     texts[leading] = _with_arrival(texts[leading], leading.steps[0])
     return texts[main]._replace(caption=_join(_sentences(chains, texts, leading, main)))
 
@@ -115,9 +117,18 @@ def _chain_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
 
 def _fsyncs_text(last: BeatText, chains: Sequence[Chain]) -> BeatText:
     """The text of a step in which only disks finish, given that of the last one."""
-    if not any(fsync_sentences(chains[:-1])):
+    first = next((chain for chain in chains[:-1] if any(fsync_sentences([chain]))), None)
+    if first is None:
         return last
-    return last._replace(caption=_join(fsync_sentences(chains)))
+    text = _routine_text(first.steps[0], first.span)
+    return text._replace(caption=_join(fsync_sentences(chains)))
+
+
+def _losses_like(loss: Step, span: Span) -> Span:
+    """The steps of a span that lose a message from the same sender."""
+    assert loss.packet is not None
+    sent = (step for step in span.steps if step.packet and step.packet.sender == loss.packet.sender)
+    return Span(span.before, tuple(step for step in sent if step.is_lost), span.after)
 
 
 def _join(sentences: Iterable[str]) -> Sentence:

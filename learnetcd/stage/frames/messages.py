@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.raft.configuration import ConfigChange
-from learnetcd.core.tracing import member_name
 from learnetcd.labels.entries import entry_label, payload_label
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.formatting import message_name, message_text
@@ -28,8 +27,9 @@ MESSAGE_KINDS: dict[type[raft.Message], MessageKind] = {
 MESSAGE_LABELS: dict[type[raft.Message], str] = {
     raft.RequestVote: "vote?",
     raft.RequestPreVote: "pre-vote?",
+    raft.RequestVoteReply: "✓ vote",
+    raft.RequestPreVoteReply: "✓ pre-vote",
     raft.AppendEntries: "",
-    raft.AppendEntriesReply: "ack",
     raft.Heartbeat: "",
     raft.HeartbeatReply: "",
     raft.InstallSnapshot: "snapshot",
@@ -96,19 +96,19 @@ def message_kind(message: raft.Message) -> MessageKind:
 
 def message_label(message: raft.Message, world: World | None) -> str:
     """The text on a message."""
+    if message_kind(message) in ("crossed-ballot", "reject"):
+        return "✗ reject"
     match message:
-        case raft.RequestVoteReply() | raft.RequestPreVoteReply():
-            return member_name(message.sender)
         case raft.AppendEntries(entries=[entry]):
             if world and isinstance(entry.payload, ConfigChange):
                 return entry_label(entry, GroundTruth(world).logs.get(message.sender))
             return entry_label(entry)
         case raft.AppendEntries() if message.entries:
             return f"{len(message.entries)} entries"
-        case raft.AppendEntriesReply(rejected=True):
-            return "reject"
         case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
             return f"term {message.term}"
+        case raft.AppendEntriesReply():
+            return f"ack {message.index}"
         case raft.ForwardProposal() if message.payloads:
             return payload_label(message.payloads[0], learners_in(world) if world else ())
         case _:

@@ -15,8 +15,6 @@ from learnetcd.stage.reports.report import Report, entry_names
 from learnetcd.stage.steps import Step
 
 LABELS: dict[type[raft.Message], str] = {
-    raft.RequestVoteReply: "✓ vote",
-    raft.RequestPreVoteReply: "✓ pre-vote",
     raft.Heartbeat: "♥",
     raft.HeartbeatReply: "♥ ack",
 }
@@ -70,13 +68,11 @@ def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool =
 
 def _label(report: Report, packet: Packet) -> str:
     message = packet.message
-    if message_kind(message) in ("crossed-ballot", "reject"):
-        return "✗ reject"
     if isinstance(message, raft.AppendEntries) and not message.entries:
         return _purpose_of_empty_append(report.step, message)
     if isinstance(message, raft.Heartbeat) and message.read_round:
         return Label("♥", abbreviation(" leader?", "?"))
-    if isinstance(message, raft.AppendEntriesReply):
+    if isinstance(message, raft.AppendEntriesReply) and not message.rejected:
         is_correction = not message.index and not report.step.has(replication.EntriesAccepted)
         return f"term {message.term}" if is_correction else f"ack {message.index}"
     if isinstance(message, raft.ForwardProposal):

@@ -41,7 +41,7 @@ def noun(packet: Packet) -> str:
     message = drawn(Animation(NAMES), packet)
     if message.kind == "ack" and packet.answers_heartbeat:
         return "a heartbeat reply"
-    if message.label == "ForwardProposal":
+    if type(packet.message.body).__name__ == "ForwardProposal":
         return "a forwarded request"
     return NOUNS.get(message.kind, message.label)
 

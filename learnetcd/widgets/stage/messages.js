@@ -61,10 +61,9 @@ export function messages(moment, { flights, effect }) {
 const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
 /** @type {(message: Message, isBrief: boolean, most?: number) => string} */
-function labelOf({ kind, label, held }, isBrief, most = LABEL) {
-  const [yes, no] = isBrief ? ["✓", "✕"] : [": yes", ": no"];
+function labelOf({ label, held }, isBrief, most = LABEL) {
   const room = Math.min(most, isBrief ? BRIEF_LABEL : LABEL);
-  const words = fitted(label, held ? room - 16 : room) + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
+  const words = fitted(label, held ? room - 16 : room);
   return held ? `‖ ${words}`.trim() : words;
 }
 
