@@ -31,7 +31,7 @@ def build_beat(parts: Sequence[BeatPart], text: BeatText, *, has_board: bool) ->
     span = Span(parts[0].span.before, steps, parts[-1].span.after)
     since = span.before.step
     frame = _with_routine_acks(_frame_between_parts(span.before, 0), span.before)
-    before = parts[0].memory.annotate_frame(frame, since)
+    before = parts[0].memory.annotate_frame(frame, since, text.subjects)
     after = parts[-1].memory_after.annotate_frame(_frame_after(span, before), since, text.subjects)
     beat = replace(build_still_beat(after, text), first=since + 1, before=before, ready=before)
     if has_board:
