@@ -6,6 +6,7 @@ import threading
 
 import pytest
 
+from learnetcd import TinyCluster
 from learnetcd.controller.controller import ACTIONS
 from learnetcd.errors import UserError
 from learnetcd.pages import catalog
@@ -13,6 +14,7 @@ from learnetcd.session.session import Session, StepSize
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.controls import pane
 from learnetcd.widgets.controls.keyboard import BROWSER_KEYS, LEFT_TO_BROWSER, PICKER_KEYS
+from learnetcd.widgets.run_stage import RunStage
 from learnetcd.widgets.styles import style_sheet
 from tests.paths import ROOT
 
@@ -347,3 +349,20 @@ def test_the_style_sheet_has_the_palette_and_no_external_urls():
 
 def test_the_bridge_keeps_its_old_name(c: Cluster):
     assert c.seat is c.bridge
+
+
+def test_next_follows_the_script_of_a_scene_that_was_opened_by_name():
+    cluster = Cluster(scene="cut-leader")
+    script = command(cluster, "next")
+    beat = script["beats"][script["number"] - script["first"]]
+    assert (beat["kind"], script["notice"]) == ("partition", "")
+    assert script["following"] == "fig8"
+
+
+def test_programs_can_read_a_tiny_clusters_actions_and_details():
+    cluster = TinyCluster()
+    cluster.put("x", "1")
+    widget = RunStage(cluster._run, str)
+    assert "Crash S1" in [action["id"] for action in widget.shown["actions"]]
+    assert "x=1" in str(widget.shown["details"]["disk"][0])
+    widget.close()

@@ -7,7 +7,6 @@ import pytest
 from learnetcd import TinyCluster
 from learnetcd.errors import UserError
 from learnetcd.widgets.run_bridge import RunBridge
-from learnetcd.widgets.run_stage import RunStage
 
 
 @pytest.fixture
@@ -84,10 +83,3 @@ def test_redo_restores_what_a_cell_has_done(cluster):
 def test_a_partition_needs_groups_of_all_members(cluster, groups):
     with pytest.raises(UserError, match="such as 1"):
         command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
-
-
-def test_programs_can_read_the_actions_and_the_details(cluster):
-    widget = RunStage(cluster._run, str)
-    assert "Crash S1" in [action["id"] for action in widget.shown["actions"]]
-    assert "x=1" in str(widget.shown["details"]["disk"][0])
-    widget.close()

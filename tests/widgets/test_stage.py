@@ -14,7 +14,7 @@ from learnetcd.errors import UserError
 from learnetcd.figures.stage import stage_animation, stage_still
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
-from learnetcd.widgets import Cluster, scripts
+from learnetcd.widgets import scripts
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS
 from learnetcd.widgets.stage_script import build_recorded_script, build_script_since
@@ -67,13 +67,6 @@ def test_an_impossible_command_leaves_a_notice_and_changes_nothing(fields: dict[
     assert script["pane"] is None
     assert bridge.display_state()["step"] == 0
     assert command(bridge, do="show")["notice"] == ""
-
-
-def test_next_follows_the_script_of_a_scene_that_was_opened_by_name():
-    bridge = Cluster(scene="cut-leader").bridge
-    script = command(bridge, do="next")
-    assert (current(script)["kind"], script["notice"]) == ("partition", "")
-    assert script["following"] == "fig8"
 
 
 def test_a_run_from_a_share_code_opens_where_its_scene_does():
