@@ -43,6 +43,7 @@ ADDED_TESTS = {
     "The scene figure7-c": "0.6.0",
     "The scene figure7-d": "0.6.0",
     "The user scales from 2 to 3 just after your list": "0.7.0",
+    "The disk is full, so `save_records` raises": "0.8.0",
 }
 """Each test that was added to a released exercise, as the first line of its failure names it."""
 
