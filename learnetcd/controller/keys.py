@@ -162,12 +162,6 @@ LABEL_ALIASES = {
 """The ways in which people write the keys that step forward and back."""
 
 
-def panes_of(argument: str, api: str) -> list[str]:
-    """The panes that a key cycles through. The store of the API in use comes first."""
-    store = "v3" if api == "v3" else "keys"
-    return sorted(argument.split(), key=lambda name: name != store)
-
-
 def key_of_label(label: str) -> Key | None:
     """The key for a typed label such as `n`, `C`, `space` or `→`."""
     label = LABEL_ALIASES.get(label.lower(), label)

@@ -22,7 +22,6 @@ from learnetcd.session.views import (
     ClusterView,
     InvariantView,
     LandmarkView,
-    MemberView,
     Narration,
 )
 
@@ -103,8 +102,3 @@ class ViewState:
         """Return a member's display name; real members have configured names."""
         names = (view.name for view in self.view.members if view.id == member)
         return next(names, member_name(member))
-
-    @property
-    def selected_member(self) -> MemberView | None:
-        """The selected member, if it still exists."""
-        return next((view for view in self.view.members if view.id == self.member), None)

@@ -10,7 +10,6 @@ only difference between symbols, so all are distinguishable in black and white.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
 
 from learnetcd.core.tracing import member_name
 from learnetcd.session.views import (
@@ -149,13 +148,6 @@ def with_citation(narration: Narration) -> str:
     if not narration.citation:
         return narration.text
     return f"{narration.text} [{narration.citation}]"
-
-
-def without_asides(narrations: Sequence[Narration]) -> list[Narration]:
-    """Leave out the asides, except those of the last step if it has nothing else."""
-    last = [narration for narration in narrations if narration.step == narrations[-1].step]
-    kept = last if all(narration.aside for narration in last) else []
-    return [narration for narration in narrations if not narration.aside or narration in kept]
 
 
 def arrival_text(packet: PacketView) -> str:
