@@ -66,17 +66,16 @@ def test_no_timer_runs_on_an_idle_screen():
     use(new_app(animates=True), scenario)
 
 
-def test_the_garbage_collector_is_tuned_only_while_the_tui_runs():
+def test_the_garbage_collector_is_tuned_only_while_the_tui_runs(monkeypatch):
+    freeze = Mock(wraps=gc.freeze)
+    monkeypatch.setattr(gc, "freeze", freeze)
+
     async def scenario(user):
         assert gc.get_threshold()[0] == TUI_THRESHOLD
-        await eventually(gc.get_freeze_count)
+        await eventually(lambda: freeze.called)
 
     before = gc.get_threshold()
-    gc.unfreeze()
-    try:
-        use(new_app(), scenario)
-    finally:
-        gc.unfreeze()
+    use(new_app(), scenario)
     assert gc.get_threshold() == before
 
 

@@ -71,7 +71,7 @@ def test_markup_in_user_text_is_escaped(name: str):
 
 
 def test_very_long_text_is_shortened():
-    texts = texts_in(draw(with_every_text(SAMPLES["lock"], "\0界" * 5000)))
+    texts = texts_in(draw(with_every_text(SAMPLES["lock"], "\0界" * 500)))
     assert all(len(text) < 200 and text.endswith("…") for text in texts)
 
 
