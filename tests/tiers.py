@@ -50,6 +50,7 @@ QUICK = (
     "code_view/",
     "conformance/",
     "controller/test_menu.py",
+    "controller/test_pages.py",
     "controller/test_stages.py",
     "ctl/test_command_line.py",
     "ctl/test_flags.py",

@@ -221,3 +221,24 @@ def test_a_step_that_is_only_an_fsync_says_so():
         captions.append(controller.stage.view().beat.caption)
     assert [caption for caption in captions if "nothing changes" in caption] == []
     assert "S2's fsync puts x=1 on disk, so it acknowledges it." in captions
+
+
+def test_the_captions_of_an_election_a_write_and_a_failover():
+    stage = play(
+        "time out S1; run 100 ms; put S1 x=1; run 100 ms; crash S1; time out S2; run 100 ms"
+    )
+    assert [beat.caption for beat in stage.beats()[1:14]] == [
+        "S1 is forced to time out and requests votes for term 1.",
+        "S2 and S3 vote for S1 in term 1.",
+        "S1 has 2 of 3 votes, a majority, and becomes the leader of term 1.",
+        "S2 and S3 accept S1 as leader.",
+        "A client sends put x=1 to S1, which appends it to its log.",
+        "S2 and S3 write x=1 to disk and acknowledge it.",
+        "A majority has x=1 on disk, so S1 commits it.",
+        "S1 applies put x=1 and responds to the client: OK.",
+        "S2 and S3 learn from the leader that x=1 is committed.",
+        "The leader S1 crashes, so its heartbeats stop.",
+        "S2 is forced to time out and requests votes for term 2.",
+        "S3 votes for S2 in term 2.",
+        "S2 has 2 of 3 votes, a majority, and becomes the leader of term 2.",
+    ]

@@ -179,8 +179,24 @@ def test_its_thread_ends_when_it_is_freed():
         (lambda: TinyCluster()["S1"].restart(), "is running"),
         (lambda: TinyCluster().put("x", 1), "A value"),
         (lambda: TinyCluster().partition(["S1"], ["S1"]), "common member"),
+        (lambda: TinyCluster()[None], "wait_for_leader"),
+        (lambda: TinyCluster().get(""), "Expected a key"),
+        (lambda: TinyCluster().off("hook"), "takes the function"),
+        (lambda: TinyCluster().run(), "one duration"),
+        (lambda: TinyCluster().run_until(), "or a predicate"),
+        (lambda: TinyCluster().run_until(lambda: True, where=print), "filters events"),
     ],
 )
 def test_a_wrong_call_says_what_was_expected(mistake, advice):
     with pytest.raises(UserError, match=advice):
         mistake()
+
+
+def test_a_request_fails_at_once_when_every_member_is_down():
+    cluster = TinyCluster()
+    for name in ("S1", "S2", "S3"):
+        cluster[name].crash()
+    with pytest.raises(TimeLimitError, match="no member is running"):
+        cluster.put("x", "1")
+    with pytest.raises(UserError, match="already down"):
+        cluster["S1"].crash()

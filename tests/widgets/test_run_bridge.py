@@ -6,6 +6,7 @@ import pytest
 
 from learnetcd import TinyCluster
 from learnetcd.errors import UserError
+from learnetcd.tiny_cluster.run import open_run
 from learnetcd.widgets.run_bridge import RunBridge
 
 
@@ -83,3 +84,30 @@ def test_redo_restores_what_a_cell_has_done(cluster):
 def test_a_partition_needs_groups_of_all_members(cluster, groups):
     with pytest.raises(UserError, match="such as 1"):
         command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
+
+
+def test_the_keys_run_to_the_next_change_event_and_mark():
+    run = open_run()
+    bridge = RunBridge(run)
+    for key, caption in [
+        (".", "S1 times out"),
+        ("n", "votes for S1"),
+        ("N", "S1 becomes the leader"),
+        ("N", "S1 commits"),
+        ("[", "S1 becomes the leader"),
+        ("[", "Three members start"),
+        ("]", "S1 becomes the leader"),
+    ]:
+        command(bridge, "key", words=key)
+        assert caption in run.view().beat.caption, key
+
+
+def test_why_describes_a_selected_message_and_enter_delivers_it():
+    run = open_run()
+    bridge = RunBridge(run)
+    run.next()
+    (message,) = [one for one in run.next().beat.after.messages if one.receiver == 3]
+    pane = command(bridge, "why", target=f"message {message.id}")["pane"]
+    assert "S1 is sending this to S3" in str(pane)
+    command(bridge, "key", words="Enter")
+    assert run.view().beat.caption.startswith("S3 receives a vote request")
