@@ -21,6 +21,7 @@ from learnetcd.session.explain.causes import HOUSEKEEPING
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
+from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world_queries import member_of
 from learnetcd.stage.captions.single_step import leading_step
@@ -73,6 +74,8 @@ def code_of_beat(
 
     `pictured` is the member whose disk or parts the picture shows, if the scene names one.
     """
+    if code := _code_of_noted_snapshot(timeline, beat, steps):
+        return code
     is_routine = beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend")
     if steps and (is_routine or not any(step.events for step in steps)):
         if beat.kind == "routine":
@@ -116,6 +119,20 @@ def code_of_beat(
     if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
         return code_of_call(timeline, step.number, member, AFTER_FSYNC)
     return code_of_event(timeline, step.number, member, event)
+
+
+def _code_of_noted_snapshot(
+    timeline: Timeline, beat: Beat, steps: Sequence[Step]
+) -> CodeView | None:
+    """The action "take snapshot" ends with a note, a few steps after the snapshot was taken."""
+    notes = [step.decision.sentence for step in steps if isinstance(step.decision, Note)]
+    if beat.topic != "snapshot" or beat.caption not in notes:
+        return None
+    for number in range(beat.last, 0, -1):
+        for member, event in timeline.events(number):
+            if isinstance(event, storage.SnapshotTaken):
+                return code_of_event(timeline, number, member, event)
+    return None
 
 
 def _handler_of(step: Step) -> str:

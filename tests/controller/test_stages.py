@@ -119,6 +119,14 @@ def test_a_crash_names_the_lost_entry_and_a_restart_what_it_replays():
     assert code_of(controller).function == "recover"
 
 
+@pytest.mark.parametrize("picture", ["raft", "member", "disk", "logs", "store"])
+def test_code_shows_the_snapshot_that_the_caption_reports(picture):
+    controller = after("put S1 x=1", "settle", "crash S1", "elect S2", "settle", picture=picture)
+    controller.do("more", "take snapshot")
+    code = code_of(controller)
+    assert (code.member, code.function) == ("S2", "take_if_due")
+
+
 def test_a_restart_right_after_taking_a_snapshot_loads_it():
     controller = after("put S1 x=1", "settle", picture="raft")
     controller.do("more", "take snapshot")
