@@ -111,7 +111,7 @@ def target_to_subject(target: Target) -> Subject:
             return Subject.term(target.index)
         case "message":
             return Subject.message(*target.link, target.index, target.copy)
-        case "client" | "stage":
+        case "client":
             return Subject.client(target.index)
         case "revision":
             return Subject.revision(target.member, target.index)

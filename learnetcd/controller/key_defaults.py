@@ -39,6 +39,8 @@ def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> Non
 
 def show_picture(controller: Controller, name: str) -> None:
     """Show a picture. One about a member shows the selected one, or else one that recovers."""
+    if controller.selected and controller.selected.kind == "stage":
+        controller.deselect()  # its tile is in the picture that is being left
     stage = controller.stage
     stage.chosen_member = 0
     if name in ABOUT_A_MEMBER and not controller.follows_leader:

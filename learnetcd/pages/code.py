@@ -40,7 +40,7 @@ def _code_of(subject: Subject) -> CodeView:
         source = selected_source(controller)
         if source is not None:
             return source.code()
-    if selected is None or selected.kind in ("row", "stage"):
+    if selected is None or selected.kind == "row":
         return subject.code
     name = subject.name_of(subject.member)
     if selected.kind not in ("entry", "client") and subject.code.member == name:

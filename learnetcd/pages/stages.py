@@ -16,6 +16,7 @@ from learnetcd.pages.subject import Subject
 from learnetcd.session.session import Session
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.stage.captions.requests import describe_request
+from learnetcd.stage.code import NO_CODE
 from learnetcd.stage.pictures.request_path import HTTP, WAL
 from learnetcd.stage.pictures.request_stages import SNAPSHOT, TracedStage, stages_of
 from learnetcd.stage.reasons.requests import request_kind
@@ -31,6 +32,7 @@ SKIPS_HTTP = (
 )
 UNTRACED_HTTP = "The member has parsed the HTTP request here. This code is not traced."
 SKIPS_FILE = "A real member then writes its file and calls fsync, which the simulator skips."
+NO_STAGE = "Only the stages that Why lists have code here. Select one of those."
 NO_SNAPSHOT = 'none covers it yet; try the action "take snapshot"'
 
 
@@ -59,7 +61,7 @@ def code_of_selected_stage(subject: Subject) -> CodeView | None:
         return None
     stage = _stages(subject).get(selected)
     if stage is None:
-        return None
+        return replace(NO_CODE, summary=NO_STAGE)
     session = subject.session.full()
     with session.lock:
         timeline = session.history.timeline
@@ -93,7 +95,7 @@ def _stages(subject: Subject) -> dict[Target, TracedStage]:
     for stage in stages:
         row = stage.part if stage.member == record.member else member_name(stage.member)
         tile = tiles.get((row, stage.name), stage.name)
-        by_target[Target("stage", index=record.request_id, name=tile)] = stage
+        by_target[Target("stage", name=tile)] = stage
     return by_target
 
 

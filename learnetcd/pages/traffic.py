@@ -116,8 +116,11 @@ def _add_http(client: ClientView, page: Page) -> None:
 def _shown_client(subject: Subject) -> ClientView | None:
     """Without a selection, skip the requests with which members write their own keys."""
     clients = subject.cluster.clients
+    board = subject.beat.board
+    pictured = board.request if board else 0
+    wanted = subject.selected_index("client") or pictured
     for client in clients:
-        if client.id in (subject.selected_index("client"), subject.selected_index("stage")):
+        if wanted and client.id == wanted:
             return client
     return next((client for client in reversed(clients) if client.exchange().curl), None)
 

@@ -193,6 +193,8 @@ class StageBridge:
             self.controller.select(target)
             if target.kind == "record":
                 self.pane.open("record")
+            elif target.kind == "stage" and self.pane.name != "code":
+                self.pane.open("why")
 
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""

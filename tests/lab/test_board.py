@@ -95,4 +95,6 @@ def test_a_stage_of_a_request_emphasizes_its_box_and_leads_to_its_code(page: Pag
     expect(view.stage.locator(".board [data-subject]")).to_have_text(["commit"])
     view.press("Show its code")
     expect(view.panel).to_contain_text("advance_commit")
+    view.stage.locator(".board .value", has_text="receive").click()
+    expect(view.panel).to_contain_text("The simulator skips this code")
     assert PAGE_ERRORS == []

@@ -87,6 +87,7 @@ def test_one_key_switches_every_screen_to_raft_and_back(tmp_path: Path):
     lecture.go_back()
     assert shown(lecture)[1] is None
     lecture.switch_picture()  # to the logs
+    lecture.switch_picture()  # to the inside of a member
     lecture.switch_picture()
     lecture.publish()
     assert shown(lecture) == ("Ann writes 1.", ["Ann", "Bob"])

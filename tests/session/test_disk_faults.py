@@ -68,9 +68,7 @@ def test_losing_the_next_votes_costs_another_term():
     session.run_until("leader")
     texts = [sentence.text for sentence in session.narration(1, session.view().step)]
     assert texts[0] == "The next 2 RequestVote responses will be lost."
-    assert (
-        len([text for text in texts if "RequestVote response" in text and "is lost" in text]) == 2
-    )
+    assert len([text for text in texts if "vote" in text and "is lost" in text]) == 2
     assert max(member.term for member in session.view().members) > 1
 
 

@@ -185,6 +185,19 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
     use(new_app(), scenario, SMALL)
 
 
+def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
+    async def scenario(user):
+        await user.type(*ELECTION, "P", "enter", "tab")
+        assert "lists what each part did" in user.screen
+        await user.click("receive]")
+        await user.type("?")
+        assert "parses the HTTP request" in user.screen
+        await user.type("tab")
+        assert user.app.controller.selected is None
+
+    use(new_app(), scenario, SMALL)
+
+
 def test_the_arrows_keep_a_stages_code_open_when_it_needs_no_scrolling():
     async def scenario(user):
         await user.type(*ELECTION, "P", "enter", "tab", "?", "down", "enter", "down", "up")

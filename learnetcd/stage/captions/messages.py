@@ -169,7 +169,7 @@ def _heartbeat_caption(
 def _describe_message(packet: Packet, world: World) -> str:
     message = message_from_packet(packet, world.now, world)
     if message.kind == "request":
-        return Label("copy of ", message.label)
+        return Label("forwarded ", message.label)
     if message.kind != "entry":
         return message_noun(packet.message)
     match _new_entries(packet, world):

@@ -229,6 +229,9 @@ export class Stage {
     this.#rules.textContent = script.rules ? `Rules: ${script.rules}` : "";
     const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
     this.#hint.textContent = script.interactive && !beat.board ? hint : "";
+    const hasStages = script.pane !== undefined && Boolean(beat.board?.request); // a projector has no pane
+    this.element.classList.toggle("has-stages", hasStages);
+    if (hasStages) this.#hint.textContent = "Click a box for its details and code";
     const selected = beat.after.members.find(({ id }) => id === script.selected?.member);
     if (selected && script.selected?.kind === "member")
       this.#hint.textContent = `${selected.name} is selected`;
@@ -714,6 +717,8 @@ export class Stage {
   /** A click on the picture. @param {Element} clicked */
   #select(clicked) {
     if (this.#badge.element.contains(clicked)) return; // it has just opened its own menu
+    const name = clicked.closest(".has-stages .value")?.getAttribute("data-element");
+    if (name) return this.#request({ do: "select", row: { kind: "stage", member: 0, index: 0, name } });
     const thing = clicked.closest("[data-target]");
     const target = thing?.getAttribute("data-target");
     if (!thing || !target || !this.beat) return this.#popup.close();

@@ -245,6 +245,8 @@ interface BoardArrow {
 }
 
 interface Board {
+  /** Not 0 if its tiles are the stages of a request. */
+  request?: number;
   forms?: LabelForms;
   axis: string;
   columns: string[];

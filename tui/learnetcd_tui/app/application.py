@@ -206,6 +206,9 @@ class Application(StageApp[SessionPlayer]):
             self.incident.click(target)
         elif target.kind in ("press", "beat", "member", "flight", "row"):
             super().click(target)
+        elif target.kind == "stage":
+            self.player.select(target)
+            self.open_tab("code" if self.tab == "code" else "why")
         elif target.kind == "link":
             self.player.move(lambda: self.player.stage.toggle_link(*target.link))
         else:

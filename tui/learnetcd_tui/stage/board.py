@@ -78,7 +78,8 @@ def draw_board(
     for row in board.rows:
         _draw_row(grid.of(row.id), row, layout)
     for tile in board.tiles_in_focus(subjects):
-        _draw_tile(grid.of(tile.id), tile, layout)
+        target = Target("stage", name=tile.id) if board.request else None
+        _draw_tile(grid.of(tile.id), tile, layout, target)
     for marker in board.markers:
         _draw_marker(grid.of(marker.id), marker, board, layout)
     _draw_labels(grid, board, layout, paths, traveled)
@@ -223,7 +224,7 @@ def _line_style(line: Text) -> str:
     return {"struck": "down", "refusal": "chosen"}.get(line.style, TONES[line.tone])
 
 
-def _draw_tile(grid: Grid, tile: Tile, layout: BoardLayout) -> None:
+def _draw_tile(grid: Grid, tile: Tile, layout: BoardLayout, target: Target | None) -> None:
     box = layout.tile(tile)
     style = FILLS.get(tile.tone, "here") if tile.style == "filled" else TONES[tile.tone]
     inner = max(0, box.width - 2)
@@ -233,15 +234,15 @@ def _draw_tile(grid: Grid, tile: Tile, layout: BoardLayout) -> None:
         text = center_text(change, box.width - 2)
     if box.height == 1:
         left, right = tuple(BRACKETS[tile.style])
-        grid.put(box.x, box.y, clip_text(left + text + right, box.width), style)
+        grid.put(box.x, box.y, clip_text(left + text + right, box.width), style, target)
     else:
-        grid.box(box, BORDERS[tile.style], TONES[tile.tone], TONES[tile.tone])
-        grid.put(box.x + 1, box.y + 1, text, style)
+        grid.box(box, BORDERS[tile.style], TONES[tile.tone], TONES[tile.tone], target)
+        grid.put(box.x + 1, box.y + 1, text, style, target)
     # The text matters more than its border, unless it has to be cut anyway.
     needed = width_of(tile.text)
     if needed > inner and (needed <= box.width or inner < MIN_CUT_WIDTH):
         text = center_text(layout.fit(tile.text, box.width), box.width)
-        grid.put(box.x, box.y + box.height // 2, text, style)
+        grid.put(box.x, box.y + box.height // 2, text, style, target)
 
 
 def _marker_x(marker: Marker, layout: BoardLayout) -> int:

@@ -14,6 +14,7 @@ AT_TABLE = "Press ? for the answers, ← for the history, or J to edit the table
 LEFT_SCENE = "This run has left the scene's story. Press {}."
 MANY_BEATS = "Several things happened. Press ← to step back through them."
 REJECTED = "Nothing happened. {} Press ? again to explain the step above."
+STAGES = "Why (?) lists what each part did. There, ↓ and Enter show a part's code."
 MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
 PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
 
@@ -44,6 +45,9 @@ class Hints:
             return _left_scene_hint(session)
         if is_guided:
             return ""
+        board = view.beat.board
+        if board and board.request and not (state.selected or session.view().scene):
+            return STAGES
         if self.is_touring and not session.view().scene and view.title != table_runs.HEADING:
             return tour.next_tour_hint(view.beat.after)
         if state.selected:
