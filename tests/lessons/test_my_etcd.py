@@ -90,6 +90,19 @@ def test_a_stubs_film_opens_on_the_lines_of_the_students_editor(id_, lesson_fold
         assert line["text"] == cell.split("\n")[line["number"] - 1]
 
 
+@pytest.mark.parametrize(
+    ("text", "warns"),
+    [
+        ("from helper import note\ndef advance_commit(self): note()", True),
+        ("def advance_commit(self): import helper as h", True),
+        ("import helper, trio\ndef advance_commit(self): return trio", False),
+    ],
+)
+def test_an_import_that_only_its_chapter_can_find_gets_a_warning(text, warns, lesson_folder):
+    folder.path_of(lesson_folder, "8.6").with_name("helper.py").write_text("note = print")
+    assert ("it imports `helper`" in my_etcd.add(lesson_folder, "8.6", text)) == warns
+
+
 def test_imports_and_helpers_go_with_a_method(lesson_folder):
     assert check(lesson_folder, "5.7", WITH_HELPERS).passed
     misspelled = check(lesson_folder, "5.7", WITH_HELPERS.replace("raft.log", "raft.lag"))

@@ -84,9 +84,17 @@ def add(parent: Path, id_: str, answer: str) -> str:
         problems = build(parent, {id_: answer})
     except OSError as error:
         return f"It is not in {OWN_FOLDER}, which cannot be written ({error.strerror})."
-    return problems.get(
-        id_, f"It is now a part of your etcd, in {OWN_FOLDER}/{methods()[id_].module}.py."
-    )
+    if id_ in problems:
+        return problems[id_]
+    exercise = methods()[id_]
+    message = f"It is now a part of your etcd, in {OWN_FOLDER}/{exercise.module}.py."
+    directory = folder.path_of(parent, id_).parent
+    if names := own_module.local_imports(own_module.answer_to(exercise, answer), directory):
+        message += (
+            f" But it imports `{names[0]}`, which your etcd will not find outside this chapter. "
+            "Replace that import with the code that you need, and check again."
+        )
+    return message
 
 
 def add_file(lessons_dir: Path, id_: str) -> str:

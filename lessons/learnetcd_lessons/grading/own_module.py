@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import io
 import os
+import sys
 import tokenize
 from collections.abc import Sequence
 from contextlib import suppress
@@ -76,6 +77,21 @@ def our_answer(exercise: Method) -> Answer:
 def has_answer(file: SourceFile, answer: Answer) -> bool:
     """Whether a module has an answer's code."""
     return all(each.matches(each.find(file)) for each in answer.definitions)
+
+
+def local_imports(answer: Answer, directory: Path) -> list[str]:
+    """Return the modules and packages that an answer imports from a directory."""
+    modules = set[str]()
+    for definition in answer.definitions:
+        for node in ast.walk(definition.node):
+            if isinstance(node, ast.Import):
+                modules.update(alias.name for alias in node.names)
+            elif isinstance(node, ast.ImportFrom) and not node.level:
+                modules.add(str(node.module))
+    names = {module.partition(".")[0] for module in modules} - sys.stdlib_module_names
+    return sorted(
+        name for name in names if (directory / f"{name}.py").exists() or (directory / name).is_dir()
+    )
 
 
 def check_shared_names(answer: Answer, neighbor: Answer) -> None:
