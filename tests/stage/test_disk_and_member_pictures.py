@@ -158,3 +158,9 @@ def test_compaction_leaves_free_space_in_a_file_that_is_still_over_its_quota():
     board = chapter_board(19, "out-of-space")
     assert tiles(board, "file") == [("x deleted", "outline")] + [("free", "dashed")] * 3
     assert notes(board, "size") == ["1,131 bytes: over the quota"]
+
+
+@pytest.mark.parametrize(("groups", "label"), [("1|23", "S3 (link cut)"), ("12|3", "S3 (cut off)")])
+def test_a_peer_in_the_majority_is_not_called_cut_off(groups: str, label: str):
+    board = free_run("disk", "put S1 x=1", "settle", f"partition {groups}").beats()[-1].board
+    assert [row.label for row in board.rows if row.id == "peer"] == [label]

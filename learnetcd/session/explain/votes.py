@@ -14,8 +14,10 @@ clears the voter's vote (Raft §5.1), so the rule sees the state after that rese
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import replace
 
+from learnetcd.core.member import disk_wait
 from learnetcd.core.raft.election import vote_facts, votes_needed
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import RequestVote
@@ -89,6 +91,7 @@ def _explain_leader(world: World, raft: Raft, election: Line) -> Explanation:
 
 
 def _explain_follower(world: World, raft: Raft) -> Explanation:
+    raft = _raft_now(world, raft.id)
     name = member_name(raft.id)
     if raft.configuration.is_learner(raft.id):
         return Explanation(
@@ -106,7 +109,7 @@ def _explain_follower(world: World, raft: Raft) -> Explanation:
         if news := _news_of_leader(world, raft.leader):
             lines.append((" ", f"{name} does not know yet that {news}", ""))
         return Explanation(title, tuple(lines))
-    left = raft.election_timeout - raft.election_elapsed
+    left = max(0, raft.election_timeout - raft.election_elapsed)
     if raft.vote == NO_MEMBER:
         voted = f"it has not voted in term {raft.term}"
     else:
@@ -134,6 +137,15 @@ def _news_of_leader(world: World, leader: int) -> str:
 
 def _voted_for(raft: Raft) -> str:
     return "itself" if raft.vote == raft.id else member_name(raft.vote)
+
+
+def _raft_now(world: World, member_id: int) -> Raft:
+    """A copy of a member's Raft core at the current tick. Its own clock stops between inputs."""
+    raft = copy(world_queries.raft_of(world, member_id))
+    member = world.member(member_id)
+    if not disk_wait.is_waiting(member):
+        raft.elapse_to((world.clock(member_id) - member.started_at) // member.config.tick_ms)
+    return raft
 
 
 def _time_since_contact(raft: Raft) -> str:
@@ -252,7 +264,7 @@ def explain_withheld_vote(world: World, voter: int, candidate: int = NO_MEMBER) 
     name = member_name(voter)
     if not world.alive(voter):
         return explain_vote(world, voter)
-    raft = world_queries.raft_of(world, voter)
+    raft = _raft_now(world, voter)
     if candidate == NO_MEMBER:
         candidate = _other_candidate(world, voter)
     if candidate == NO_MEMBER:
@@ -308,7 +320,7 @@ def _vote_verdict(world: World, voter: int, candidate: Raft) -> Verdict[VoteFact
 
     Returns None if the voter would ignore the request because it has an active leader.
     """
-    raft = world_queries.raft_of(world, voter)
+    raft = _raft_now(world, voter)
     if voter == candidate.id:
         raise UserError(f"{member_name(voter)} always votes for itself when it is a candidate.")
     log = candidate.log

@@ -295,7 +295,8 @@ class DiskDrawing:
             index = peer.raft.log.last_index
             note = self._follower_note(index)
         if {(self.id, peer.id), (peer.id, self.id)} & self.world.cuts:
-            label += " (cut off)"
+            has_majority = world_queries.reaches_a_quorum(self.world, peer.id)
+            label += " (link cut)" if has_majority else " (cut off)"
         notes: tuple[Text, ...] = ()
         if sent := self._snapshot_in_transit(peer.id):
             status = self._transfer_status(sent.receiver)

@@ -282,6 +282,23 @@ def test_with_check_quorum_a_member_with_a_live_leader_ignores_candidates():
     assert "it ignores candidates" in sentences(found)[0]
 
 
+def test_time_passes_for_a_follower_that_receives_nothing():
+    session = Session.open(profile="etcd-3.3")
+    for line in ("elect S1", "settle", "timer S2 19", "timer S3 19", "crash S1", "run 500 ms"):
+        session.act(line)
+    assert "heard from S1 5 ticks ago" in sentences(session.why(Subject.role(2)))[0]
+    assert "heard from S1 5 ticks ago" in sentences(session.why_not(Subject.vote(2, 3)))[0]
+    session.act("run 700 ms")
+    assert session.why_not(Subject.vote(2, 3)).title.startswith("S2 would vote for S3")
+
+
+def test_the_election_timer_counts_down_before_any_message_arrives():
+    session = Session.open()
+    session.act("timer S2 19")
+    session.act("run 500 ms")
+    assert "  its election timer expires in 14 ticks" in sentences(session.why(Subject.role(2)))
+
+
 # --- causes ------------------------------------------------------------------------------------
 
 
