@@ -68,7 +68,14 @@ def test_help_does_not_import_the_tui_or_the_core():
     assert "textual" not in modules
     our_modules = {name.split(".")[1] for name in modules if name.startswith("learnetcd.")}
     small_modules = {"compiled", "errors", "garbage_collection", "resource_limits", "text"}
-    assert our_modules == {"cli", "input_limits", "old_names", "platforms", *small_modules}
+    assert our_modules == {
+        "cli",
+        "graphemes",
+        "input_limits",
+        "old_names",
+        "platforms",
+        *small_modules,
+    }
 
 
 def test_no_arguments_shows_the_help():

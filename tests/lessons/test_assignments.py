@@ -104,7 +104,9 @@ def test_an_assigned_exercise_has_a_file_and_is_not_optional_even_if_it_is_retir
     assert (exercise.optional, chapter.label_of(exercise)) == (True, "1.c")
     for words in ([], ["1", "--text"]):
         assert main(["lesson", *words]) == 0
-        assert re.search(rf"1\.c.* {re.escape(exercise.title)}$", capsys.readouterr().out, re.M)
+        lines = capsys.readouterr().out.splitlines()
+        (heading,) = [line for line in lines if "1.c" in line and exercise.title in line]
+        assert "optional" not in heading.lower()
 
 
 def test_the_syllabus_assigns_exercises_that_exist(tmp_path: Path):
