@@ -52,7 +52,7 @@ REPLACEMENTS = {
     # The v3 gateway can also return streams.
     r"^Result: TypeAlias = .*": "Result: TypeAlias = _Any",
     # For `generate_invariant_fork`.
-    r"^(from \S+\.invariant import Invariant)$": r"\1, fork_ghost_state",
+    r"^(from \S+\.invariant import (?:Finding, )?Invariant)$": r"\1, fork_ghost_state",
     # A value annotated as bytes must really be bytes, not merely bytes-like.
     r"cast\(bytes, (memoryview\(.*\))": r"bytes(\1",
 }

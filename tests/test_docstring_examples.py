@@ -19,6 +19,7 @@ NOT_OURS = {
     *("snapshot", "state"),  # WAL records
     "TTL",  # in etcdctl's output
     "pack1",  # in generated code
+    "method_of",  # defined in a notebook's cell
     "DataFrame",  # pandas
     "rate",  # Prometheus
     "raw",  # Typst

@@ -322,6 +322,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "shortened": "shorten_path",
     },
     "learnetcd.figures.exports": {"Wish": "ExportRequest"},
+    "learnetcd.figures.graph": {"Arrow": "GraphArrow", "Box": "GraphBox"},
+    "learnetcd.figures.layout": {"Layout": "GraphLayout", "Route": "GraphRoute"},
     "learnetcd.old_names.figures.lock_holders": {
         "LETTERS": "MIN_COLUMN_WIDTH",
         "LOOKS": "LINE_STYLES",
@@ -559,9 +561,10 @@ RENAMED: dict[str, dict[str, str]] = {
         "Desk": "Controller",
     },
     "learnetcd.controller.differences": {"Difference": "ProfileDifference"},
-    "learnetcd.controller.lists": {"Choosable": "SelectionList"},
+    "learnetcd.controller.lists": {"Choosable": "SelectionList", "Row": "ListRow"},
     "learnetcd.controller.speed": {"Pace": "PlaybackSpeed"},
     "learnetcd.controller.view_state": {
+        "Source": "SourceExcerpt",
         "Answer": "Explanation",
         "Card": "PredictionCard",
         "Sight": "ViewState",

@@ -206,7 +206,7 @@ def test_the_projector_and_the_phones_follow_a_switch_to_raft(
         expect(screen.locator("#question")).to_contain_text("Bob adds ash")
         expect(screen.locator("#stage").get_by_text("has web=oak", exact=True)).to_be_visible()
     save_screenshot(page, "projector board")
-    for has_board in (False, False, True):  # Raft, the logs, the store
+    for has_board in (False, False, False, True):  # Raft, the logs, a member, the store
         page.keyboard.press("r")
         for screen in (page, phone):
             card = screen.locator("#stage").get_by_text("has web=oak", exact=True)
