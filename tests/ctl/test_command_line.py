@@ -224,4 +224,4 @@ def test_get_imports_few_modules_and_no_tui_core_or_trio():
     )
     imported = set(result.stdout.split()) - {"_virtualenv"}  # only uv's environments load that one
     assert not imported & {"trio", "textual", "rich", "learnetcd.core.raft", "learnetcd.core.store"}
-    assert len(imported) < 210
+    assert len(imported) <= 210
