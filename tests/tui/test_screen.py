@@ -185,6 +185,15 @@ def test_the_wheel_scrolls_the_diagram_and_why_lists_a_rows_causes():
     use(new_app(), scenario, SMALL)
 
 
+def test_a_frame_that_is_due_after_the_screens_have_closed_does_nothing():
+    app = new_app()
+    screen_after(app, "right")
+    drawn = app.state
+    assert not app.screen_stack
+    app._tick()
+    assert app.state is drawn
+
+
 def test_a_click_on_a_box_selects_its_stage_until_the_picture_changes():
     async def scenario(user):
         await user.type(*ELECTION, "P", "enter", "tab")

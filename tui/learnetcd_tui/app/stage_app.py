@@ -185,6 +185,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def _tick(self) -> None:
         """Let the time of one frame pass. Play waits while a dialog is open."""
+        if not self.screen_stack:  # on exit, the screens close before the clock stops
+            return
         now = monotonic()
         seconds = min(MAX_FRAME_S, now - self._last_frame)
         self._last_frame = now
