@@ -146,3 +146,14 @@ def test_the_letter_of_an_option_answers_a_quiz(keys, answer):
     app = new_app(guide=Guide([page]))
     screen_after(app, keys, size=SMALL)
     assert (app.guide.verdict, app.tab) == (answer, "")
+
+
+@pytest.mark.parametrize("mode", ["tour", "tiny"])
+def test_the_question_mark_opens_why_and_code_before_it_closes_the_pane(mode):
+    async def scenario(user):
+        await user.type("right", "right", "up")
+        for tab in ("why", "code", ""):
+            await user.type("?")
+            assert user.app.tab == tab
+
+    use(MODES[mode](), scenario, (80, 24))

@@ -36,7 +36,7 @@ def footer_keys(app: Application, state: StageState) -> tuple[KeyHint, ...]:
     if app.is_console_open:
         return CONSOLE_KEYS
     hints = [keys.NEXT, PAST if session.is_live else keys.BACK]
-    pane = keys.pane_keys(app.tab, has_focus=app.has_pane_focus)
+    pane = keys.pane_keys(app.tab, app.next_explanation, has_focus=app.has_pane_focus)
     if not isinstance(session, Session):  # attached servers can only be watched
         hints = [PAST] if session.is_live else [*hints, PRESENT]
         return (*hints, *pane, keys.SELECT, keys.QUIT)
@@ -70,7 +70,7 @@ def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ..
     """The same for a run without a session, whose pane is usually open."""
     controller = app.controller
     moves = [keys.NEXT, keys.BACK]
-    pane = keys.pane_keys(app.tab, has_focus=app.has_pane_focus)
+    pane = keys.pane_keys(app.tab, app.next_explanation, has_focus=app.has_pane_focus)
     if controller.is_film:
         return *moves, *pane, END, keys.PAUSE if state.is_playing else keys.PLAY, keys.QUIT
     if state.selected:

@@ -99,6 +99,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         self.has_spare_pane = False
         """Whether Why fills the spare room of a wide screen. Keys then act as if it were closed."""
         self._pane: DetailsPane | None = None
+        self._comes_from_why = False
         self._clock: Timer | None = None
         self._last_frame = monotonic()
         self._drawn_at = monotonic()
@@ -353,6 +354,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def open_tab(self, name: str) -> None:
         """Open the pane at a tab, or at one of the sections of More."""
+        if name != self.tab:
+            self._comes_from_why = self.tab == "why"
         self.is_pane_open = True
         self.pane.open(name)
 
@@ -374,15 +377,22 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         """Open the pane at More, which lists every detail, or close it from there."""
         self.toggle_tab("more")
 
+    @property
+    def next_explanation(self) -> str:
+        """The tab that `?` opens: Why, then Code, and then none, or a request's stages again."""
+        is_at_stage = self.player.selected is not None and self.player.selected.kind == "stage"
+        if self.tab == "code" and self._comes_from_why and not is_at_stage:
+            return ""
+        return "code" if self.tab == "why" else "why"
+
     def cycle_explanation(self) -> None:
-        """Go from Why to Code, and then close the pane, or return to a request's stages."""
+        """Open the next explanation, or close the pane after the last."""
         if self.main_screen.parts.pane and not self.tab:
             self.player.notice = "The reason is on the right. Press ? again for the code."
-        is_at_stage = self.player.selected is not None and self.player.selected.kind == "stage"
-        if self.tab == "code" and not is_at_stage:
-            self.close_pane()
+        if tab := self.next_explanation:
+            self.open_tab(tab)
         else:
-            self.open_tab("code" if self.tab == "why" else "why")
+            self.close_pane()
 
     def toggle_focus(self) -> None:
         """Move the focus into the pane, or out of it."""

@@ -60,14 +60,14 @@ def fit_keys(state: StageState, width: int) -> tuple[KeyHint, ...]:
     return (*others, *kept)
 
 
-def pane_keys(tab: str, *, has_focus: bool) -> list[KeyHint]:
-    """The keys of the pane, given its open tab; "" if it is closed."""
+def pane_keys(tab: str, next_tab: str, *, has_focus: bool) -> list[KeyHint]:
+    """The keys of the pane, given its open tab and the one that `?` opens. Each may be ""."""
     if not tab:
         return [KeyHint("question_mark", "?", "why")]
     focus = KeyHint("j", "j", "leave pane" if has_focus else "enter pane")
-    if tab == "code":
+    if not next_tab:
         return [CLOSE, focus]
-    return [KeyHint("question_mark", "?", "code" if tab == "why" else "why"), CLOSE, focus]
+    return [KeyHint("question_mark", "?", next_tab), CLOSE, focus]
 
 
 def cluster_keys(state: StageState, member: int, *, has_prompt: bool) -> list[KeyHint]:
