@@ -164,16 +164,13 @@ def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[Cod
         for clause, (holds, reason) in zip(verdict.evaluated, verdict.reasons(), strict=False):
             text, value = comparison(clause, verdict.facts)
             decides = is_decisive and holds == verdict.allowed
-            explanation = reason
-            if holds and reason != clause.name:
-                explanation = f"{clause.name}: {reason}"
             line = CodeLine(
                 number=0,
                 text=indent + text,
                 ran=True,
                 value=value,
                 is_decisive=decides,
-                clauses=((holds, explanation),),
+                clauses=((holds, reason),),
             )
             lines.append(line)
     return lines

@@ -24,8 +24,8 @@ def test_a_rule_appears_as_its_clauses():
     view = code_of_first(Stage.open("first-leader", api="scene"), "vote")
     assert (view.member, view.function) == ("S1", "handle_vote_request")
     assert [clause for line in view.lines if line.is_decisive for clause in line.clauses] == [
-        (True, "one vote per term: it has not voted in this term"),
-        (True, "candidate's log is up to date: both logs are empty"),
+        (True, "it has not voted in this term"),
+        (True, "both logs are empty"),
     ]
     assert decisive_line(view).value == "(0, 0) >= (0, 0) is True"
     assert not next(line for line in view.lines if "VoteRefused" in line.text).ran

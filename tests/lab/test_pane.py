@@ -162,7 +162,7 @@ def test_selecting_a_commit_lights_its_causes_and_explains_it_without_moving_the
     assert not any("S3" in cause for cause in causes)
     view.press("Explain")
     expect(view.stage.locator(".pane-header")).to_contain_text("S2 ✓ commits x=1")
-    expect(view.panel).to_contain_text("a quorum has stored it")
+    expect(view.panel).to_contain_text("have it (2 needed)")
     assert view.session.view().step == step
 
 

@@ -75,7 +75,7 @@ def test_why_is_beside_the_picture_and_code_is_below_it():
 
 def test_on_a_short_screen_why_leaves_the_newest_rows_and_the_caption():
     screen = screen_after(new_app(), *WRITE, "?", size=SMALL)
-    for text in ("★ leader", "✓ commits x=1", "✓ a quorum has stored it", "so S2 commits it"):
+    for text in ("★ leader", "✓ commits x=1", "✓ S1 and S2 have it (2 needed)", "so S2 commits it"):
         assert text in screen
 
 

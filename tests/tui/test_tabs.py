@@ -58,7 +58,7 @@ def test_why_shows_the_reason_the_clauses_and_the_five_parts():
     controller = before_a_commit()
     beat = controller.stage.next().beat
     text = page_text("why", subject_of(controller), width=44)
-    for part in (beat.why, beat.citation, "✓ a quorum has stored it", "Inside S1"):
+    for part in (beat.why, beat.citation, "✓ S1 and S2 have it (2 needed)", "Inside S1"):
         assert part in text
     assert "HTTP put x=1: waiting… Raft committed up to entry 1 WAL synced up to entry 1" in text
     assert "Store no keys Snapshot none yet" in text
@@ -72,7 +72,7 @@ def test_a_waiting_read_has_only_the_verdict_that_made_it_wait():
     controller.do("get", "x")
     text = text_of("why", controller)
     assert "✗ a quorum has not confirmed" in text
-    assert "✓ a quorum confirmed" not in text
+    assert text.count("✓") == 1  # the commit in this term
     assert sum(len(line.clauses) for line in subject_of(controller).code.lines) == 2
 
 
