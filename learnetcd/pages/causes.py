@@ -26,9 +26,17 @@ def add_causes(subject: Subject, selected: Target, page: Page) -> None:
     for mark in marks:
         match mark:
             case Arrow() if mark.ending != "bends":
-                text = Label(mark.label, ", lost") if mark.ending == "lost" else mark.label
+                text = _with_fate(mark)
                 page.add(TableRow(text, label=f"{name(mark.sender)} → {name(mark.receiver)}"))
             case Note():
                 page.add(TableRow(mark.text, label=name(mark.party)))
             case Divider():
                 page.add(TableRow(mark.text, label="network"))
+
+
+def _with_fate(arrow: Arrow) -> str:
+    if arrow.ending != "lost":
+        return arrow.label
+    if isinstance(arrow.sender, str):
+        return Label(arrow.label, ", not delivered")  # unlike a member, a client notices that
+    return Label(arrow.label, ", lost")

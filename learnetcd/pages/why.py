@@ -1,8 +1,8 @@
 """Why: a sentence, the conditions that were evaluated, one citation, and what led to it.
 
     An entry is committed once the leader knows that a majority has it on disk.
-    ✓ a quorum has stored it
-    ✓ entry is from the current term
+    ✓ S1 and S2 have it (2 needed)
+    ✓ it is from the current term
     Raft §5.3
 
 Unless a row or a message is selected, the five parts of a member take the place of the causes.
@@ -16,11 +16,11 @@ from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.pages import store
 from learnetcd.pages.causes import add_causes
+from learnetcd.pages.messages import describe_message
 from learnetcd.pages.page import Clause, Heading, Page, TableRow
 from learnetcd.pages.stages import add_stages
 from learnetcd.pages.subject import Subject
 from learnetcd.session.explain.subjects import Explanation
-from learnetcd.stage.diagram.backdrop import Backdrop
 from learnetcd.stage.model import Member
 from learnetcd.text import count
 
@@ -60,18 +60,9 @@ def _explain_selection(subject: Subject) -> Explanation | None:
 
 
 def _explain_flight(subject: Subject, selected: Target) -> Explanation | None:
-    """Describe a message in a run that cannot be forked to predict its effect."""
     frame = subject.beat.after
     message = next((one for one in frame.messages if one.id == selected.mark), None)
-    if message is None:
-        return None
-    sender = frame.name(message.sender)
-    receiver = frame.name(message.receiver)
-    outlook = (" ", f"Once it arrives, Code shows what {receiver} does with it.", "")
-    if not Backdrop.of(frame).can_deliver(message.sender, message.receiver):
-        outlook = ("-", f"it cannot reach {receiver} at present", "")
-    title = f"{sender} is sending this to {receiver}:"
-    return Explanation(title, ((" ", message.detail, ""), outlook))
+    return describe_message(message, frame) if message else None
 
 
 def _explain_beat(subject: Subject) -> Explanation:
@@ -117,9 +108,7 @@ def _parts(subject: Subject, page: Page) -> None:
 
 
 def _raft(member: Member) -> str:
-    """A member's commit index is only what it knows, whereas its tiles show the truth."""
-    index = max((tile.index for tile in member.log if tile.state == "committed"), default=0)
-    if index > member.commit_index:
+    if (index := member.marked_index) > member.commit_index:
         return f"entry {index} is committed, but {member.name} does not know that yet"
     if member.commit_index:
         return f"committed up to entry {member.commit_index}"

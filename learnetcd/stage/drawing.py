@@ -236,6 +236,8 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
             return "ballot", "✓ vote"
         case "RequestVoteReply":
             return "crossed-ballot", "✗ reject"
+        case "AppendEntries" if body.entries and len(body.entries) > 1:
+            return "entry", f"{len(body.entries)} entries"
         case "AppendEntries" if body.entries:
             return "entry", command_text(body.entries[-1].command)
         case "AppendEntries":

@@ -139,6 +139,8 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
             verdict = "committed"
         elif _is_ruled_out(tile, leader, frame):
             verdict = "cannot commit"
+        elif tile.term == leader.term and _is_committed_anywhere(tile, frame):
+            verdict = "committed elsewhere"  # by a later leader
         elif tile.term < leader.term:  # Raft §5.4.2: no number of copies commits it
             verdict = "earlier term" if has_majorities else ""
         elif has_majorities:
@@ -165,6 +167,11 @@ def _is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:
         return tile.conflicts
     earlier = (other for one in frame.members for other in one.log if other.index <= tile.index)
     return any(other.state == "committed" and other.term > tile.term for other in earlier)
+
+
+def _is_committed_anywhere(tile: Tile, frame: Frame) -> bool:
+    copies = (member.tile_at(tile.index) for member in frame.members)
+    return any(copy and copy.term == tile.term and copy.state == "committed" for copy in copies)
 
 
 def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:

@@ -188,6 +188,11 @@ class Member:
     copies: Copies | None = None
     """None unless it leads."""
 
+    @property
+    def marked_index(self) -> int:
+        """The last entry that is drawn as committed. Unlike `commit_index`, it survives a crash."""
+        return max((tile.index for tile in self.log if tile.state == "committed"), default=0)
+
     def tile_at(self, index: int) -> Tile | None:
         """Its entry with an index, if the frame has that."""
         return next((tile for tile in self.log if tile.index == index), None)

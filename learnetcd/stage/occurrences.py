@@ -49,6 +49,7 @@ ChangeKind = Literal[
     "followed",
     "entered-term",
     "saw-old-term",
+    "rejected-old-term",
     # The log. The object is the text of an entry, or the index of a snapshot.
     "appended",
     "saved",
@@ -61,6 +62,7 @@ ChangeKind = Literal[
     "reconfigured",
     # Requests.
     "confirmed-read",
+    "dropped-read",
     "dropped-request",
     "expired",
     # A client.

@@ -10,7 +10,7 @@ from learnetcd import stage
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
 from learnetcd.tiny_cluster import frames
-from learnetcd.tiny_cluster.captions.steps import describe
+from learnetcd.tiny_cluster.captions.steps import cite, describe
 from learnetcd.tiny_cluster.captions.words import kind_of
 from learnetcd.tiny_cluster.code import code_of
 from learnetcd.tiny_cluster.details import details_of
@@ -207,7 +207,8 @@ class Recorder(Stepper):
             focus=step.name,
         )
         code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
-        beat = replace(animation.beats[-1], code=code, occurrences=self.journal.end_beat())
+        occurrences = self.journal.end_beat()
+        beat = replace(animation.beats[-1], citation=cite(step), code=code, occurrences=occurrences)
         return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
 
 

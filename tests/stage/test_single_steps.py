@@ -15,6 +15,7 @@ from learnetcd.core.tracing import TraceEvent
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator import decisions, formatting, sentences
+from learnetcd.simulator.defaults import default_setup
 from learnetcd.stage import Stage
 from learnetcd.stage.captions import details
 from learnetcd.stage.diagram.history import History
@@ -295,3 +296,31 @@ def test_a_step_that_loses_several_entries_does_not_name_just_one():
 @pytest.mark.parametrize(("keys", "label"), [("→→", "✓ vote"), ("→→→→", "ack 1")])
 def test_the_ring_labels_a_reply_as_the_diagram_does(keys, label):
     assert {message.label for message in played(keys).view().beat.after.messages} == {label}
+
+
+def test_a_new_leader_does_not_leave_out_what_its_predecessor_committed():
+    stage = played(ELECTION, "put S2 x=1", "→→", "crash S2", "X")
+    beats = (stage.next().beat for _ in range(10))
+    commit = next(beat for beat in beats if beat.kind == "commit")
+    assert "everything up to the no-op" in commit.caption
+    assert f"{commit.focus[0]} ✓ commits up to entry 3" in map(describe, marks_of(stage))
+
+
+def test_an_entry_that_a_later_leader_has_committed_needs_no_more_copies():
+    stage = played(ELECTION, "put S2 x=1", "→", "partition 2|13", "run 3000 ms")
+    (meter,) = (meter for meter in stage.view().beat.after.meters if meter.id == "meter-commit-2")
+    assert meter.text == "1 of 3: committed elsewhere"
+
+
+def test_a_read_without_a_leader_has_a_note():
+    stage = played("v3 get S1 x")
+    assert "1 gets no read index" in map(describe, marks_of(stage))
+
+
+def test_next_tells_an_fsync_before_its_acknowledgment_counts():
+    stage = Stage(Session(new_cluster(default_setup(4, seed=1))))
+    for command in ("time out S1", "run 200 ms", "partition 12|34", "put S1 x=1"):
+        stage.session.act(command)
+    received, _, counted = (stage.next().beat.caption for _ in range(3))
+    assert "in memory only" in received
+    assert counted.startswith("S2 fsyncs x=1 and acknowledges it")

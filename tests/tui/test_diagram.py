@@ -23,6 +23,7 @@ from learnetcd_tui.stage.timing import duration_s
 from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import ASCII, span_style
 from tests.stage.claims.reader import Reader
+from tests.tiny_cluster.copies import play_until
 
 ROOM = (80, 19)
 """The picture's room at 80x24."""
@@ -359,3 +360,52 @@ def test_pending_messages_keep_their_order_on_a_link():
 def test_a_crash_says_which_request_gets_no_response():
     rows = rows_of(played(7, "put S2 x=1", "put S2 x=2", "crash S2"), (120, 40))
     assert any("no response to put x=1" in row for row in rows)
+
+
+def selections(stage):
+    """The state of the screen with each row of the diagram selected."""
+    player = Player(stage)
+    for row in player.state().history.diagram(100).rows:
+        for mark in row.marks:
+            player.selected = Target.of_mark(mark)
+            yield player.state()
+
+
+def test_a_selected_row_is_the_only_subject():
+    stage = played(7, "put S2 x=1", 2)
+    assert any("counts copies" in row for row in rows_of(stage, (120, 34)))
+    for state in selections(stage):
+        lines = draw_picture(state, 120, 34)
+        assert not any("counts copies" in line.text for line in lines)
+        assert not any("subject" in span.style for line in lines for span in line.spans)
+
+
+@pytest.mark.parametrize("width", [72, 80, 120])
+def test_a_selected_heartbeat_of_a_round_has_one_label(width):
+    stage = played(7, "partition 2|13", "v3 get S2 x", "run 150 ms")
+    rows = [line.text for state in selections(stage) for line in draw_picture(state, width, 60)]
+    selected = [row for row in rows if "▸♥" in row]
+    assert selected
+    for row in selected:
+        assert not re.search(r"[\w♥?]▸|◂[\w?]", row)
+
+
+def test_a_forgotten_commit_index_is_shown_beside_the_check_marks():
+    rows = rows_of(played(7, "crash S1", "restart S1"), (120, 34))
+    (row,) = (row for row in rows if row.startswith(" S1 "))
+    assert re.search(r"no-op ✓ +\(1 before restart\) 0", row)
+
+
+def test_healing_a_sound_network_draws_nothing():
+    assert not any("healed" in row for row in rows_of(played(7, "heal")))
+
+
+def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
+    run = open_run()
+    play_until(run, "Only heartbeats")
+    for value in "12":
+        run.perform(Command("put", "S1", key="x", value=value))
+    play_until(run, "Only heartbeats")
+    text = "\n".join(rows_of(run, (160, 90)))
+    assert "(to put x=1)" in text
+    assert "─ 2 entries ─" in text

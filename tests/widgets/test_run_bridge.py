@@ -108,6 +108,7 @@ def test_why_describes_a_selected_message_and_enter_delivers_it():
     run.next()
     (message,) = [one for one in run.next().beat.after.messages if one.receiver == 3]
     pane = command(bridge, "why", target=f"message {message.id}")["pane"]
-    assert "S1 is sending this to S3" in str(pane)
+    assert "S1 is sending a vote request to S3" in str(pane)
+    assert "Raft §5.2" in str(pane)
     command(bridge, "key", words="Enter")
     assert run.view().beat.caption.startswith("S3 receives a vote request")

@@ -16,6 +16,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import count
 from typing import Any, NamedTuple
 
+from learnetcd.labels import Label, option
+from learnetcd.labels.requests import brief_label
 from learnetcd.stage import model
 from learnetcd.stage.drawing import command_text, index_in
 from learnetcd.stage.occurrences import (
@@ -55,6 +57,9 @@ class Journal:
         self._numbers = count(1)
         self._sent: dict[str, Transit] = {}
         self._messages: dict[str, Message] = {}
+        self._waiting: set[str] = set()
+        """The requests without a response."""
+        self._latest_request = ""
         self._arrived: set[str] = set()
         self._causes: dict[str, list[str]] = defaultdict(list)
         """By member: its current inputs, and the changes that they have led to."""
@@ -123,19 +128,29 @@ class Journal:
         """A client's request reaches a member."""
         self._depart(request_id, "request", (client, self._ids[name]), label, ())
         self.arrive(request_id)
+        self._waiting.add(request_id)
+        self._latest_request = request_id
 
     def respond(self, response_id: str, request_id: str, label: str, command: str) -> None:
         """A member sends the response to a request, whose entry may hold `command`."""
         request = self._sent[request_id]
         (name,) = (name for name, id_ in self._ids.items() if id_ == request.receiver)
         causes = (request_id, self._commits.get((name, command)))
+        label = Label(label, option(self._finish(request)))
         self._depart(response_id, "response", (request.receiver, request.sender), label, causes)
 
     def abandon(self, request_id: str) -> None:
         """A client will get no response."""
         request = self._sent[request_id]
         causes = (request_id, self._faults.get(request.receiver))
-        self._add("no-response", request.sender, "", range(0), causes)
+        self._add("no-response", request.sender, self._finish(request), range(0), causes)
+
+    def _finish(self, request: Transit) -> str:
+        """Return `to put x=1`, unless this is the latest request, and no other one is waiting."""
+        self._waiting.discard(request.id)
+        if request.id == self._latest_request and not self._waiting:
+            return ""
+        return Label("to ", brief_label(Label(request.label)))
 
     # Members
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from learnetcd.core.raft.messages import HeartbeatReply
 from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage, v3
 from learnetcd.core.tracing.membership import ChangeRefused
-from learnetcd.labels import lease_label
+from learnetcd.labels import Label, lease_label
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
@@ -36,7 +36,7 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
         case replication.EntriesAccepted():
             return _stored(event, who, span)
         case replication.MatchAdvanced(match_index=index) | replication.CommitHeldBack(index=index):
-            return _cannot_commit(event, who, index, world)
+            return _cannot_commit(event, who, index, span)
         case replication.EntryCommitted():
             return _committed(event, who, span)
         case replication.CommitLearned():
@@ -134,8 +134,9 @@ def _is_learner(world: World, leader: int, member: int) -> bool:
     return world.alive(leader) and world.member(leader).raft.configuration.is_learner(member)
 
 
-def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: World) -> Caption:
+def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, span: Span) -> Caption:
     """The caption for a leader that has counted another copy of an entry, but cannot commit it."""
+    world = span.after
     (leader,) = who.members
     is_held_back = isinstance(event, replication.CommitHeldBack)
     if is_held_back and world.alive(leader):
@@ -167,13 +168,27 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: Wo
         reason = membership.joint("ack", world, leader)
         return say("{who} cannot commit yet: " + BOTH_MAJORITIES, reason, who=who)
     template = "{who} receives an acknowledgment, but cannot commit {entry} yet."
-    return say(template, reasons.uncommitted(world, leader, index), who=who, entry=entry)
+    follower = event.member if isinstance(event, replication.MatchAdvanced) else leader
+    if follower != leader and _syncs(follower, index, span):
+        template = "{follower} fsyncs {entry} and acknowledges it, but {who} cannot commit it yet."
+    reason = reasons.uncommitted(world, leader, index)
+    return say(template, reason, who=who, follower=CaptionSubject(follower), entry=entry)
+
+
+def _syncs(member: int, index: int, span: Span) -> bool:
+    """Whether a member's fsync of an entry is in this beat, so that no earlier one has told it."""
+    events = (event for step in span.steps for emitter, event in step.events if emitter == member)
+    saved = (event for event in events if isinstance(event, replication.EntriesDurable))
+    return any(event.first <= index <= event.last for event in saved)
 
 
 def committed_entries(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Noun:
-    """The entries that a leader is the first to commit."""
+    """What a leader commits. Entries that were committed already are not counted or named."""
     holders = _holders(span.after, who.members[0], event.last)
-    return entries_noun(span.after, holders, _first_committed(event, span), event.last)
+    if _first_committed(event, span) == event.first:
+        return entries_noun(span.after, holders, event.first, event.last)
+    last = entries_noun(span.after, holders, event.last, event.last)
+    return replace(last, text=Label("everything up to ", last.text))
 
 
 def _first_committed(event: replication.EntryCommitted, span: Span) -> int:
@@ -186,7 +201,7 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
     first = _first_committed(event, span)
     holders = _holders(span.after, who.members[0], event.last)
     entries = committed_entries(event, who, span)
-    them = pronoun(first, event.last)
+    them = pronoun(first, event.last) if first == event.first else "it"
     if unsound := reasons.unsound_commit(span.after, event.verdict.facts):
         saved = sum(disks.is_saved(span.after, holder, event.last) for holder in holders)
         template = "{who} commits {entries}, trusting a copy that is not on disk."
@@ -203,6 +218,8 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
         # Raft §5.4.2: a majority of copies is not what commits an entry of an earlier term.
         own = entries_noun(span.after, holders, inherited[-1] + 1, event.last)
         older = entries_noun(span.after, holders, first, inherited[-1])
+        if first > event.first:
+            older = replace(older, text="everything")
         template = "{who} commits {own}, which also commits {older} before {them}."
         them = pronoun(inherited[-1] + 1, event.last)
         return say(

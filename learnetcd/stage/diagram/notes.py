@@ -40,6 +40,7 @@ WORDINGS: dict[ChangeKind, Wording] = {
     "followed": Wording("follows", "follows", "plain"),
     "entered-term": Wording("enters term", "new term", "plain"),
     "saw-old-term": Wording("ignores old term", "ignores", "plain"),
+    "rejected-old-term": Wording("rejects old term", "rejects", "plain"),
     "appended": Wording("appends", "appends", "entry"),
     "saved": Wording("saves", "saves", "entry"),
     "committed": Wording("✓ commits", "✓ commits", "committed"),
@@ -50,6 +51,7 @@ WORDINGS: dict[ChangeKind, Wording] = {
     "installed-snapshot": Wording("installs snapshot", "installs", "entry"),
     "reconfigured": Wording("new membership", "membership", "plain"),
     "confirmed-read": Wording("✓ read may proceed", "✓ read", "committed"),
+    "dropped-read": Wording("gets no read index", "no leader", "plain"),
     "dropped-request": Wording("drops the request", "drops it", "fault"),
     "expired": Wording("expired:", "expiry", "plain"),
     "no-response": Wording("no response", "no response", "fault"),
@@ -67,19 +69,22 @@ def build_note(change: Change) -> Note:
     """Put a change into words."""
     words, short_text, tone = WORDINGS[change.kind]
     element = f"member-{change.party}"
+    text = change.object
     if change.indexes:
         is_removal = change.kind in REMOVALS
         index = change.indexes[0] if is_removal else change.indexes[-1]
         element = f"entry-{change.party}-{index}"
         if len(change.indexes) > 1:
             words += " from" if is_removal else " up to"
+            if text == "no-op":  # every term has one
+                text = f"entry {index}"
     return Note(
         id=change.id,
         step=change.step,
         kind=change.kind,
         party=change.party,
         words=words,
-        object=change.object,
+        object=text,
         short_text=short_text,
         tone=tone,
         element=element,

@@ -111,7 +111,7 @@ class _Builder:
                     self._arrive(item, shows_replies=shows_replies)
                 case Change() if item.id not in implied:
                     self._draw(build_note(item), item.at_ms, self._backdrop.after(item))
-                case NetworkChange():
+                case NetworkChange() if self._backdrop.after(item) != self._backdrop:
                     backdrop = self._backdrop.after(item)
                     divider = _divider(item, self._backdrop, backdrop, self._order)
                     self._draw(divider, item.at_ms, backdrop)

@@ -21,7 +21,8 @@ RESTART = Reason(
     "restart",
     "A member's role is not stored, so it never restarts as the leader.",
     "Raft §5.2, §5.5",
-    guarantee="Once a leader reaches it, it receives whatever it missed.",
+    guarantee="It may have forgotten its commit index, but committed entries stay committed. Once "
+    "a leader reaches it, it receives whatever it missed.",
 )
 PAUSE = Reason(
     "pause",

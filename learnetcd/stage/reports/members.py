@@ -88,7 +88,8 @@ def _report_vote(report: Report, member: int, event: TraceEvent) -> None:
         case elections.TermRaised(new=term):
             report.add_change("entered-term", member, str(term))
         case elections.OldTermIgnored(old=term):
-            report.add_change("saw-old-term", member, str(term))
+            kind = "rejected-old-term" if event.answered else "saw-old-term"
+            report.add_change(kind, member, str(term))
         case elections.LeaderLearned(leader=leader):
             report.add_change("followed", member, member_name(leader))
 
@@ -134,6 +135,8 @@ def _report_service(report: Report, member: int, event: TraceEvent) -> None:
         case membership.ReadIndexGiven():
             replies = (f"confirmed-{member}-{peer}" for peer in event.verdict.facts.answered)
             report.add_change("confirmed-read", member, causes=replies)
+        case membership.ReadDropped():
+            report.add_change("dropped-read", member)
         case replication.ProposalDropped():
             report.add_change("dropped-request", member)
         case v3.LeaseTimeUp(lease=lease):

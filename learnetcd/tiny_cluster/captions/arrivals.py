@@ -5,14 +5,15 @@ The code may be wrong, so each reason is given only if the member's state bears 
 
 from __future__ import annotations
 
+from learnetcd.stage.reasons.messages import RULES
 from learnetcd.tiny_cluster.captions.words import Words, entries_text, kind_of, noun, sends_text
 from learnetcd.tiny_cluster.step import Step
 from learnetcd.tiny_cluster.world import Packet
 
-VOTE_RULE = "A member may vote once in a term, for a candidate whose log is not behind its own."
+VOTE_RULE = RULES["vote-request"].rule
 MAJORITY_RULE = "A candidate needs the votes of a majority: two of three, including its own."
 COMMIT_RULE = "A leader commits an entry of its own term once a majority has it on disk."
-MATCH_RULE = "A follower accepts entries only if its log matches the leader's just before them."
+MATCH_RULE = RULES["entry"].rule
 
 
 def describe_arrival(step: Step, packet: Packet) -> Words:

@@ -7,6 +7,8 @@ from dataclasses import replace
 from textwrap import shorten
 
 from learnetcd.stage.drawing import command_text
+from learnetcd.stage.reasons import NO_REASON
+from learnetcd.stage.reasons.messages import RULES
 from learnetcd.tiny_cluster.captions.arrivals import (
     MAJORITY_RULE,
     VOTE_RULE,
@@ -24,7 +26,8 @@ from learnetcd.tiny_cluster.captions.words import (
 )
 from learnetcd.tiny_cluster.frames import QUORUM
 from learnetcd.tiny_cluster.machine import NAMES
-from learnetcd.tiny_cluster.step import Effect, Step
+from learnetcd.tiny_cluster.state import State
+from learnetcd.tiny_cluster.step import Cause, Effect, Step
 
 MAX_PROBLEM_LENGTH = 80
 
@@ -39,6 +42,32 @@ REASONS: dict[Effect, str] = {
     "vote": VOTE_RULE,
     "follow": "Every message carries its sender's term, which is how members learn of new terms.",
 }
+
+CITATIONS: dict[Effect | Cause, str] = {
+    "elected": "Raft §5.2",
+    "timeout": "Raft §5.2",
+    "deposed": "Raft §5.1",
+    "snapshot": "Raft §7",
+    "stored": "Raft Figure 2",
+    "commit": "Raft §5.3",
+    "vote": "Raft §5.2, §5.4.1",
+    "follow": "Raft §5.1",
+    "fsync": "Raft Figure 2",
+    "drop": "Raft §5.5",
+}
+
+
+def cite(step: Step) -> str:
+    """The paper's section on a step; "" if the step concerns only the server."""
+    if step.failures or step.is_queued:
+        return ""
+    if step.cause not in ("tick", "message", "proposal"):
+        return CITATIONS.get(step.cause, "")
+    if step.packet is None or step.effect:
+        return CITATIONS.get(step.effect, "")
+    if step.packet.message.term < step.old.term:
+        return CITATIONS["follow"]
+    return RULES.get(kind_of(step.packet), NO_REASON).citation
 
 
 def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
@@ -98,7 +127,13 @@ def _idle(step: Step) -> Words:
     states = step.after.values()
     if not any(state.is_up for state in states):
         return Words("Nothing happens, because no member is running.", "Restart a member.")
-    if any(state.role == "leader" for state in states):
+    leaders = [state for state in states if state.role == "leader"]
+    if any(map(_has_unacknowledged_entries, leaders)):
+        return Words(
+            "Only heartbeats and retries are sent. Write a key, or crash a member.",
+            "A leader sends entries again until it has their acknowledgment. Next skips that.",
+        )
+    if leaders:
         return Words(
             "Only heartbeats are sent. Write a key, or crash a member.",
             "Next skips the heartbeats and the replies that change nothing.",
@@ -107,6 +142,11 @@ def _idle(step: Step) -> Words:
         "Time passes, but no member starts an election.",
         "A follower's `tick` must start one when its election timeout has passed.",
     )
+
+
+def _has_unacknowledged_entries(leader: State) -> bool:
+    matches = leader.match_index or {}
+    return any(matches[peer] < leader.log.last_index for peer in matches.keys() - {leader.leader})
 
 
 def _client(step: Step) -> Words:

@@ -255,7 +255,7 @@ def is_learner(now, member):
     return any(member in raft.configuration.learners for raft in now.rafts())
 
 
-@premise("<member> receives an acknowledgment, but cannot commit")
+@premise("<member> (?:receives an acknowledgment, but cannot commit|cannot commit it yet)")
 def hears_from_a_voter(now, leader):
     voters = now.raft(leader).configuration.voters if now.raft(leader) else ()
     return any(now.has("MatchAdvanced", leader, member=voter) for voter in voters)

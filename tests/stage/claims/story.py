@@ -5,6 +5,8 @@
 
 import re
 
+from learnetcd.stage.diagram.notes import build_note
+from learnetcd.stage.occurrences import Change
 from learnetcd.stage.sentence import Sentence
 from learnetcd_tui.stage.meters import draw_meter, meters_of
 from tests.stage.claims.diagram import number
@@ -40,6 +42,7 @@ def check_story(beat, witness, expect):
         for members in re.findall(rf"(?:^|\. |so ){MEMBERS} {words}", beat.caption):
             expect("true of each", set(re.findall(r"S\d", members)) <= doers, beat.caption)
     check_tallies(beat, expect)
+    check_notes(beat, expect)
     if beat.topic in ("commit", "indirect-commit") and not named(events, "MembershipChanged"):
         commits = [(number(one.member), one.index) for one in named(events, "EntryCommitted")]
         lit = [meter for meter in beat.after.meters if meter.id in beat.subjects and meter.reached]
@@ -47,6 +50,23 @@ def check_story(beat, witness, expect):
         is_drawn = commits[0][1] >= beat.after.first_index
         is_compacted = named(events, "LogCompacted")
         expect("a deciding tally is lit", is_lit or is_compacted or not is_drawn, beat.caption)
+
+
+def check_notes(beat, expect):
+    """A caption agrees with the notes on its members' lifelines."""
+    caption = beat.caption
+    changes = [item for item in beat.occurrences if isinstance(item, Change)]
+    notes = [build_note(change).text for change in changes]
+    for verb in re.findall(r"which (ignores|rejects) it in term", caption):
+        expect("a note has the caption's verb", any(verb in note for note in notes), caption, notes)
+    if "cannot get a read index" in caption:
+        expect("a dropped read has a note", any("read index" in note for note in notes), caption)
+    commits = [len(change.indexes) for change in changes if change.kind == "committed"]
+    if beat.topic == "commit" and len(commits) == 1:
+        for count in re.findall(r"(?:commits|majority has) (\d+) entries", caption):
+            expect("a commit counts all its entries", [int(count)] == commits, caption, commits)
+        if re.search(r"(commits|majority has) the no-op(\.| on disk)", caption):
+            expect("a commit counts all its entries", commits == [1], caption, commits)
 
 
 def check_tallies(beat, expect):

@@ -54,16 +54,18 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     beat = state.view.beat
     members = sorted(state.frame.members, key=lambda one: lane_of(one.id, state.history.order))
     frame = replace(state.frame, members=tuple(members))
+    everyone = (*beat.before.members, *beat.after.members)
+    commit_width = max(INDEX_WIDTH, *(len(_commit_text(one)) + 1 for one in everyone))
     room = width
     if width >= WIDTH_WITH_INDEXES:
-        room -= len(INDEX_NAMES) * INDEX_WIDTH + 1
+        room -= commit_width + len(INDEX_NAMES[1:]) * INDEX_WIDTH + 1
     subject = wide_index(beat.after, beat.subjects, beat.subject_index)
     selected = state.selected
     if selected and selected.kind == "entry" and selected.index in known_indexes(beat.after):
         subject = selected.index
     # The columns are those of the beat's end, so that nothing moves during its animation.
     cell_widths = _lay_out(beat.after, subject, room)
-    subjects = beat.subjects if state.hops_played is None else ()
+    subjects = beat.subjects if state.hops_played is None and not state.row_caption else ()
     lines = _draw_rows(frame, subjects, cell_widths, room)
     if room == width:
         return lines
@@ -71,10 +73,20 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     tracked = {peer.member: (peer.match_index, peer.next_index) for peer in leader.progress}
     rows: list[Sequence[object]] = [INDEX_NAMES if tracked else INDEX_NAMES[:1]]
     for member in frame.members:
-        rows.append((member.commit_index if member.up else "", *tracked.get(member.id, ())))
-    for line, row in zip(lines, rows, strict=True):
-        line.fit(room).add("".join(str(cell).rjust(INDEX_WIDTH) for cell in row), "dim")
+        rows.append((_commit_text(member), *tracked.get(member.id, ())))
+    for line, (commit, *progress) in zip(lines, rows, strict=True):
+        line.fit(room).add(str(commit).rjust(commit_width), "dim")
+        line.add("".join(str(cell).rjust(INDEX_WIDTH) for cell in progress), "dim")
     return lines
+
+
+def _commit_text(member: Member) -> str:
+    """A member's commit index, which a crash can put behind its check marks."""
+    if not member.up:
+        return ""
+    if member.marked_index > member.commit_index:
+        return f"({member.marked_index} before restart) {member.commit_index}"
+    return str(member.commit_index)
 
 
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:

@@ -101,7 +101,8 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
         lines += fill([], heights.gap_above_logs)
         lines += fill(draw_logs(state, width), heights.logs)
     lines += fill([], heights.gap_above_meters)
-    lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
+    if not state.row_caption:  # the tally belongs to the beat's own caption
+        lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
     return lines[:height]
 
 

@@ -76,6 +76,7 @@ class PlacedArrow:
         self._start = self._find_start()
         length = max(1, round(abs(self._find_end() - self._start) * progress))
         self.tip = self._start + self._direction * length
+        self.course = (self._start, self._direction)
 
     def draw_line(self, grid: Grid, style: str) -> None:
         """Draw the line and its tail."""

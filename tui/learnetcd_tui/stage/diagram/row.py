@@ -166,7 +166,9 @@ def _draw_arrows(
         placed.draw_line(grid, styles.line)
     ending = {arrow.track for arrow in arrows}
     _draw_tracks(grid, (track for track in row.tracks if track not in ending), lanes, emphasis)
-    for placed, styles in styled:
+    # The heartbeats of one round share a line, and so a label.
+    labeled = {placed.course: (placed, styles) for placed, styles in styled}
+    for placed, styles in labeled.values():
         placed.draw_label(grid, styles.label, neighbors)
     tips = [placed.tip for placed, _ in styled]
     for placed, styles in styled:
