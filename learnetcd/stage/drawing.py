@@ -154,7 +154,8 @@ class Animation:
     def with_copies(self, leader: model.Member, match_index: Mapping[str, int]) -> model.Member:
         """Give a leader what it knows of its peers' logs, so that a frame can count the copies."""
         matches = {id_: match_index.get(name, 0) for name, id_ in self.ids.items()}
-        matches[leader.id] = leader.last_index
+        saved = (tile.index for tile in leader.log if tile.state != "memory")
+        matches[leader.id] = max(saved, default=leader.snapshot_index)
         voters = (("", tuple(matches)),)
         return replace(leader, copies=model.Copies(voters, tuple(matches.items()), is_fixed=True))
 

@@ -250,6 +250,18 @@ def _with_own_losses(member: Member, discarded: Collection[_Discard]) -> Member:
     return replace(member, log=tuple(log))
 
 
+def with_earlier_commits(frame: Frame, earlier: Frame) -> Frame:
+    """Keep the check marks of the previous frame, in a run that has no `Memory`."""
+    committed = {
+        _EntryCopy(member.id, tile.index, tile.term)
+        for member in earlier.members
+        for tile in member.log
+        if tile.state == "committed"
+    }
+    members = (_mark_committed_entries(member, committed) for member in frame.members)
+    return replace(frame, members=tuple(members))
+
+
 def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -> Member:
     """Mark the remembered commits and all earlier entries, of which the disk may have more."""
     known = [

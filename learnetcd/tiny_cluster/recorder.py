@@ -9,6 +9,7 @@ from itertools import combinations
 from learnetcd import stage
 from learnetcd.errors import UserError
 from learnetcd.stage.code import NO_CODE
+from learnetcd.stage.memory import with_earlier_commits
 from learnetcd.tiny_cluster import frames
 from learnetcd.tiny_cluster.captions.steps import cite, describe
 from learnetcd.tiny_cluster.captions.words import kind_of
@@ -183,6 +184,7 @@ class Recorder(Stepper):
         frame = frames.draw(animation, world, winner=winner, counts_copies=step.cause != "response")
         before = animation.beats[-1].after if animation.beats else frame
         frame = replace(frame, clients=frames.clients(world.requests, before.clients))
+        frame = with_earlier_commits(frame, before)
         is_delivery = step.cause == "message" and not step.gate
         delivered = [step.packet] if step.packet and is_delivery else []
         flights = frames.message_flights(

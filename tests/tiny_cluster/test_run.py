@@ -206,3 +206,18 @@ def test_forwarded_writes_can_be_told_apart():
         play_until(run, "forward")
         assert f"forward x={value}" in [one.label for one in run.view().beat.after.messages]
         play_until(run, IDLE)
+
+
+def test_the_tally_has_the_leaders_copy_only_after_its_fsync():
+    run = idle_run()
+    act(run, "Write to S1")
+    counted = [meter.yes for _ in range(2) for meter in run.next().beat.after.meters]
+    assert counted == [(), (1,)]
+
+
+def test_check_marks_survive_a_crash_and_a_restart():
+    run = idle_run()
+    for action in ("Crash S2", "Restart S2"):
+        act(run, action)
+        member = run.view().beat.after.members[1]
+        assert (member.marked_index, member.commit_index) == (1, 0)
