@@ -80,7 +80,7 @@ def _add_log(subject: Subject, page: Page) -> None:
         label = f"{entry.index} term {entry.term}"
         note, style = MARKS[entry.mark]
         if entry.conflicts:
-            note = "will be overwritten"
+            note = "conflicts with a committed entry"
             style = "warn"
         page.add(TableRow(text, "", target, label, note=note, note_style=style))
     if not member.last_index:

@@ -37,7 +37,7 @@ class EntryStatus(StrEnum):
     UNCOMMITTED = "uncommitted"
     """No member has committed it, and no committed entry rules it out."""
     RULED_OUT = "ruled out"
-    """It conflicts with a committed entry, so every copy of it will be overwritten."""
+    """It conflicts with a committed entry, so it will be overwritten unless there is a `risk`."""
     LOST = "lost"
     """It was committed, but a later leader lacks it. This takes a broken rule, disk or cluster."""
 

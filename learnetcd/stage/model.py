@@ -77,7 +77,7 @@ class Tile:
     state: EntryState
     applied: bool = False
     conflicts: bool = False
-    """It conflicts with a committed entry, so it will be overwritten."""
+    """It conflicts with a committed entry, so it will be overwritten unless the run is at risk."""
     was: str = ""
     """The text of the entry that this one replaced in this beat, or ever if it was committed."""
 
@@ -306,6 +306,8 @@ class Frame:
     """Lasting conditions that a view shows with any picture, such as `rule off: own-term`."""
     log_grid: LogGrid | None = None
     """In the picture of the logs, what is drawn in place of the ring."""
+    is_at_risk: bool = False
+    """Whether a committed entry could be lost, so that one that conflicts with it may survive."""
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:

@@ -37,7 +37,7 @@ def test_a_v2_store_shows_a_ttl_and_the_v3_keys_beside_it():
 def test_the_state_of_a_deposed_leader_marks_the_entry_that_it_will_lose():
     controller = after("partition 1|23", "put S1 x=1", "elect S2", "put S2 x=2", "run 100 ms")
     controller.do("choose_member", "1")
-    (doomed,) = [row for row in rows_of(controller, "state") if row.note == "will be overwritten"]
+    (doomed,) = [row for row in rows_of(controller, "state") if "conflicts" in row.note]
     assert "x=1" in doomed.text
 
 

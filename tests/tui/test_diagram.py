@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.controller.controller import Controller
+from learnetcd.session.explain.subjects import Subject
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session
 from learnetcd.stage import Stage
@@ -409,3 +410,17 @@ def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     text = "\n".join(rows_of(run, (160, 90)))
     assert "(to put x=1)" in text
     assert "─ 2 entries ─" in text
+
+
+def test_with_a_rule_off_no_view_predicts_the_fate_of_a_conflicting_entry():
+    stage = Stage.open("fig8", api="scene")
+    stage.show("raft")
+    session = stage.session
+    texts = []
+    while session.steps_ahead:
+        beat = stage.next().beat
+        texts += [beat.why, *rows_of(stage), *(meter.text for meter in beat.after.meters)]
+        texts += [client.truth for client in session.view().clients]
+        texts.append(session.why_not(Subject.entry(3, 1)).title)
+    assert any("could survive" in text for text in texts)
+    assert not [text for text in texts if re.search(r"will be overwritten(?! if)|: cannot", text)]

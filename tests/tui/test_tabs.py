@@ -72,7 +72,7 @@ def test_a_waiting_read_has_only_the_verdict_that_made_it_wait():
     controller.do("get", "x")
     text = text_of("why", controller)
     assert "✗ a quorum has not confirmed" in text
-    assert text.count("✓") == 1  # the commit in this term
+    assert "✓ a quorum confirmed" not in text
     assert sum(len(line.clauses) for line in subject_of(controller).code.lines) == 2
 
 

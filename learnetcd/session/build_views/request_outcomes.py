@@ -111,6 +111,8 @@ class RequestOutcomes:
 
     def _describe_uncommitted(self, logged: RequestEntry) -> str:
         if logged.status is EntryStatus.RULED_OUT and logged.holders:
+            if self.truth.risk:
+                return f"conflicts with a committed entry, but could survive {self.truth.risk}"
             return "will be overwritten: it conflicts with a committed entry"
         if logged.status is EntryStatus.RULED_OUT:
             return "overwritten"

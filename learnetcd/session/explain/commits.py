@@ -162,6 +162,8 @@ def _explain_lost(truth: GroundTruth, entry: Entry) -> Explanation:
 
 def _explain_ruled_out(truth: GroundTruth, member: int, entry: Entry) -> Explanation:
     title = f"{payload_text(entry.payload)} is not committed, and will be overwritten."
+    if truth.risk:
+        title = f"{payload_text(entry.payload)} is not committed, but could survive {truth.risk}."
     winner = truth.committed_entry(min(entry.index, truth.commit_index))
     if winner is None or not truth.is_intact:
         conflict = "it conflicts with a committed entry"

@@ -155,7 +155,7 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, span: Spa
     if is_held_back:
         template = "{who} cannot commit {entry} yet: it is from an earlier term."
         return say(template, reasons.HELD_BACK, who=who, entry=entry)
-    if _status(world, leader, index) is EntryStatus.RULED_OUT:
+    if _status(world, leader, index) is EntryStatus.RULED_OUT and not GroundTruth(world).risk:
         template = (
             "{who} receives an acknowledgment, but can never commit {entry}: its term is over."
         )

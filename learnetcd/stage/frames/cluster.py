@@ -55,6 +55,8 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     voters = {view.id: voters_in(world, view.id) for view in members}
     is_table = history.started_from_table(world)
     frame = _build_frame(members, world.cuts, voters, diverged_at, is_table=is_table)
+    if builder.truth.risk:
+        frame = with_commit_meters(replace(frame, is_at_risk=True))
     if violations := world_queries.violations(world):
         frame = replace(frame, violation=violation_text(violations[-1], frame))
     drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]

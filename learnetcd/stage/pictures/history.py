@@ -220,7 +220,8 @@ def _open_write_notes(chart: HistoryChart, lane: Sequence[ClientCall]) -> tuple[
         return (Text("changed nothing", "muted"),)
     outcomes = RequestOutcomes(chart.situation.world)
     entries = [outcomes.find_entry(call.record) for call in writes]
-    if all(entry and entry.status is EntryStatus.RULED_OUT for entry in entries):
+    are_ruled_out = all(entry and entry.status is EntryStatus.RULED_OUT for entry in entries)
+    if are_ruled_out and not outcomes.truth.risk:
         return (Text("never commits", "bad"),)
     return (Text("may take effect", "active"),)
 

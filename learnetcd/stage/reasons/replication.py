@@ -78,9 +78,9 @@ COMMIT_LEARNED = Reason(
 )
 RULED_OUT = Reason(
     "ruled-out",
-    "A later leader has committed a conflicting entry. Where two logs conflict, the leader's wins, "
-    "so this entry will be overwritten.",
+    "A later leader has committed a conflicting entry. Where two logs conflict, the leader's wins.",
     "Raft §5.3, §5.4",
+    guarantee="This entry will therefore be overwritten.",
 )
 OVERWRITE = Reason(
     "overwrite",

@@ -222,7 +222,8 @@ def _draw_header(frame: Frame, cell_widths: dict[int, int], name_width: int, wid
         grid.put(end - overhang, 0, center_text(label, cell_width + overhang), "dim")
         end += cell_width + 1
     states = {_state(tile) for member in frame.members for tile in member.log}
-    meanings = [text for state, text in LEGEND.items() if state in states]
+    legends = LEGEND | {"doomed": "✗ conflicts"} if frame.is_at_risk else LEGEND
+    meanings = [text for state, text in legends.items() if state in states]
     if "committed" in states and frame.last_index > EXPLAINED_ENTRIES:
         meanings.pop()
     while meanings and end + len("  ".join(meanings)) + 4 > width:
