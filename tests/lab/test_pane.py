@@ -204,3 +204,14 @@ def test_the_keyboard_enters_the_diagram_at_the_present_and_the_selection_stays_
     expect(view.panel.locator(":focus")).to_have_attribute("data-anchor", "bottom")
     view.type(*["ArrowUp"] * 8, "Enter")
     expect(view.panel.get_by_role("button", pressed=True).first).to_be_in_viewport()
+
+
+def test_undelivered_messages_leave_the_captions_row_in_view(page):
+    session = Session.open(members=5, seed=7)
+    for command in ("elect S1", "put S1 x=0", "settle", *(f"put S1 x={n}" for n in range(1, 6))):
+        session.act(command)
+    page.set_viewport_size({"width": 934, "height": 650})
+    view = StagePage(page, session)
+    view.press("Details")
+    expect(view.panel.get_by_role("button", name="put x=5")).to_be_in_viewport()
+    expect(view.panel.locator(".ends-travels").last).not_to_be_in_viewport()

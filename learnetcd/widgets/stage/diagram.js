@@ -16,6 +16,8 @@ const TRACK = 7;
 /** The font size of the pane's text at which one unit is one pixel. */
 const BASE_FONT = 14;
 
+/** At most this many rows of undelivered messages are scrolled into view, so that the caption's stay there. */
+const PENDING_ROWS = 4;
 /** How far an arrow that has not arrived is drawn. */
 const PART_OF_THE_WAY = 0.72;
 /** @type {Record<string, string>} */
@@ -142,17 +144,22 @@ function backdrop(row, number, lanes, beat) {
   ]);
 }
 
+/** @param {DiagramMark} mark */
+const isUnderWay = (mark) => mark.shape === "arrow" && ["travels", "held", "doomed"].includes(mark.ending);
+
 /** @type {(diagram: DiagramState, lanes: Lanes) => Shape[]} */
 function marks({ rows, selected, chain }, lanes) {
   // A bent arrow runs down to the last row with its ID. Its first part draws that, behind the rows in between.
   const lastRows = new Map(rows.flatMap((row, number) => row.marks.map(({ id }) => [id, number])));
+  const latest = rows.findLastIndex((row) => !row.marks.some(isUnderWay));
+  const present = Math.min(latest + PENDING_ROWS, rows.length - 1);
   return rows.flatMap((row, number) =>
     row.marks.map((mark) => {
       const y = rowCenter(number);
       const descent = ROW * ((lastRows.get(mark.id) ?? number) - number);
       const { label, look, shapes } =
         mark.shape === "arrow" ? arrow(mark, row, y + 7, lanes, descent) : note(mark, row, y, lanes);
-      const isAnchor = selected ? mark.id === selected : number === rows.length - 1;
+      const isAnchor = selected ? mark.id === selected : number === present;
       const attributes = {
         key: `${mark.id} ${mark.shape === "arrow" ? mark.origin : ""}`,
         class: `occurrence ${look}${chain.includes(mark.id) ? " cause" : ""}`,
