@@ -95,6 +95,7 @@ def test_a_comment_may_follow_the_other_lines_of_a_scene():
         ("cr\N{CYRILLIC SMALL LETTER A}sh S3", "crash S3"),
         ("drop s3 -> S1", "drop S3>S1"),
         ("cut S2|S1 S3", "cut 2|13"),
+        ("partition S2 | S1 S3", "partition 2|13"),
         ("run 7 sec", "run 7 s"),
         ("v3 put S2 k = 4", "v3 put S2 k=4"),
         ("v3 put S2 k=4 lease=9", "v3 put S2 k=4 lease:9"),

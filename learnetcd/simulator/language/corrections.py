@@ -47,7 +47,7 @@ EDITS: tuple[tuple[str, str | Callable[[re.Match[str]], str]], ...] = (
     (r"(?<![^ >+-])(?=[1-7](?:[ >]|$))", "S"),  # crash 2
     (
         r"(?:(?<=^cut )|(?<=^partition )).*",  # partition S1|S2
-        lambda match: re.sub(r"[Ss,]| (?=[Ss]\d(?!>))", "", match[0]),
+        lambda match: re.sub(r"[Ss,]| (?=\||[Ss]\d(?!>))", "", match[0]),
     ),
     (r"^(?:put|get|delete|watch)(?= .* (?:lease:|revision:|as:|prefix))", r"v3 \g<0>"),
 )
