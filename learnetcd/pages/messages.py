@@ -27,6 +27,8 @@ def describe_message(message: Message, frame: Frame) -> Explanation:
         title = Label(
             f"{sender} is sending ", message.label, f" to {receiver}, in an AppendEntries."
         )
+    elif message.kind == "other":
+        title = Label(f"{sender} is sending a message to {receiver}: ", message.label, ".")
     reason = RULES.get(message.kind, NO_REASON)
     fields = shorten(message.detail, MAX_FIELDS_LENGTH, placeholder=" …")
     outlook = (" ", f"Once it arrives, Code shows what {receiver} does with it.", "")

@@ -12,6 +12,7 @@ import pytest
 from learnetcd import Cluster, events
 from learnetcd.core.raft.messages import Message, RequestVoteReply
 from learnetcd.core.tracing import TraceEvent
+from learnetcd.session.explain.subjects import Subject
 from learnetcd.session.opening import new_cluster
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator import decisions, formatting, sentences
@@ -324,3 +325,19 @@ def test_next_tells_an_fsync_before_its_acknowledgment_counts():
     received, _, counted = (stage.next().beat.caption for _ in range(3))
     assert "in memory only" in received
     assert counted.startswith("S2 fsyncs x=1 and acknowledges it")
+
+
+def test_a_leader_that_lacks_a_committed_entry_is_not_said_to_have_compacted_it():
+    stage = Stage.open("empty-log-refused", api="scene")
+    session = stage.session
+    session.act("rule up-to-date off")
+    texts = []
+    for _ in range(30):
+        session.forward()
+        texts.append(stage.view().beat.caption)
+        world = session.history.timeline.world
+        texts += [str(session.why_not(Subject.message(*one.key))) for one in world.packets()]
+    text = " ".join(texts)
+    assert "compacted" not in text
+    for words in ("is ahead of S3's log", "never taken a snapshot", "the leader has no such entry"):
+        assert words in text

@@ -221,3 +221,11 @@ def test_check_marks_survive_a_crash_and_a_restart():
         act(run, action)
         member = run.view().beat.after.members[1]
         assert (member.marked_index, member.commit_index) == (1, 0)
+
+
+def test_why_says_that_a_message_to_an_isolated_member_is_lost():
+    run = idle_run()
+    act(run, "Isolate S3")
+    act(run, "Write to S1")
+    play_until(run, "fsync")
+    assert "S1 cannot reach S3" in run.view().beat.why

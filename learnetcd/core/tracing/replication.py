@@ -303,8 +303,15 @@ class SnapshotSent(TraceEvent):
     """The first index that is still in the leader's log."""
     next_index: int
 
+    @property
+    def is_beyond_log(self) -> bool:
+        """Whether the follower is ahead of the leader instead, which takes a lost commit."""
+        return self.next_index > self.first_index
+
     def sentence(self, me: str, name: Name = member_name) -> str:
         member = name(self.member)
+        if self.is_beyond_log:
+            return f"{me} sends InstallSnapshot to {member}, which is ahead of {me}'s own log."
         return (
             f"{me} sends InstallSnapshot (index {self.index}) to {member}, "
             f"which needs the compacted entry {self.next_index}."

@@ -42,6 +42,8 @@ def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) ->
     if packet is None:
         raise UserError(f"Message {number} from S{sender} to S{receiver} is not in flight.")
     lines: list[Line] = [(" ", _describe_contents(packet.message), "")]
+    if _is_beyond_log(world, packet.message):
+        lines.append((" ", "That is untrue: the leader has no such entry.", ""))
     if packet.copy:
         lines.append((" ", "The network has duplicated it.", ""))
     if obstacle := _describe_obstacle(world, packet):
@@ -89,6 +91,8 @@ def _describe_contents(message: messages.Message) -> str:
             return f"It says that {sender} is the leader of that term, and carries no entries."
         case messages.HeartbeatReply():
             return f"It says that {sender} has received a heartbeat from {receiver}."
+        case messages.InstallSnapshot() if not message.snapshot.index:
+            return f"It is empty, because {sender} has never taken a snapshot."
         case messages.InstallSnapshot():
             return f"It carries the whole store, as of entry {message.snapshot.index}."
         case _:
@@ -113,6 +117,17 @@ def _describe_append_reply(reply: messages.AppendEntriesReply) -> str:
     if not reply.index:
         return f"It acknowledges no entries, and only carries {sender}'s term."
     return f"It says that {sender} has the leader's log on disk, up to entry {reply.index}."
+
+
+def _is_beyond_log(world: World, message: messages.Message) -> bool:
+    """Whether a follower acknowledges more than its leader has, as it can after a lost commit."""
+    if not isinstance(message, messages.AppendEntriesReply) or message.rejected:
+        return False
+    if message.receiver not in world.alive_ids:
+        return False
+    raft = world.member(message.receiver).raft
+    is_its_leader = raft.leader == raft.id and raft.term == message.term
+    return is_its_leader and message.index > raft.log.last_index
 
 
 def _describe_request(message: messages.Message) -> str:

@@ -282,6 +282,9 @@ def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
 
 def _storage_caption(event: TraceEvent, who: CaptionSubject, world: World) -> Caption | None:
     match event:
+        case replication.SnapshotSent(member=follower) if event.is_beyond_log:
+            template = "{follower} is ahead of {who:'s} log, so {who} falls back on a snapshot."
+            return say(template, reasons.BEYOND_LOG, who=who, follower=CaptionSubject(follower))
         case replication.SnapshotSent(member=follower):
             template = "{follower} needs compacted entries, so {who} sends a snapshot."
             return say(template, reasons.SNAPSHOT, who=who, follower=CaptionSubject(follower))

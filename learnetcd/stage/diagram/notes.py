@@ -65,8 +65,8 @@ PRELUDES = ("entered-term", "followed")
 """These go without saying if the member does more in the same step, such as voting."""
 
 
-def build_note(change: Change) -> Note:
-    """Put a change into words."""
+def build_note(change: Change, beat: Sequence[Occurrence] = ()) -> Note:
+    """Put one of a beat's changes into words."""
     words, short_text, tone = WORDINGS[change.kind]
     element = f"member-{change.party}"
     text = change.object
@@ -76,8 +76,8 @@ def build_note(change: Change) -> Note:
         element = f"entry-{change.party}-{index}"
         if len(change.indexes) > 1:
             words += " from" if is_removal else " up to"
-            if text == "no-op":  # every term has one
-                text = f"entry {index}"
+        if text == "no-op" and _has_other_entries(change, beat):  # every term has a no-op
+            text = f"entry {index}"
     return Note(
         id=change.id,
         step=change.step,
@@ -89,6 +89,13 @@ def build_note(change: Change) -> Note:
         tone=tone,
         element=element,
     )
+
+
+def _has_other_entries(change: Change, beat: Sequence[Occurrence]) -> bool:
+    """Whether a member changes more than one entry in the step of this change."""
+    changes = (other for other in (change, *beat) if isinstance(other, Change))
+    own = (other for other in changes if (other.party, other.step) == (change.party, change.step))
+    return len({index for other in own for index in other.indexes}) > 1
 
 
 def implied_changes(beat: Sequence[Occurrence]) -> Iterator[str]:

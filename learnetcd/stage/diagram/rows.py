@@ -110,7 +110,8 @@ class _Builder:
                 case Transit(phase="arrived" | "lost"):
                     self._arrive(item, shows_replies=shows_replies)
                 case Change() if item.id not in implied:
-                    self._draw(build_note(item), item.at_ms, self._backdrop.after(item))
+                    note = build_note(item, section.occurrences)
+                    self._draw(note, item.at_ms, self._backdrop.after(item))
                 case NetworkChange() if self._backdrop.after(item) != self._backdrop:
                     backdrop = self._backdrop.after(item)
                     divider = _divider(item, self._backdrop, backdrop, self._order)

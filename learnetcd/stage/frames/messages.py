@@ -109,6 +109,8 @@ def message_label(message: raft.Message, world: World | None) -> str:
             return f"term {message.term}"
         case raft.AppendEntriesReply():
             return f"ack {message.index}"
+        case raft.InstallSnapshot() if not message.snapshot.index:
+            return "empty snapshot"
         case raft.ForwardProposal() if message.payloads:
             return payload_label(message.payloads[0], learners_in(world) if world else ())
         case _:

@@ -95,6 +95,12 @@ LOG_MATCHING = Reason(
     "that entry, so the leader goes back until the logs match and replicates from there.",
     "Raft §5.3",
 )
+BEYOND_LOG = Reason(
+    "snapshot",
+    "A follower has acknowledged an entry that its leader lacks, which Raft's rules normally "
+    "prevent. The leader takes it for compacted, and sends its snapshot, even an empty one.",
+    "Raft §5.4.1, §7",
+)
 SNAPSHOT = Reason(
     "snapshot",
     "A snapshot contains the whole store at one index, so the entries up to that index can be "

@@ -88,7 +88,7 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
         case "request" | "response":
             return _client(step)
         case "fsync":
-            return _fsync(step)
+            return _with_losses(_fsync(step), step)
         case "crash":
             return _crash(step)
         case "restart":
@@ -109,7 +109,17 @@ def describe(step: Step, groups: Sequence[Sequence[str]]) -> Words:
         case "heal":
             return Words("The network heals.", "Messages reach every member again.", "heal")
         case _:
-            return _input(step)
+            return _with_losses(_input(step), step)
+
+
+def _with_losses(words: Words, step: Step) -> Words:
+    """Add which of the member's messages are lost as soon as they are sent."""
+    lost = (packet.message for packet in step.lost)
+    receivers = {message.receiver for message in lost if message.sender == step.name}
+    if not receivers:
+        return words
+    loss = f"{step.name} cannot reach {listed(sorted(receivers))}, so what it sends there is lost."
+    return words._replace(why=f"{words.why} {loss}")
 
 
 def _stop(step: Step) -> Words:

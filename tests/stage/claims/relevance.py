@@ -84,6 +84,7 @@ CONCERNS = [
     Concern("Where two logs conflict", "discards|overwrites|replaces"),
     Concern("stopped S.'s truncation", "truncates", "EntriesRemoved"),
     Concern("names the entry that precedes", "match|retries", "AppendRefused NextIndexMovedBack"),
+    Concern("that its leader lacks", "falls back", "SnapshotSent"),
     Concern("A snapshot contains", "snapshot"),
     Concern("applies an entry only once", "applies|store now has"),
     Concern("repeats old changes", "replaying", "EntryApplied"),

@@ -35,7 +35,12 @@ ESSENTIAL_KEYS = (
 )
 
 MESSAGE_SYMBOLS = {"●──▶": "delivered", "●╌╌▷": "under way", "✕": "lost", "♥": "heartbeat"}
-ENTRY_SYMBOLS = {"(x=1)": "in memory", "x=1": "on disk", "✓": "committed", "✗": "to be overwritten"}
+ENTRY_SYMBOLS = {
+    "(x=1) ?": "in memory",
+    "x=1": "on disk",
+    "✓": "committed",
+    "✗": "to be overwritten",
+}
 SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2"}, ENTRY_SYMBOLS)
 
 HELP_WIDTH = 80
