@@ -123,7 +123,8 @@ def _http(subject: Subject, member: Member) -> str:
         return "no requests"
     waiting = [client for client in clients if client.state == "waiting"]
     client = (waiting or clients)[-1]
-    return f"{client.request}: {client.status}"
+    others = ", and earlier requests" if len(waiting) > 1 else ""
+    return f"{client.request}{others}: {client.status}"
 
 
 def _wal(subject: Subject, member: Member) -> str:

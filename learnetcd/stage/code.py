@@ -55,16 +55,22 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
 AFTER_FSYNC = "learnetcd.core.raft.send_after_sync:handle_saved"
 
 HANDLERS: dict[type[messages.Message], str] = {
-    messages.RequestVoteReply: "election:count_vote",
-    messages.RequestPreVoteReply: "election:count_vote",
-    messages.AppendEntriesReply: "replication:handle_append_response",
-    messages.Heartbeat: "election:follow",
-    messages.HeartbeatReply: "replication:handle_heartbeat_response",
-    messages.ForwardReadReply: "reads:handle_read_response",
-    messages.ForwardTransfer: "transfer:transfer",
-    messages.TimeoutNow: "transfer:handle_timeout_now",
+    messages.RequestVoteReply: "raft.election:count_vote",
+    messages.RequestPreVoteReply: "raft.election:count_vote",
+    messages.AppendEntriesReply: "raft.replication:handle_append_response",
+    messages.Heartbeat: "raft.election:follow",
+    messages.HeartbeatReply: "raft.replication:handle_heartbeat_response",
+    messages.ForwardReadReply: "raft.reads:handle_read_response",
+    messages.ForwardTransfer: "raft.transfer:transfer",
+    messages.TimeoutNow: "raft.transfer:handle_timeout_now",
 }
-"""In `learnetcd.core.raft`, the functions that decide about a message that deserves no beat."""
+"""In `learnetcd.core`, the functions that decide about a message that deserves no beat."""
+
+SILENT_HANDLERS: dict[type[messages.Message], str] = {
+    messages.AppendEntries: "raft.election:follow",
+    messages.ForwardProposal: "member.proposals:handle_forwarded",
+}
+"""The same for messages that usually cause a trace event, when they cause none."""
 
 
 def code_of_beat(
@@ -82,7 +88,7 @@ def code_of_beat(
             steps = [step for step in steps if member_of(step.decision) in beat.focus] or steps
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
-            symbol = f"learnetcd.core.raft.{handler}"
+            symbol = f"learnetcd.core.{handler}"
             return code_of_call(timeline, step.number, step.packet.receiver, symbol)
         if beat.kind == "routine":
             steps = [step]
@@ -144,7 +150,8 @@ def _handler_of(step: Step) -> str:
     message = step.packet.message
     if isinstance(message, messages.Heartbeat) and message.read_round:
         return ""
-    return HANDLERS.get(type(message), "")
+    handlers = HANDLERS if step.events else HANDLERS | SILENT_HANDLERS
+    return handlers.get(type(message), "")
 
 
 def code_of_sentence(session: ReadableSession, sentence: Narration) -> CodeView:

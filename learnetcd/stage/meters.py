@@ -21,6 +21,8 @@ from learnetcd.stage.model import Copies, Frame, Member, Meter, MeterKind, Tile
 MAX_ENTRY_WIDTH = 14
 """The longest text of an entry that a heading repeats."""
 
+COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
+
 Voters = Mapping[str, Collection[int]]
 """The members whose majority is needed, by group: "" normally, or "old" and "new" if joint."""
 
@@ -212,7 +214,10 @@ def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str)
     for heading in headings:
         wordings.append(Label(heading, ": ", ", ".join(result)))
         wordings.append(Label(heading, ": ", count if meter.group else result[-1]))
-    wordings += [f"{headings[-1]}: {count}", f"{owner}: {count}", count]
+    wordings.append(f"{headings[-1]}: {count}")
+    if not meter.group:
+        wordings.append(f"{owner}'s {COUNTED[meter.kind]}")
+    wordings += [f"{owner}: {count}", count]
     distinct = tuple(dict.fromkeys(wordings))
     return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)
 

@@ -341,3 +341,15 @@ def test_a_leader_that_lacks_a_committed_entry_is_not_said_to_have_compacted_it(
     assert "compacted" not in text
     for words in ("is ahead of S3's log", "never taken a snapshot", "the leader has no such entry"):
         assert words in text
+
+
+def test_a_timers_heartbeat_is_not_caused_by_a_request_that_the_timer_retries():
+    stage = Stage.open("quota", api="scene")
+    for _ in range(19):
+        stage.session.forward()
+    marks = {mark.id: describe(mark) for mark in marks_of(stage)}
+    drops = {id_ for id_, text in marks.items() if text == "1 drops the request"}
+    heartbeats = [id_ for id_, text in marks.items() if text == "1>3 ♥ lost"]
+    assert drops
+    assert heartbeats
+    assert all(drops.isdisjoint(diagram_of(stage).chain(id_)) for id_ in heartbeats)

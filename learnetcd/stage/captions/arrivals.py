@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.core.raft import messages as raft
+from learnetcd.core.raft.replication import rejection_reason
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import elections, membership, replication
 from learnetcd.simulator import world_queries
@@ -90,12 +91,24 @@ class Arrival:
                 return self._heartbeat(message)
             case raft.ForwardRead() if self._step.has(membership.ReadWaits):
                 return self._read_request()
+            case raft.AppendEntries() | raft.Heartbeat():
+                template = "{message} arrives, but {who} leads the same term, and ignores it."
+                return self._say(template, routine.RIVAL)
+            case raft.ForwardProposal() if obstacle := self._reason_to_hold():
+                template = "{message} arrives, and {who} holds it, because {obstacle}."
+                return self._say(template, routine.HELD_FORWARD, obstacle=obstacle)
             case raft.ForwardTransfer() if self._step.sent:
                 template = "{message} arrives, but {who} no longer leads, and passes it on."
                 return self._say(template, routine.OBSOLETE)
             case _:
                 template = "{message} arrives, but no longer applies, so {who} ignores it."
                 return self._say(template, routine.OBSOLETE)
+
+    def _reason_to_hold(self) -> str:
+        receiver = self._packet.receiver
+        if not self._world.alive(receiver):
+            return ""
+        return rejection_reason(self._world.member(receiver).raft)
 
     def _vote(self) -> Caption:
         if self._step.has(elections.VoteCounted):

@@ -86,7 +86,14 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
         template = "{who} is forced to time out and requests votes for term {term}."
     elif _retries_without_quorum(member, span.before):
         template = "{who} tries again in term {term}, but cannot reach a majority."
+    if _awaits_own_vote(member, span.after):
+        reason = reason.given("A candidate counts its own vote only once that is on disk.")
     return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
+
+
+def _awaits_own_vote(member: int, world: World) -> bool:
+    role = world.member(member).raft.role if world.alive(member) else None
+    return isinstance(role, Candidate) and member not in role.votes
 
 
 def _retries_without_quorum(member: int, world: World) -> bool:

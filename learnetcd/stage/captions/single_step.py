@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from learnetcd.core.raft.messages import AppendEntriesReply
 from learnetcd.core.tracing import elections, replication, storage
+from learnetcd.core.tracing.clients import LocalReadAnswered
 from learnetcd.simulator import world_queries
 from learnetcd.stage.captions.arrivals import Arrival, name_message
 from learnetcd.stage.captions.chains import Chain, chains_in
@@ -100,7 +101,9 @@ def _belongs_after(chain: Chain, arrival: Step) -> bool:
 def _has_news(chain: Chain) -> bool:
     """Whether a chain deserves a sentence, even beside another one."""
     step = _main_cause(chain.steps)
-    return step is not None and not step.is_lost
+    if step is None:
+        return chain.steps[0].has(LocalReadAnswered)
+    return not step.is_lost
 
 
 def _tells_its_fsync(chain: Chain, texts: Mapping[Chain, BeatText]) -> bool:
@@ -112,7 +115,7 @@ def _chain_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     if main is None:
         return _routine_text(span.steps[0], span)
     rest = Span(span.before, span.steps[span.steps.index(main) :], span.after)
-    return _with_clients(_cause_text(rest, client_names), rest)
+    return _with_clients(_cause_text(rest, client_names), span)
 
 
 def _fsyncs_text(last: BeatText, chains: Sequence[Chain]) -> BeatText:
@@ -213,7 +216,10 @@ def _cause_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
 
 def _with_clients(text: BeatText, span: Span) -> BeatText:
     """Add what the member then tells its clients."""
-    if text.kind in CLIENT_KINDS and text.topic != "no-quorum":
+    first = span.steps[0]
+    is_append = text.kind == "request" and first.has(replication.LeaderAppended)
+    is_untold = text.topic == "no-quorum" or (is_append and not first.client_updates)
+    if text.kind in CLIENT_KINDS and not is_untold:
         return text
     updates = [update for step in span.steps for update in step.client_updates]
     answered = [new for _, new in updates if new.outcome in ("done", "refused")]

@@ -111,6 +111,8 @@ def message_label(message: raft.Message, world: World | None) -> str:
             return f"ack {message.index}"
         case raft.InstallSnapshot() if not message.snapshot.index:
             return "empty snapshot"
+        case raft.ForwardProposal() if len(message.payloads) > 1:
+            return f"{len(message.payloads)} requests"
         case raft.ForwardProposal() if message.payloads:
             return payload_label(message.payloads[0], learners_in(world) if world else ())
         case _:

@@ -83,7 +83,16 @@ READ_WAITS = Reason(
 NEEDS_LEADER = Reason(
     "request",
     "A write enters the log only at a leader that accepts proposals. Until then, its client waits.",
-    "etcd/raft stepFollower",
+    "etcd/raft Node.Propose",
+)
+HELD_FORWARD = Reason(
+    "request",
+    "A member keeps a forwarded write until it can append it, or pass it to a leader.",
+)
+RIVAL = Reason(
+    "obsolete",
+    "A leader yields only to a later term, because Raft's rules allow no second leader in its own.",
+    "Raft §5.2",
 )
 UNDER_LOAD = Reason(
     "load",

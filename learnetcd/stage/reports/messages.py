@@ -44,7 +44,9 @@ def report_departures(report: Report) -> None:
             transit = _transit(report, packet, "duplicated")._replace(causes=(original,))
         else:
             transit = _transit(report, packet, "sent", is_routine=_has_no_news(step, packet))
-            transit = transit._replace(causes=(*report.latest, *_earlier_causes(packet.message)))
+            if not _is_periodic(step, packet):
+                causes = (*report.latest, *_earlier_causes(packet.message))
+                transit = transit._replace(causes=causes)
         report.occurrences.append(transit)
     if isinstance(step.decision, decisions.Hold):
         held = report.span.after.network.packets.get(step.decision.key)
@@ -89,12 +91,18 @@ def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
     return f"have {append.previous_index}?"
 
 
+def _is_periodic(step: Step, packet: Packet) -> bool:
+    """Whether a message is a timer's heartbeat, which owes nothing to that timer's other work."""
+    is_timer = isinstance(step.decision, decisions.FireTimer)
+    return is_timer and isinstance(packet.message, raft.Heartbeat)
+
+
 def _has_no_news(step: Step, packet: Packet) -> bool:
     """Whether a message is a mere heartbeat, or the reply to one that only reset a timer."""
     match packet.message:
         case raft.Heartbeat(read_round=read_round):
             # While a read waits, every heartbeat repeats its question.
-            return not read_round or isinstance(step.decision, decisions.FireTimer)
+            return not read_round or _is_periodic(step, packet)
         case raft.HeartbeatReply(read_round=0):
             return step.cause is None
         case _:

@@ -11,6 +11,9 @@ from learnetcd.stage.steps import Step
 MAX_NAMED_ENTRIES = 64
 """Of a longer range of entries, only the last ones can be found as causes."""
 
+DEAD_ENDS = ("dropped-read", "dropped-request")
+"""A timer's retry can end in these, and what else the timer does is not their effect."""
+
 
 class Report:
     """The occurrences of a step so far."""
@@ -45,7 +48,7 @@ class Report:
             names=tuple(names),
         )
         self.occurrences.append(change)
-        if isinstance(party, int):
+        if isinstance(party, int) and kind not in DEAD_ENDS:
             self.latest = (change.id,)
 
 

@@ -95,6 +95,8 @@ def _append(step: Step, packet: Packet) -> Words:
         commands = {entry.command for entry in step.new.log.entries}
         if body.entries[-1].command in commands:
             what = entries_text(body.entries)
+            if len(body.entries) > 1:
+                what = f"these {what}"
             return Words(f"{name} already has {what} from {leader}, and acknowledges again.", why)
     return _plainly(step, packet, why)
 

@@ -185,7 +185,7 @@ def _fsync(step: Step) -> Words:
     caption = f"{step.name}'s fsync makes {what} durable."
     if effect := _effect(step):
         caption += f" It {effect}."
-    why = "The write now survives a power failure, and the member's loop continues."
+    why = "What was synced now survives a power failure, and the member's loop continues."
     if step.is_unsynced:
         why = "An fsync covers one file or one directory. Another change is not durable yet."
     return Words(caption, why)

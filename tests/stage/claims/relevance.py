@@ -34,6 +34,8 @@ CONCERNS = [
     Concern("says nothing about the log", "heartbeat reply", "Deliver"),
     Concern("a round of heartbeats", "read", "Deliver"),
     Concern("A read index is", "read|delays request"),
+    Concern("keeps a forwarded write", "holds it", "Deliver"),
+    Concern("no second leader", "same term", "Deliver"),
     Concern("enters the log only", "propos", "ProposalDropped ProposalForwarded ProposalHeld"),
     Concern("takes the same path", "append|commit|acknowledge"),
     Concern("Members act only when", "clock|deadline|gives up|quorum"),

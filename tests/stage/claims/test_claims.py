@@ -42,14 +42,14 @@ def test_a_run_that_once_had_a_false_claim_is_clean(seed, tmp_path):
     assert audit_run(seed, tmp_path, reader_for(seed)).total() > 100
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", [*range(12), 770077, 770086, 770108])
 def test_the_diagram_of_a_stepped_run_agrees_with_the_hooks(seed, tmp_path):
     counts = audit_stepping(seed, tmp_path)
     assert counts["dot at departure"] > 0
     assert counts["step names its sender"] > 0
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", [*range(4), 770022, 770053])
 def test_a_rewound_run_is_told_truly(seed, tmp_path):
     assert audit_rewound(seed, tmp_path)["true of each"] > 0
 
