@@ -40,6 +40,7 @@ PLACEHOLDER_PATTERNS = {
 """What differs from run to run."""
 CLIENT_LOG_LINES = re.compile(r'^(\{"level"|error #\d+: |cURL Command: ).*\n', re.MULTILINE)
 """The lines that its library logs, and those in which ours says why."""
+MEMBER_CHANGES = (["member", "add"], ["member", "update"], ["member", "remove"])
 
 Step = dict[str, Any]
 
@@ -142,6 +143,10 @@ class Player:
         stdin = self.fill(step.get("stdin", "")).encode()
         environment = self.environment(step.get("env", {}))
         code, out, err = self.runner(self.command(step), stdin, environment, TIMEOUT_S)
+        if step["args"][:2] in MEMBER_CHANGES and code == 0:
+            # etcd may respond to a change before its Raft counts it as applied, and until then
+            # drops the next one. A linearizable read returns only after that.
+            self.run_ctl("get", "any-key")
         return code, out.decode(), err.decode()
 
     def start(self, step: Step) -> tuple[int, str, str]:
