@@ -16,10 +16,6 @@ from tests.ctl.running import CTL, environment, interrupt, run_in_process
 from tests.ctl.v3_player import CASES, Player
 from tests.processes import OURS, free_ports
 
-SLOW = "lease-keep-alive"
-"""It waits for the end of a lease; `tests/oracle` plays it."""
-FAST_CASES = [name for name in CASES if name != SLOW]
-
 
 def run(*args, stdin=b"", **variables):
     return running.run(*args, stdin=stdin, ETCDCTL_API="3", **variables)
@@ -30,7 +26,7 @@ FRESH_CLUSTER_SIZES = {"solo": 1, "auth": 1, "three": 3}
 
 
 @pytest.mark.parametrize(
-    "name", [name for name in FAST_CASES if CASES[name]["server"] not in FRESH_CLUSTER_SIZES]
+    "name", [name for name in CASES if CASES[name]["server"] not in FRESH_CLUSTER_SIZES]
 )
 def test_output_matches_the_recording(our_cluster, name, tmp_path):
     runner = run_in_subprocess if name == "lock" else run_in_process  # its commands print, too
@@ -38,7 +34,7 @@ def test_output_matches_the_recording(our_cluster, name, tmp_path):
 
 
 @pytest.mark.parametrize(
-    "name", [name for name in FAST_CASES if CASES[name]["server"] in FRESH_CLUSTER_SIZES]
+    "name", [name for name in CASES if CASES[name]["server"] in FRESH_CLUSTER_SIZES]
 )
 def test_output_on_a_fresh_cluster_matches_the_recording(name, tmp_path):
     case = CASES[name]

@@ -77,11 +77,15 @@ def test_etcdctl_output_on_our_server_matches_the_recording(our_cluster, name, t
     Player(THEIRS, our_cluster, CASES[name], tmp_path).play()
 
 
-ON_BOTH = pytest.mark.parametrize("server", [OURS, REAL], ids=["on ours", "on theirs"])
+PAIRS = pytest.mark.parametrize(
+    ("program", "server"),
+    [(CTL, REAL), (THEIRS, OURS), (THEIRS, REAL)],
+    ids=["ours on theirs", "theirs on ours", "theirs on theirs"],
+)
+"""`tests/ctl/test_on_our_server.py` has the fourth pair."""
 
 
-@PROGRAMS
-@ON_BOTH
+@PAIRS
 @pytest.mark.parametrize("name", [*WITH_ACCOUNTS, "more"])
 def test_auth_command_output_matches_the_recording(program, server, name, tmp_path):
     single = Cluster(tmp_path, [server])
@@ -96,14 +100,13 @@ def test_auth_command_output_matches_the_recording(program, server, name, tmp_pa
         shutil.rmtree(tmp_path)
 
 
-@PROGRAMS
-@ON_BOTH
+@PAIRS
 @pytest.mark.parametrize("name", WITH_CERTIFICATES)
 def test_tls_command_output_matches_the_recording(program, server, name, tmp_path):
     secure = SecureCluster(tmp_path, [server], peers="http")
     try:
         secure.wait_until_serving()
-        Player(program, secure, CASES[name], tmp_path).play()
+        Player(program, secure, CASES[name], tmp_path, runner_for(program)).play()
     finally:
         secure.stop()
         shutil.rmtree(tmp_path)
@@ -120,4 +123,5 @@ def test_three_member_output_matches_the_recording(three_etcds, program, name, t
     "steps", [v2_tutorial.LINES, v2_tutorial.SESSION], ids=["lines", "session"]
 )
 def test_tutorial_commands_match_etcdctl_3_4_23(fresh_etcd, program, steps, tmp_path):
-    Player(program, fresh_etcd, {"name": "tutorial", "steps": steps}, tmp_path).play()
+    case = {"name": "tutorial", "steps": steps}
+    Player(program, fresh_etcd, case, tmp_path, runner_for(program)).play()

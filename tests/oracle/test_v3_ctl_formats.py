@@ -2,11 +2,13 @@
 
 import re
 import subprocess
+from contextlib import chdir
 from itertools import product
 
 import pytest
 
-from tests.ctl.running import CTL
+from tests.ctl.player import run_in_subprocess
+from tests.ctl.running import CTL, run_in_process
 from tests.oracle.test_v3 import etcdctl_v3
 from tests.processes import OURS, PATIENT_V3, REAL, Process, environment, free_ports, url_of
 from tests.waiting import TIMEOUT_S
@@ -42,15 +44,11 @@ def etcd(tmp_path_factory):
 
 def run_ctl(program, server, *args):
     """What a program prints, without the log lines of Go's client."""
-    result = subprocess.run(
-        [*program, *PATIENT_V3, f"--endpoints={server.url}", *args],
-        env=environment() | {"ETCDCTL_API": "3"},
-        cwd=server.data.parent,
-        capture_output=True,
-        timeout=TIMEOUT_S,
-        check=False,
-    )
-    return result.returncode, result.stdout, re.sub(rb'(?m)^\{"level".*\n', b"", result.stderr)
+    run = run_in_process if program is CTL else run_in_subprocess
+    command = [*program, *PATIENT_V3, f"--endpoints={server.url}", *args]
+    with chdir(server.data.parent):
+        code, out, err = run(command, b"", environment() | {"ETCDCTL_API": "3"}, TIMEOUT_S)
+    return code, out, re.sub(rb'(?m)^\{"level".*\n', b"", err)
 
 
 @pytest.mark.parametrize(
