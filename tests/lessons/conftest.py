@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd_lessons.checks import servers
 from learnetcd_lessons.grading import folder
+from tests.warm import WarmProcess
 
 OFFLINE = Path(__file__).parent / "offline"
 NOTES = runpy.run_path(str(OFFLINE / "sitecustomize.py"))["NOTES"]
@@ -40,3 +42,13 @@ def template_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def lesson_folder(template_folder: Path, tmp_path: Path) -> Path:
     """One of the test's own."""
     return shutil.copytree(template_folder, tmp_path / "raft")
+
+
+@pytest.fixture
+def warm_servers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Start the servers of exercises warm. `test_servers.py` starts them as a learner does."""
+
+    def start(args: list[str], directory: Path, log_path: Path, api: int = 2) -> WarmProcess:
+        return WarmProcess(args, log_path, servers.environment(api), folder=directory)
+
+    monkeypatch.setattr(servers, "start_learnetcd", start)

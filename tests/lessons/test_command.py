@@ -17,7 +17,7 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.cli import exercises, reading
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, ids_of
 from learnetcd_lessons.content.course import PATHS
-from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading import answer_sheet, folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import placement
 from learnetcd_lessons.terminal.messages import format_result
@@ -170,6 +170,8 @@ def test_results_are_regraded_regardless_of_saved_progress(
     current_folder: Path, capsys: pytest.CaptureFixture[str]
 ):
     solve(current_folder)
+    for id_ in my_etcd.methods():  # grading their stubs takes seconds
+        folder.path_of(current_folder, id_).unlink()
     progress_file = current_folder / folder.PROGRESS_FILE
     progress_file.write_text('{"3.1": {"done": true}, "3.2": {"hints": 2}}')
     capsys.readouterr()

@@ -1,11 +1,13 @@
 """What a student sees around an exercise: its hints, our solution, and no later answer."""
 
+import ast
+
 import pytest
 
 from learnetcd.tiny_cluster import failover
 from learnetcd.tiny_cluster.sources import read_sources
 from learnetcd_lessons.content import lesson
-from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
 from learnetcd_lessons.content.markup import hints_html
 from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.grading import my_etcd
@@ -29,8 +31,11 @@ def shown_solutions():
 
 
 @pytest.mark.parametrize("id_", sorted({*shown_solutions(), *my_etcd.methods()}))
-def test_our_solution_passes_the_exercise_above_it(id_, lesson_folder):
-    assert check(lesson_folder, id_, shown_solutions()[id_]).passed
+def test_the_solution_below_an_exercise_is_the_one_that_lint_grades(id_):
+    chapter, exercise = exercise_by_id(id_)
+    graded = ast.parse(chapter.attempt(exercise, "solution.py"))
+    shown = ast.parse(shown_solutions()[id_])
+    assert ast.unparse(shown) == ast.unparse(graded)
 
 
 def test_a_failed_check_offers_the_hints(lesson_folder):

@@ -26,6 +26,7 @@ EVERY_CHAPTER = pytest.mark.parametrize("chapter", chapters(), ids=lambda chapte
 def without_pictures(monkeypatch: pytest.MonkeyPatch) -> None:
     """Generate notebooks with blank pictures. The build of the site draws the real ones."""
     blank = Figure(svg="", text="")
+    monkeypatch.setattr(notebook.pages, "played", lambda scene: None)  # only for its preview
     monkeypatch.setattr(notebook.drawing, "preview", lambda *_: blank)
     monkeypatch.setattr(notebook.cells, "picture_of_scene", lambda *_: blank)
     monkeypatch.setattr(notebook, "static_questions", lambda *_: ())
@@ -48,9 +49,9 @@ def test_a_stored_notebook_has_the_cells_of_its_chapter(chapter: Chapter):
 
 
 @EVERY_CHAPTER
-@pytest.mark.usefixtures("without_pictures")
 def test_a_notebook_has_no_advice_for_other_front_ends_and_no_repeated_summary(chapter: Chapter):
-    text = "\n".join(source for _, source in sources(notebook.notebook_text(chapter)))
+    stored = (NOTEBOOKS / notebook.file_name(chapter)).read_text(encoding="utf-8")
+    text = "\n".join(source for _, source in sources(stored))
     advice = r"the\sTUI|In\sa\snotebook|On\sscreen|On\sthe\scommand|alias etcdctl|--member m1"
     assert not re.findall(advice, text)
     body, _, summary = text.partition("## Summary")

@@ -4,6 +4,7 @@ import pytest
 
 from learnetcd import TinyCluster, events
 from learnetcd.cli import check_tiny, main
+from learnetcd.tiny_cluster.scenarios.catalog import find_scenario
 from tests.raft_lab.designs import edit
 from tests.tiny_cluster.copies import copy_with
 
@@ -227,7 +228,8 @@ def test_a_server_with_renamed_handlers_is_filmed_with_ours(tmp_path, capsys):
     assert "`handle_client`, which your server.py lacks" in capsys.readouterr().out
 
 
-def test_a_store_may_rename_its_dictionary(tmp_path):
+def test_a_store_may_rename_its_dictionary(tmp_path, monkeypatch):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", [find_scenario("snapshot")])  # it reloads stores
     folder = copy_with(tmp_path, "store.py", {})
     source = folder / "store.py"
     source.write_text(source.read_text("utf-8").replace("self.nodes", "self.data"), "utf-8")
