@@ -90,6 +90,7 @@ def jupyter_server(tmp_path: Path, app: str = "jupyterlab"):
     port = free_port()
     command = [sys.executable, "-m", app, "--no-browser", "--allow-root"]
     command += ["--ip=127.0.0.1", f"--port={port}", "--IdentityProvider.token=let-me-in"]
+    command += ["--LanguageServerManager.autodetect=False"]  # the search runs npm
     name, path = FRONT_ENDS[app]
     command += [f"--{name}.expose_app_in_browser=True", f"--ServerApp.root_dir={tmp_path / 'home'}"]
     server = subprocess.Popen(

@@ -1,6 +1,5 @@
 """The same keys, pressed in the TUI and in a real browser, give the same run."""
 
-import asyncio
 from concurrent.futures import ThreadPoolExecutor
 
 from learnetcd.session.opening import new_cluster
@@ -9,6 +8,7 @@ from learnetcd.widgets.controls.keyboard import BROWSER_KEYS
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
 from tests.tui.screen_helpers import LARGE, new_app
+from tests.tui.terminal_user import use
 
 SCRIPT = """
 → PageDown . e m n N Enter → → P| . L L D X , ← PageUp → → → z y G|x → K → U T →
@@ -34,14 +34,12 @@ def state_of(controller, tab):
     return controller.session.view().step, controller.session.digest(), tab
 
 
-async def states_in_terminal():
-    app = new_app()
+async def states_in_terminal(user):
     states = []
-    async with app.run_test(size=LARGE) as pilot:
-        for word in SCRIPT.split():
-            names = [key.lower() if len(key) > 1 else key for key in keys_of(word)]
-            await pilot.press(*(IN_TERMINAL.get(name, name) for name in names))
-            states.append(state_of(app.controller, app.tab))
+    for word in SCRIPT.split():
+        names = [key.lower() if len(key) > 1 else key for key in keys_of(word)]
+        await user.type(*(IN_TERMINAL.get(name, name) for name in names))
+        states.append(state_of(user.app.controller, user.app.tab))
     return states
 
 
@@ -50,7 +48,7 @@ def test_the_same_keys_give_the_same_run_and_open_the_same_tab(page, tmp_path, m
     assert BROWSER_KEYS.keys() - {keys_of(word)[0] for word in words} == NOT_COMPARED
     monkeypatch.chdir(tmp_path)
     with ThreadPoolExecutor() as thread:  # Playwright has this thread's event loop
-        expected = thread.submit(asyncio.run, states_in_terminal()).result()
+        expected = thread.submit(use, new_app(), states_in_terminal, LARGE).result()
     (tmp_path / "run.recording").unlink()
     assert len(set(expected)) > len(words) / 2
 

@@ -48,6 +48,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     questions = page.locator(".predicts")
     questions.get_by_role("button", name="S2, follower").click()
     expect(questions.locator(".unsaved")).to_contain_text("Not saved")
+    questions.press_sequentially("+++")
     expect(questions.locator(".feedback.right")).to_be_visible()  # once the run has played
     save_screenshot(page, "prediction in a notebook")
     questions.get_by_role("button", name="Next question").click()
@@ -92,6 +93,7 @@ def test_notebook_steps_simulated_and_live_clusters(lab: str, page: Page):
     expect(live.get_by_role("tabpanel")).to_contain_text("it is queued at S1")
     save_screenshot(page, "is queued")
     live.get_by_role("button", name="Play", exact=True).click()
+    page.keyboard.type("+++")
     response = page.locator(".jp-Cell").nth(3).locator(".jp-OutputArea-executeResult")
     expect(response).to_have_text(re.compile("201"))
     live.get_by_role("button", name="Pause", exact=True).click()

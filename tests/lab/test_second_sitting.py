@@ -48,6 +48,7 @@ def run_all_cells(page: Page) -> None:
 
 def work(page: Page, name: str) -> None:
     """The first sitting: a wrong answer to the quiz, a right prediction, and a solved exercise."""
+    page.emulate_media(reduced_motion="reduce")
     run_all_cells(page)
     expect(page.locator(".le-stage")).to_have_count(3)
     quiz = cell(page, 1)

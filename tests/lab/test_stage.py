@@ -355,6 +355,7 @@ def test_a_lessons_question_hides_the_run_until_a_member_is_picked(
 def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still_page: Page):
     view = StagePage(still_page, scene("first-leader"))
     view.bridge.stage.offers_next_scene = True
+    view.stage.press_sequentially("+++")
 
     def play_to_the_end() -> None:
         view.stage.press("End")

@@ -242,7 +242,8 @@ def test_a_blocked_terminal_does_not_stall_the_cluster(folder, tmp_path):
         tui.wait_for(b"pause")
         for _ in range(25):
             os.write(tui.master_fd, b"t")  # light and dark: the whole screen, and nobody reads it
-            assert Curl(f"{url}/v2/keys/q", "POST", b"value=hello").outcome() == 201
+            assert Curl(f"{url}/v2/keys/").outcome() == 200
+        assert Curl(f"{url}/v2/keys/q", "POST", b"value=hello").outcome() == 201
         tui.process.send_signal(signal.SIGTERM)
         assert tui.wait_for_exit() == 143
     finally:
