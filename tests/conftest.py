@@ -39,10 +39,14 @@ settings.register_profile("brief", settings.get_profile("ci"), max_examples=10)
 settings.load_profile("ci" if IN_CI else "here")
 
 
+def pytest_configure() -> None:
+    """Collect garbage less often. By default, that takes a third of the time to load the tests."""
+    gc.set_threshold(20_000)
+
+
 def pytest_collection_finish() -> None:
     """Keep the garbage collector from scanning the imported modules and the tests over and over."""
     gc.freeze()
-    gc.set_threshold(20_000)
 
 
 @pytest.fixture(autouse=True)
