@@ -175,6 +175,7 @@ lowest-test: $(VENV)/installed
 	 tui/test_screen.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
+# The largest files start first, so that the workers finish together.
 oracle: $(VENV)/installed-dev
 	$(call require,etcd,etcd-server)
 	$(call require,etcdctl,etcd-client)
@@ -185,7 +186,7 @@ oracle: $(VENV)/installed-dev
 	$(call require,npm,npm)
 	@etcd --version | grep -q '^etcd Version: 3\.4\.' || { echo "make oracle needs etcd 3.4, as in\
 	 Debian 12, but found: $$(etcd --version | head -1)"; exit 1; }
-	$(PYTEST) -n 5 tests/oracle $(ARGS)
+	$(PYTEST) -n 5 --loadscope-reorder tests/oracle $(ARGS)
 
 kubernetes-test: $(VENV)/installed-dev
 	@for program in kube-apiserver kube-controller-manager kubectl kubeadm; do\

@@ -136,6 +136,7 @@ SAMPLED = {
     "core/member/test_v3_backlog.py::test_watchers_get_the_same_events_with_any_limit": 3,
     "lab/test_class.py::test_every_question_fits_a_phone_and_a_laptop": 4,
     "lectures/test_class_record.py::test_a_lecture_resumes_after_each_part": 8,
+    "lessons/test_etcd_client.py::test_a_solution_of_another_design_passes": 2,
     "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,
     "python_api/test_events.py::test_a_hook_sees_what_the_trace_lists": 3,
     "raft_lab/test_designs.py::test_a_variation_passes_the_scripted_tests": 4,
