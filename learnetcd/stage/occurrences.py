@@ -32,6 +32,7 @@ ChangeKind = Literal[
     "started",
     "paused",
     "resumed",
+    "queued",
     "violated",
     "cut-off",
     "reconnected",

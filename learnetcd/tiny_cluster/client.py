@@ -71,7 +71,7 @@ class Request:
     @property
     def target(self) -> str:
         """The path and the query of its URL."""
-        path = f"/v2/keys/{quote(self.key)}"
+        path = f"/v2/keys/{quote(self.key.removeprefix('/'))}"
         return f"{path}?quorum=true" if self.value is None and not self.is_local else path
 
 

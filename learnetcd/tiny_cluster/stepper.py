@@ -97,6 +97,8 @@ class Stepper:
         match step.cause:
             case "message" if step.packet and not step.gate:
                 journal.arrive(self._id(step.packet), is_routine=step.packet.is_routine)
+                if step.is_queued and not step.packet.is_routine:
+                    journal.queue(self._id(step.packet))
             case "request" if step.request:
                 journal.request(self._id(step.request), CLIENT, step.name, step.request.label)
             case "crash":

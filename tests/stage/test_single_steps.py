@@ -353,3 +353,8 @@ def test_a_timers_heartbeat_is_not_caused_by_a_request_that_the_timer_retries():
     assert drops
     assert heartbeats
     assert all(drops.isdisjoint(diagram_of(stage).chain(id_)) for id_ in heartbeats)
+
+
+def test_an_append_names_only_the_followers_that_are_sent_a_copy():
+    stage = played("crash S3", "time out S2", "run 150 ms", "put S1 x=1", "→")
+    assert stage.view().beat.caption == "S2 appends x=1 to its log and sends it to S1."

@@ -20,6 +20,7 @@ from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.player import Player
+from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.timing import duration_s
 from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import ASCII, span_style
@@ -410,6 +411,7 @@ def test_the_tiny_edition_names_overlapping_requests_and_counts_their_entries():
     text = "\n".join(rows_of(run, (160, 90)))
     assert "(to put x=1)" in text
     assert "─ 2 entries ─" in text
+    assert "busy: queues it" in text
 
 
 def test_with_a_rule_off_no_view_predicts_the_fate_of_a_conflicting_entry():
@@ -424,3 +426,14 @@ def test_with_a_rule_off_no_view_predicts_the_fate_of_a_conflicting_entry():
         texts.append(session.why_not(Subject.entry(3, 1)).title)
     assert any("could survive" in text for text in texts)
     assert not [text for text in texts if re.search(r"will be overwritten(?! if)|: cannot", text)]
+
+
+def test_the_timeline_does_not_announce_a_leader_in_the_middle_of_its_beat():
+    stage = Stage.open("fig8", api="scene")
+    role = ""
+    while role != "leader":
+        stage.session.forward()
+        state = Player(stage).state()
+        role = state.view.beat.after.members[2].role
+        _, labels = draw_timeline(state, 200, 2)
+        assert (" S3 leads " in labels.text) == (role == "leader")

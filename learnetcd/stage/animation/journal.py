@@ -107,6 +107,10 @@ class Journal:
         self._arrived.add(message_id)
         self._occurrences.append(transit._replace(phase="arrived"))
 
+    def queue(self, message_id: str) -> None:
+        """A message that has arrived waits, because its receiver is busy."""
+        self._add("queued", self._sent[message_id].receiver, "", range(0), [message_id])
+
     def lose(self, message_id: str, *, is_routine: bool = False) -> None:
         """A message will never arrive."""
         sent = self._sent[message_id]

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
-from learnetcd.core.raft.messages import HeartbeatReply
+from learnetcd.core.raft.messages import AppendEntries, HeartbeatReply
 from learnetcd.core.tracing import TraceEvent, elections, member_name, replication, storage, v3
 from learnetcd.core.tracing.membership import ChangeRefused
 from learnetcd.labels import Label, lease_label
@@ -97,11 +98,22 @@ def _appended(event: replication.LeaderAppended, who: CaptionSubject, span: Span
             case ChangeRefused():
                 template = "{who} rejects the membership change, and appends a no-op instead."
                 return say(template, membership.change_refused(cause), who=who)
-    template = "{who} appends {entries} to its log and sends copies to the followers."
-    if not any(step.sent for step in span.steps):
+    receivers = CaptionSubject(*_receivers_of(event.last, who.members[0], span))
+    template = "{who} appends {entries} to its log and sends {them} to {receivers}."
+    if not receivers.members:
         template = "{who} appends {entries} to its log."
     entries = entries_noun(span.after, who.members, event.first, event.last)
-    return say(template, reasons.APPEND, who=who, entries=entries)
+    them = pronoun(event.first, event.last)
+    return say(template, reasons.APPEND, who=who, entries=entries, them=them, receivers=receivers)
+
+
+def _receivers_of(index: int, leader: int, span: Span) -> Iterator[int]:
+    """The followers to which a leader sends an entry. One that it is probing may have to wait."""
+    for packet in (packet for step in span.steps for packet in step.sent):
+        match packet.message:
+            case AppendEntries(entries=entries) if packet.sender == leader:
+                if any(entry.index == index for entry in entries):
+                    yield packet.receiver
 
 
 def _stored(event: replication.EntriesAccepted, who: CaptionSubject, span: Span) -> Caption:

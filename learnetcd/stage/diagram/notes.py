@@ -24,6 +24,7 @@ WORDINGS: dict[ChangeKind, Wording] = {
     "started": Wording("starts", "starts", "plain"),
     "paused": Wording("‖ paused", "paused", "fault"),
     "resumed": Wording("resumes", "resumes", "plain"),
+    "queued": Wording("busy: queues it", "queues it", "plain"),
     "violated": Wording("✗ violates safety", "unsafe", "fault"),
     "cut-off": Wording("cut off", "cut off", "fault"),
     "reconnected": Wording("reconnected", "reconnected", "plain"),

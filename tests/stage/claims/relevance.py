@@ -91,7 +91,7 @@ CONCERNS = [
     Concern("applies an entry only once", "applies|store now has"),
     Concern("repeats old changes", "replaying", "EntryApplied"),
     # Faults
-    Concern("disk has lied", "disk|WAL|commits"),
+    Concern("disk has lied", "nothing is really saved|disk|WAL|commits"),
     Concern("loses its memory|system's cache", "crashes|shuts down", "Crash"),
     Concern("Elections and commits need", "No majority|no side|Without a majority"),
     Concern(

@@ -41,6 +41,9 @@ def check_story(beat, witness, expect):
         doers = {event.member.name for event in events if event.name in names}
         for members in re.findall(rf"(?:^|\. |so ){MEMBERS} {words}", beat.caption):
             expect("true of each", set(re.findall(r"S\d", members)) <= doers, beat.caption)
+    for members in re.findall(rf"to its log and sends \w+ to {MEMBERS}", beat.caption):
+        receivers = {event.receiver.name for event in named(events, "MessageSent")}
+        expect("true of each", set(re.findall(r"S\d", members)) <= receivers, beat.caption)
     check_tallies(beat, expect)
     check_notes(beat, expect)
     if beat.topic in ("commit", "indirect-commit") and not named(events, "MembershipChanged"):

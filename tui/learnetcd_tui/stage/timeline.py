@@ -42,16 +42,25 @@ def _draw_stops(grid: Grid, view: StageView, columns: list[int], *, hides_future
     for number in sorted(range(len(view.stops)), key=lambda number: abs(number - view.number)):
         label = view.stops[number].label
         target = Target("beat", index=number)
-        if not label or (hides_future and number > view.number):
+        is_ahead = _is_ahead(number, view)
+        if not label or (hides_future and is_ahead):
             continue
-        mark = "●" if number <= view.number else "○"
+        mark = "○" if is_ahead else "●"
         grid.put(columns[number], 0, mark, "link", target)
         x = max(0, min(columns[number] - width_of(label) // 2, width - width_of(label)))
         cells = range(x - 1, x + width_of(label) + 1)
         if any(cells.start < other.stop and other.start < cells.stop for other in taken):
             continue
         taken.append(cells)
-        if number > view.number:  # a bare "S1 crashes" would read as if S1 were down
+        if is_ahead:  # a bare "S1 crashes" would read as if S1 were down
             label = f"({label})"
             x = max(0, min(cells.start, width - len(cells)))
         grid.put(x, 1, label, "dim", target)
+
+
+def _is_ahead(number: int, view: StageView) -> bool:
+    """Whether a stop's label is still to come. A single step can end before its beat does."""
+    if number != view.number:
+        return number > view.number
+    stop = view.stops[number]
+    return view.beat.last < stop.step and view.beat.label != stop.label
