@@ -38,7 +38,7 @@ MESSAGE_SYMBOLS = {"●──▶": "delivered", "●╌╌▷": "under way", "�
 ENTRY_SYMBOLS = {
     "(x=1) ?": "in memory",
     "x=1": "on disk",
-    "✓": "committed",
+    "· ✓": "committed",
     "✗": "to be overwritten",
 }
 SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2"}, ENTRY_SYMBOLS)
