@@ -216,7 +216,7 @@ def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str)
         wordings.append(Label(heading, ": ", count if meter.group else result[-1]))
     wordings.append(f"{headings[-1]}: {count}")
     if not meter.group:
-        wordings.append(f"{owner}'s {COUNTED[meter.kind]}")
+        wordings.append(f"{owner}: {COUNTED[meter.kind]}")
     wordings += [f"{owner}: {count}", count]
     distinct = tuple(dict.fromkeys(wordings))
     return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)

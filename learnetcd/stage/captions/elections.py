@@ -87,7 +87,7 @@ def _election_started(event: elections.ElectionStarted, who: CaptionSubject, spa
     elif _retries_without_quorum(member, span.before):
         template = "{who} tries again in term {term}, but cannot reach a majority."
     if _awaits_own_vote(member, span.after):
-        reason = reason.given("A candidate counts its own vote only once that is on disk.")
+        reason = reason._replace(rule=f"{reason.rule} Its own vote counts once it is on disk.")
     return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
 
 
