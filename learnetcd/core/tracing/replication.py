@@ -305,7 +305,7 @@ class SnapshotSent(TraceEvent):
 
     @property
     def is_beyond_log(self) -> bool:
-        """Whether the follower is ahead of the leader instead, which takes a lost commit."""
+        """Whether the follower is ahead of the leader, as it can be after a lost commit."""
         return self.next_index > self.first_index
 
     def sentence(self, me: str, name: Name = member_name) -> str:

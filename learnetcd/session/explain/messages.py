@@ -43,7 +43,7 @@ def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) ->
         raise UserError(f"Message {number} from S{sender} to S{receiver} is not in flight.")
     lines: list[Line] = [(" ", _describe_contents(packet.message), "")]
     if _is_beyond_log(world, packet.message):
-        lines.append((" ", "That is untrue: the leader has no such entry.", ""))
+        lines.append((" ", "However, the leader has no such entry.", ""))
     if packet.copy:
         lines.append((" ", "The network has duplicated it.", ""))
     if obstacle := _describe_obstacle(world, packet):

@@ -98,7 +98,7 @@ LOG_MATCHING = Reason(
 BEYOND_LOG = Reason(
     "snapshot",
     "A follower has acknowledged an entry that its leader lacks, which Raft's rules normally "
-    "prevent. The leader takes it for compacted, and sends its snapshot, even an empty one.",
+    "prevent. The leader treats it as compacted, and sends its snapshot, even an empty one.",
     "Raft §5.4.1, §7",
 )
 SNAPSHOT = Reason(

@@ -92,7 +92,7 @@ def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
 
 
 def _is_periodic(step: Step, packet: Packet) -> bool:
-    """Whether a message is a timer's heartbeat, which owes nothing to that timer's other work."""
+    """Whether a message is a periodic heartbeat, whose only cause is the timer."""
     is_timer = isinstance(step.decision, decisions.FireTimer)
     return is_timer and isinstance(packet.message, raft.Heartbeat)
 

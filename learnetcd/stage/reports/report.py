@@ -11,8 +11,8 @@ from learnetcd.stage.steps import Step
 MAX_NAMED_ENTRIES = 64
 """Of a longer range of entries, only the last ones can be found as causes."""
 
-DEAD_ENDS = ("dropped-read", "dropped-request")
-"""A timer's retry can end in these, and what else the timer does is not their effect."""
+DROPS = ("dropped-read", "dropped-request")
+"""Dropping a request causes none of the later occurrences in its step."""
 
 
 class Report:
@@ -48,7 +48,7 @@ class Report:
             names=tuple(names),
         )
         self.occurrences.append(change)
-        if isinstance(party, int) and kind not in DEAD_ENDS:
+        if isinstance(party, int) and kind not in DROPS:
             self.latest = (change.id,)
 
 

@@ -118,7 +118,7 @@ def _with_losses(words: Words, step: Step) -> Words:
     receivers = {message.receiver for message in lost if message.sender == step.name}
     if not receivers:
         return words
-    loss = f"{step.name} cannot reach {listed(sorted(receivers))}, so what it sends there is lost."
+    loss = f"{step.name} cannot reach {listed(sorted(receivers))}, so those messages are lost."
     return words._replace(why=f"{words.why} {loss}")
 
 
@@ -185,7 +185,7 @@ def _fsync(step: Step) -> Words:
     caption = f"{step.name}'s fsync makes {what} durable."
     if effect := _effect(step):
         caption += f" It {effect}."
-    why = "What was synced now survives a power failure, and the member's loop continues."
+    why = "The synced data now survives a power failure, and the member's loop continues."
     if step.is_unsynced:
         why = "An fsync covers one file or one directory. Another change is not durable yet."
     return Words(caption, why)

@@ -16,7 +16,7 @@ const TRACK = 7;
 /** The font size of the pane's text at which one unit is one pixel. */
 const BASE_FONT = 14;
 
-/** At most this many rows of undelivered messages are scrolled into view, so that the caption's stay there. */
+/** How far to scroll into the undelivered messages. More rows would hide the current step. */
 const PENDING_ROWS = 4;
 /** How far an arrow that has not arrived is drawn. */
 const PART_OF_THE_WAY = 0.72;

@@ -1,6 +1,6 @@
 """The arrow of one message. A dot marks its departure, and its head says what became of it.
 
-●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     under way       ●╌╌ x=1 ╌╌‖   held
+●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     in flight       ●╌╌ x=1 ╌╌‖   held
 ●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed
 
 ●── x=1 ─╮       bent
@@ -49,7 +49,7 @@ HEADS = {
     "doomed": "✕✕",
 }
 TAILS = {"dot": "●●", "track": "╯╰"}
-"""Each for an arrow that points left, and for one that points right."""
+"""The first character is for a left arrow, and the second for a right arrow."""
 
 PADDED_ROOM = 18
 """On an arrow of this length, even a shortened label leaves the dot and the head clear."""
@@ -100,7 +100,7 @@ class PlacedArrow:
             grid.put(x, 0, text, style, self._target)
 
     def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str]) -> None:
-        """Draw the label near the sender. That of a bent arrow's end is behind its corner."""
+        """Draw the label near the sender. At a bent arrow's end, draw it before the corner."""
         if self._arrow.origin == "track":
             room = abs(self._start - self._lanes.x(self._arrow.sender)) - 1
             text = self._text(room, style, neighbors)
