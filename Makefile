@@ -169,10 +169,11 @@ lowest-test: $(VENV)/installed
 	$(UV) pip install --quiet --python build/lowest --resolution lowest-direct -e '.[widgets]'
 	$(UV) pip install --quiet --python build/lowest pytest hypothesis
 	build/lowest/bin/python -m pytest -q --hypothesis-profile=brief -W ignore::DeprecationWarning\
-	 $(addprefix tests/,ctl/test_shell.py ctl/test_v3_accounts.py core/mvcc/test_accounts.py\
-	 lectures/test_qr_code.py server/bootstrap/test_discovery.py\
-	 server/secure/test_certificates.py server/secure/test_tls_files.py tiny/test_server.py\
-	 tui/test_screen.py widgets/test_stage.py test_yaml_files.py) $(ARGS)
+	 $(addprefix tests/etcd/,etcdctl/test_shell.py etcdctl/test_v3_accounts.py\
+	 store_v3/test_accounts.py server/bootstrap/test_discovery.py\
+	 server/secure/test_certificates.py server/secure/test_tls_files.py)\
+	 $(addprefix tests/,lectures/test_qr_code.py tiny/test_server.py tui/test_screen.py\
+	 views/widgets/test_stage.py util/test_yaml_files.py) $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 # The largest files start first, so that the workers finish together.
@@ -196,15 +197,17 @@ kubernetes-test: $(VENV)/installed-dev
 # The compiled modules, and a sample of their callers, whose arguments compiled code checks.
 # Tests marked `plain` replace a part of the core, so they cannot run on the compiled one.
 fast-test: $(VENV)/installed-dev fast
-	LEARNETCD_COMPILED=1 $(PYTEST) --hypothesis-profile=brief $(addprefix tests/,core etcd simulator\
-	 determinism conformance scenarios/test_scenes.py server/v3/test_handlers.py\
-	 verification/test_model_checker.py verification/test_swarm.py session/build_views\
-	 figures/test_exports.py prompt/test_prompt.py prompt/cluster/test_repairs.py stage/test_stage.py) $(ARGS)
+	LEARNETCD_COMPILED=1 $(PYTEST) --hypothesis-profile=brief\
+	 $(addprefix tests/etcd/,api_v2 api_v3 conformance kubernetes member peer raft storage\
+	 store_v2 store_v3 wire server/v3/test_handlers.py)\
+	 $(addprefix tests/stepping/,simulator determinism scenarios/test_scenes.py session/build_views\
+	 prompt/test_prompt.py prompt/cluster/test_repairs.py stage/test_stage.py)\
+	 $(addprefix tests/,checks/test_model_checker.py checks/test_swarm.py views/figures/test_exports.py) $(ARGS)
 
 # Tracing, which stops endless loops and marks the lines that ran, differs between Python versions.
 determinism: $(VENV)/installed
 	$(INSTALL) pytest hypothesis psutil
-	$(BIN)/python -m pytest -q tests/determinism tests/student_code/test_parts.py tests/code_view
+	$(BIN)/python -m pytest -q tests/stepping/determinism tests/student_code/test_parts.py tests/stepping/code_view
 
 # The wheel must contain every file of the packages, scenes and style sheets included.
 wheel: $(VENV)/installed
@@ -221,7 +224,7 @@ wheel: $(VENV)/installed
 	cd build/wheel && venv/bin/python -c "from learnetcd_book.manual import contents, pages; pages.manual_pages(contents.find_root())"
 
 # The tests include a short, seeded run of each search. In development mode, frozen dataclasses
-# reject assignments (learnetcd/fast_dataclass.py).
+# reject assignments (learnetcd/util/fast_dataclass.py).
 long: $(VENV)/installed-dev
 	PYTHONDEVMODE=1 $(PYTEST) --tier units
 	$(BIN)/learnetcd check swarm --minutes 10
@@ -229,26 +232,26 @@ long: $(VENV)/installed-dev
 	$(BIN)/learnetcd check crashes
 	$(BIN)/learnetcd check cluster --minutes 10
 	$(BIN)/learnetcd check mutants
-	$(BIN)/python -m tests.simulator.log_tables.test_answers
-	$(BIN)/python -m tests.raft_lab.mutation
+	$(BIN)/python -m tests.stepping.simulator.log_tables.test_answers
+	$(BIN)/python -m tests.checks.raft_lab.mutation
 	$(BIN)/python -m tests.fault_test.programs
-	$(BIN)/python -m tests.stage.test_wrong_repairs 50
-	$(BIN)/python -m tests.stage.test_debriefs
-	$(BIN)/python -m tests.stage.claims.search 1000 $$(date +%Y%m%d000)
+	$(BIN)/python -m tests.stepping.stage.test_wrong_repairs 50
+	$(BIN)/python -m tests.stepping.stage.test_debriefs
+	$(BIN)/python -m tests.stepping.stage.claims.search 1000 $$(date +%Y%m%d000)
 	$(BIN)/python -m tests.oracle.timing
 	$(BIN)/python -m tests.oracle.damage
 	$(BIN)/python -m tests.oracle.wrong_repairs
 	$(PYTEST) -n 5 --freeze $$(date +%Y%m%d) tests
 	$(PYTEST) -n 5 --freeze $$(date +%Y%m%d) tests/oracle
-	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
-	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/server/test_bad_input_layers.py
-	$(BIN)/python -m tests.simulator.histories.test_v3_linearizability 20000
+	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/etcd/server/test_bad_input.py
+	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/etcd/server/test_bad_input_layers.py
+	$(BIN)/python -m tests.stepping.simulator.histories.test_v3_linearizability 20000
 	LEARNETCD_EVERY_RUN=1 $(PYTEST) -n 0 tests/oracle/test_truth.py
-	LEARNETCD_TABLES=50000 $(PYTEST) tests/simulator/log_tables/test_spellings.py
+	LEARNETCD_TABLES=50000 $(PYTEST) tests/stepping/simulator/log_tables/test_spellings.py
 	LEARNETCD_SHELL_LINES=400 $(PYTEST) tests/oracle/test_shell.py
-	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/raft_lab/test_advice.py -k correct_design
+	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/checks/raft_lab/test_advice.py -k correct_design
 	LEARNETCD_EVERY_RUN=1 LEARNETCD_MIXED_SEEDS=20 $(MAKE) tests lab-test
-	$(MAKE) fast-test ARGS='--hypothesis-profile=ci tests/session/explain'
+	$(MAKE) fast-test ARGS='--hypothesis-profile=ci tests/stepping/session/explain'
 
 # --- maintenance ---
 
@@ -264,7 +267,7 @@ picture: $(VENV)/installed-dev
 	rm -f notebooks/*.ipynb
 	$(BIN)/python -m learnetcd_lessons.jupyter.notebook notebooks
 	$(BIN)/python tests/tui/readme_picture.py
-	$(BIN)/python -m tests.widgets.example_animation
+	$(BIN)/python -m tests.views.widgets.example_animation
 	$(PYTEST) tests/lab/readme_pictures.py
 
 tables: $(VENV)/installed-dev

@@ -1,9 +1,23 @@
 """learnetcd: etcd, written to be read.
 
-To read it, start with `tiny/`, a whole etcd in 800 lines of code. To use it, start with `Cluster`.
+To read it, start with `tiny/`. To use it, start with `Cluster`.
 
-`docs/architecture.md` lists the folders and their layers, and `docs/tour.md` follows one write
-through them.
+    tiny/          the small etcd: HTTP server, store, Raft, WAL and snapshots in 800 lines
+    etcd/          the full one, which is compatible with etcd
+    stepping/      runs either of them one step at a time, with hooks and rewinding
+    views/         what the terminal and the browser show of a run
+    checks/        the model checker, fault injection, the Raft lab, benchmarks
+
+    client/        a Python client for any etcd
+    recipes/       locks, elections and queues, built on that client
+    student_code/  runs a student's version of a part of the full edition
+    cli/           the `learnetcd` command
+    util/          small modules that every package may import
+    old_names/     keeps the programs of earlier releases working
+    events.py      the events that a hook can receive
+    errors.py      the exceptions that a program can catch
+
+Each folder's `__init__.py` is its map. `docs/architecture.md` says which may import which.
 """
 
 import os
@@ -15,12 +29,6 @@ from learnetcd import old_names
 
 if TYPE_CHECKING:
     from learnetcd import events
-    from learnetcd.cluster.cluster import Cluster
-    from learnetcd.cluster.entry import Change, Entry
-    from learnetcd.cluster.live import LiveCluster
-    from learnetcd.cluster.member import Member
-    from learnetcd.cluster.message import Message
-    from learnetcd.cluster.request import Request
     from learnetcd.errors import (
         NoSpaceError,
         OutcomeUnknownError,
@@ -29,9 +37,15 @@ if TYPE_CHECKING:
         TimeLimitError,
         UserError,
     )
-    from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
-    from learnetcd.simulator.log_tables.search import NoHistoryFoundError
-    from learnetcd.tiny_cluster.api.cluster import TinyCluster
+    from learnetcd.stepping.cluster.cluster import Cluster
+    from learnetcd.stepping.cluster.entry import Change, Entry
+    from learnetcd.stepping.cluster.live import LiveCluster
+    from learnetcd.stepping.cluster.member import Member
+    from learnetcd.stepping.cluster.message import Message
+    from learnetcd.stepping.cluster.request import Request
+    from learnetcd.stepping.simulator.log_tables.impossibility import ImpossibleLogsError
+    from learnetcd.stepping.simulator.log_tables.search import NoHistoryFoundError
+    from learnetcd.stepping.tiny_cluster.api.cluster import TinyCluster
 
 __all__ = [
     "Change",
@@ -54,21 +68,21 @@ __all__ = [
 ]
 
 _MODULES = {
-    "Change": "cluster.entry",
-    "Cluster": "cluster.cluster",
-    "Entry": "cluster.entry",
-    "LiveCluster": "cluster.live",
-    "ImpossibleLogsError": "simulator.log_tables.impossibility",
-    "Member": "cluster.member",
-    "Message": "cluster.message",
-    "NoHistoryFoundError": "simulator.log_tables.search",
+    "Change": "stepping.cluster.entry",
+    "Cluster": "stepping.cluster.cluster",
+    "Entry": "stepping.cluster.entry",
+    "LiveCluster": "stepping.cluster.live",
+    "ImpossibleLogsError": "stepping.simulator.log_tables.impossibility",
+    "Member": "stepping.cluster.member",
+    "Message": "stepping.cluster.message",
+    "NoHistoryFoundError": "stepping.simulator.log_tables.search",
     "NoSpaceError": "errors",
     "OutcomeUnknownError": "errors",
-    "Request": "cluster.request",
+    "Request": "stepping.cluster.request",
     "RequestError": "errors",
     "RequestRejectedError": "errors",
     "TimeLimitError": "errors",
-    "TinyCluster": "tiny_cluster.api.cluster",
+    "TinyCluster": "stepping.tiny_cluster.api.cluster",
     "UserError": "errors",
 }
 """Where each class is defined. Every command imports this package, so they load on first use."""
@@ -78,7 +92,7 @@ __version__ = "0.8.0"
 old_names.install()
 
 if os.environ.get("LEARNETCD_COMPILED") == "1":  # opts in to the native build of the core
-    from learnetcd import compiled
+    from learnetcd.util import compiled
 
     compiled.enable()
 

@@ -12,15 +12,15 @@ from __future__ import annotations
 from dataclasses import dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
-from learnetcd.cluster.arguments import no_attribute_error
-from learnetcd.cluster.entry import Entry
-from learnetcd.cluster.member import Member
-from learnetcd.cluster.message import Kind, Message
-from learnetcd.cluster.request import Request, Status
-from learnetcd.core.tracing import TraceEvent
 from learnetcd.errors import unknown_name_error
-from learnetcd.simulator.sentences import event_sentence
-from learnetcd.text import printable
+from learnetcd.etcd.tracing import TraceEvent
+from learnetcd.stepping.cluster.arguments import no_attribute_error
+from learnetcd.stepping.cluster.entry import Entry
+from learnetcd.stepping.cluster.member import Member
+from learnetcd.stepping.cluster.message import Kind, Message
+from learnetcd.stepping.cluster.request import Request, Status
+from learnetcd.stepping.simulator.sentences import event_sentence
+from learnetcd.util.text import printable
 
 __all__ = [
     "AppendRejected",

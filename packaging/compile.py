@@ -5,7 +5,7 @@
 
 The compiler is mypyc, which ships with mypy and translates typed Python to C. It compiles copies of
 our modules, in which `expand_dataclasses.py` has expanded the code that Python would generate at
-run time. The output is the `learnetcd_compiled` package, which `learnetcd/compiled.py` loads.
+run time. The output is the `learnetcd_compiled` package, which `learnetcd/util/compiled.py` loads.
 
 A full build takes several minutes. Later builds recompile only what has changed, and if nothing has
 changed since the last build on this machine, the result is copied from the user's cache.
@@ -33,8 +33,8 @@ from platformdirs import user_cache_path
 ROOT = Path(__file__).parents[1]
 sys.path.insert(0, str(ROOT))
 
-from learnetcd.compiled import source_digest  # noqa: E402  # found by the line above
-from learnetcd.progress import show_elapsed, with_progress  # noqa: E402
+from learnetcd.util.compiled import source_digest  # noqa: E402  # found by the line above
+from learnetcd.util.progress import show_elapsed, with_progress  # noqa: E402
 
 PACKAGE = "learnetcd_compiled"
 
@@ -45,30 +45,32 @@ LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
 """The optimization level, from 0 (fastest to build) to 3."""
 
 COMPILED = """
-core/member/*  core/member/api_v3/*
-core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
-etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
-etcd/v3/frames  etcd/v3/header_blocks  etcd/v3/headers  etcd/v3/http2*  etcd/v3/pieces
-etcd/v3/outcomes  etcd/v3/state  server/v3/call  server/v3/gateway  server/v3/grpc_call
-server/http/task_pool  server/v3/callers  server/v3/grpc_connection  server/v3/handlers
-server/v3/http_stream  server/v3/large_reads  server/v3/member_requests
-simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk
-simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_disk
-simulator/histories/linearizability  simulator/machine  simulator/world_queries  simulator/network
-simulator/request_syntax  simulator/setup  simulator/timeline  simulator/world
-simulator/histories/history  simulator/interventions  simulator/invariants/*  server/http/connection
-server/http/buffered_socket  server/http/pending_request  server/http/responder
-server/http/capture  server/http/reader  server/http/writer  server/transport/link
-server/applier  server/gates  server/member_driver  server/http/poller  server/observe/trace_fanout
-verification/model/model_checker  verification/model/moves
-verification/random_runs/random_scheduler  verification/model/state_key
-verification/random_runs/swarm  verification/random_runs/swarm_plans
+etcd/api_v2/*  etcd/api_v3/frames  etcd/api_v3/header_blocks  etcd/api_v3/headers
+etcd/api_v3/http2*  etcd/api_v3/outcomes  etcd/api_v3/pieces  etcd/api_v3/state  etcd/member/*
+etcd/member/api_v3/*  etcd/peer/*  etcd/raft/*  etcd/storage/*  etcd/storage/bolt/*  etcd/store_v2/*
+etcd/store_v3/*  etcd/tracing/*  etcd/wire/*
+etcd/server/applier  etcd/server/gates  etcd/server/http/buffered_socket  etcd/server/http/capture
+etcd/server/http/connection  etcd/server/http/pending_request  etcd/server/http/poller
+etcd/server/http/reader  etcd/server/http/responder  etcd/server/http/task_pool
+etcd/server/http/writer  etcd/server/member_driver  etcd/server/observe/trace_fanout
+etcd/server/transport/link  etcd/server/v3/call  etcd/server/v3/callers  etcd/server/v3/gateway
+etcd/server/v3/grpc_call  etcd/server/v3/grpc_connection  etcd/server/v3/handlers
+etcd/server/v3/http_stream  etcd/server/v3/large_reads  etcd/server/v3/member_requests
+stepping/simulator/clients  stepping/simulator/decisions/*  stepping/simulator/disks/disk
+stepping/simulator/disks/disk_faults  stepping/simulator/disks/file_disk
+stepping/simulator/disks/initial_disk  stepping/simulator/histories/history
+stepping/simulator/histories/linearizability  stepping/simulator/interventions
+stepping/simulator/invariants/*  stepping/simulator/machine  stepping/simulator/network
+stepping/simulator/request_syntax  stepping/simulator/setup  stepping/simulator/timeline
+stepping/simulator/transitions  stepping/simulator/world  stepping/simulator/world_queries
+checks/model/model_checker  checks/model/moves  checks/model/state_key
+checks/random_runs/random_scheduler  checks/random_runs/swarm  checks/random_runs/swarm_plans
 """
 """The modules on the hot paths of a member, a simulated cluster or a check."""
 
 EXCLUDED = """
-core/raft/config  core/wire/codegen  core/wire/proto3  core/wire/proto3_spans
-etcd/api/account_changes  etcd/disk/real_files
+etcd/raft/config  etcd/wire/codegen  etcd/wire/proto3  etcd/wire/proto3_spans
+etcd/api_v2/account_changes  etcd/storage/real_files
 """
 """Exceptions: modules that generate code at run time, that interpreted classes inherit from, or
 that mypyc can't compile. `Config` must stay frozen, which a compiled class is not."""
@@ -101,7 +103,11 @@ def compile_into(folder: Path) -> None:
 
 def cache_key() -> str:
     """Return a cache key that changes whenever any input to the build changes."""
-    own = [*Path(__file__).parent.glob("*.py"), *ROOT.glob("learnetcd/*.py")]
+    own = [
+        *Path(__file__).parent.glob("*.py"),
+        *ROOT.glob("learnetcd/*.py"),
+        *ROOT.glob("learnetcd/util/*.py"),
+    ]
     hasher = blake2b(source_digest().encode(), digest_size=16)
     for part in (version("mypy"), sys.version, sysconfig.get_platform(), LEVEL, *FLAGS):
         hasher.update(f"{part}\n".encode())

@@ -3,8 +3,8 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from learnetcd.stage import Stage
-from learnetcd.stage.board import Board
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.board import Board
 
 
 def defects(board: Board) -> Iterator[str]:

@@ -10,8 +10,12 @@ from pathlib import Path
 from tempfile import mkdtemp
 from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, build_opener
 
-from learnetcd.server.secure import certificates
-from learnetcd.server.secure.certificates import SignedCertificate, make_authority, make_certificate
+from learnetcd.etcd.server.secure import certificates
+from learnetcd.etcd.server.secure.certificates import (
+    SignedCertificate,
+    make_authority,
+    make_certificate,
+)
 from tests.processes import FAST_PASSWORDS, environment, free_ports, url_of
 from tests.waiting import TIMEOUT_S, wait_until
 

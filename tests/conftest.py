@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
-from learnetcd import compiled, garbage_collection
+from learnetcd.util import compiled, garbage_collection
 from tests import tiers
 
 pytest_plugins = ["tests.freezing"]
@@ -106,8 +106,7 @@ running_unit = running_quick = ""
 
 def is_unit(item: pytest.Item) -> bool:
     """Whether a test must stay inside its process."""
-    relative_path = item.path.relative_to(TESTS)
-    return relative_path.parts[0] in tiers.UNITS and item.get_closest_marker("outside") is None
+    return name_of(item).startswith(tiers.UNITS) and item.get_closest_marker("outside") is None
 
 
 def name_of(item: pytest.Item) -> str:
@@ -195,20 +194,20 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     """Do not import the files of other tiers, which may need packages that are not installed."""
     if TESTS not in collection_path.parents:
         return None
-    path = collection_path.relative_to(TESTS)
-    if config.option.tier == "units" and path.parts[0] not in tiers.UNITS:
+    name = collection_path.relative_to(TESTS).as_posix()
+    if collection_path.is_dir():
+        name += "/"
+    if config.option.tier == "units" and not overlaps(name, tiers.UNITS):
         return True
-    if config.option.tier == "quick" and not may_have_quick_tests(collection_path):
+    may_be_quick = overlaps(name, tiers.QUICK) and not name.startswith(tiers.NOT_QUICK)
+    if config.option.tier == "quick" and not may_be_quick:
         return True
     return None
 
 
-def may_have_quick_tests(path: Path) -> bool:
-    """Whether a folder or file is in the quick tier, or holds a part of it."""
-    name = path.relative_to(TESTS).as_posix() + ("/" if path.is_dir() else "")
-    if name.startswith(tiers.NOT_QUICK):
-        return False
-    return name.startswith(tiers.QUICK) or any(entry.startswith(name) for entry in tiers.QUICK)
+def overlaps(name: str, tier: tuple[str, ...]) -> bool:
+    """Whether a folder or file is in a tier, or holds a part of it."""
+    return name.startswith(tier) or any(entry.startswith(name) for entry in tier)
 
 
 @pytest.hookimpl(trylast=True)  # sample the cases that `-k` has selected

@@ -5,7 +5,7 @@
     server.end()
 
 A `name` makes it a member of a cluster: alone, unless told of others, as by
-tests/conformance/clusters.py.
+tests/etcd/conformance/clusters.py.
 """
 
 import fcntl

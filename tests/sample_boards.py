@@ -4,8 +4,8 @@ from dataclasses import fields, is_dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from learnetcd.stage import Stage
-from learnetcd.stage.board import (
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.board import (
     Board,
     BoardArrow,
     BoardRow,

@@ -2,10 +2,10 @@
 
 from functools import cache
 
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Frame, Stage
-from learnetcd.stage.frames.log_columns import fit_columns, known_indexes
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.stepping.stage.frames.log_columns import fit_columns, known_indexes
 
 
 def repaired_logs() -> Stage:

@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from hypothesis import strategies as st
 
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
 
 MARKS = "ÞÐ"
 """The characters in which two writes differ. None of our own texts has them."""

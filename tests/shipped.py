@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import fields, is_dataclass
 from functools import partial
 
-from learnetcd.session.session import Session
-from learnetcd.simulator.language import library
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language import library
+from learnetcd.stepping.stage import Stage
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters

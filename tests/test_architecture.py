@@ -33,42 +33,42 @@ LEVELS = documented_levels(ROOT)
 A module belongs to the box with the longest name that its path begins with.
 """
 
-IMPORTABLE_BY_ALL = {
-    *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
-    *("garbage_collection", "graphemes", "progress", "resource_limits", "text", "search", ""),
-    *("platforms", "source_lookup", "trace_function", "transcript_format"),
-    *("versions", "yaml_files", "input_limits"),
-}
+IMPORTABLE_BY_ALL = {"util", "errors", "etcd.duration", "old_names", ""}
 """These modules, and `learnetcd` itself for its version. They import nothing of ours."""
 
 OUTER_PACKAGES = {"tui", "lessons", "book", "lectures"}
 """Packages of their own, `learnetcd_tui` and so on, each in a folder of that name."""
 
-GROUPING_PACKAGES = {"core", "etcd"}
+GROUPING_PACKAGES = {"etcd", "stepping", "views"}
 """Folders of boxes. Their own page only says what is in them."""
 
 PURE = {
-    "core.tracing",
-    "core.raft",
-    "core.store",
-    "core.mvcc",
-    "core.wire",
-    "core.kubernetes",
-    "core.member",
-    "etcd.api",
-    "etcd.disk",
+    "etcd.tracing",
+    "etcd.raft",
+    "etcd.store_v2",
+    "etcd.store_v3",
+    "etcd.wire",
+    "etcd.kubernetes",
+    "etcd.member",
+    "etcd.api_v2",
+    "etcd.storage",
     "etcd.peer",
-    "etcd.v3",
-    "simulator.invariants",
-    "simulator",
-    "verification",
-    "session",
+    "etcd.api_v3",
+    "stepping.simulator.invariants",
+    "stepping.simulator",
+    "checks",
+    "stepping.session",
     "student_code",
-    "code_view",
-    "labels",
-    "cluster",
-    "figures",
-    *("stage", "prompt", "controller", "pages", "playground", "data_files"),
+    "stepping.code_view",
+    "stepping.labels",
+    "stepping.cluster",
+    "views.figures",
+    "stepping.stage",
+    "stepping.prompt",
+    "views.controller",
+    "views.pages",
+    "stepping.playground",
+    "views.data_files",
 }
 IMPURE_LIBRARIES = {
     # clocks and chance
@@ -94,26 +94,26 @@ IMPURE_LIBRARIES = {
 
 EXEMPT = {
     # The files of this machine; the rest of the floor works on any `Files`.
-    "learnetcd/etcd/disk/real_files.py": {"os"},
+    "learnetcd/etcd/storage/real_files.py": {"os"},
     # Reports a tracer's exception, which must neither reach the member nor go unnoticed.
-    "learnetcd/core/tracing/guard.py": {"logging"},
+    "learnetcd/etcd/tracing/guard.py": {"logging"},
     # Runs real members in real time.
-    "learnetcd/cluster/live.py": {"logging", "threading", "time"},
+    "learnetcd/stepping/cluster/live.py": {"logging", "threading", "time"},
     # Run a user's trio program in simulated time, with seeded chance.
-    "learnetcd/cluster/programs/call.py": {"trio"},
-    "learnetcd/cluster/programs/determinism.py": {"random", "threading", "trio"},
-    "learnetcd/cluster/programs/program.py": {"trio"},
-    "learnetcd/cluster/programs/transport.py": {"trio"},
+    "learnetcd/stepping/cluster/programs/call.py": {"trio"},
+    "learnetcd/stepping/cluster/programs/determinism.py": {"random", "threading", "trio"},
+    "learnetcd/stepping/cluster/programs/program.py": {"trio"},
+    "learnetcd/stepping/cluster/programs/transport.py": {"trio"},
     # The one lock that lets a session be used from any thread.
-    "learnetcd/session/lock.py": {"threading"},
+    "learnetcd/stepping/session/lock.py": {"threading"},
     # Asks graphviz where the boxes of a graph stand.
-    "learnetcd/figures/layout.py": {"subprocess"},
+    "learnetcd/views/figures/layout.py": {"subprocess"},
     # Do the runs, in processes and on other machines, and watch the clock; the runs are pure.
-    "learnetcd/verification/jobs/pool.py": {"concurrent", "os", "subprocess", "time"},
-    "learnetcd/verification/jobs/workers.py": {"logging"},
-    "learnetcd/verification/jobs/runner.py": {"concurrent", "time"},
+    "learnetcd/checks/jobs/pool.py": {"concurrent", "os", "subprocess", "time"},
+    "learnetcd/checks/jobs/workers.py": {"logging"},
+    "learnetcd/checks/jobs/runner.py": {"concurrent", "time"},
     # Keeps its way to the parent free of what a reader's file prints.
-    "learnetcd/verification/jobs/child.py": {"os"},
+    "learnetcd/checks/jobs/child.py": {"os"},
     # Runs a reader's file in a process of its own.
     "learnetcd/student_code/subprocess_run.py": {"os", "subprocess"},
 }
@@ -122,11 +122,13 @@ REDIRECT = "lessons/learnetcd_lessons/book.py"
 """The old path of the book's command. It only forwards to the new one, which is a layer higher."""
 
 LAZY_IMPORTS = {
-    ("learnetcd/__init__.py", "cluster"),  # for `from learnetcd import Cluster`
-    ("learnetcd/__init__.py", "simulator"),  # and for the errors of `Cluster.from_logs`
-    ("learnetcd/__init__.py", "tiny_cluster"),  # and for `TinyCluster`
-    ("learnetcd/tiny_cluster/api/cluster.py", "widgets"),  # which displays itself in a notebook
-    ("learnetcd/cluster/base.py", "widgets"),  # a cluster displays itself in a notebook
+    ("learnetcd/__init__.py", "stepping.cluster"),  # for `from learnetcd import Cluster`
+    ("learnetcd/__init__.py", "stepping.simulator"),  # and for the errors of `Cluster.from_logs`
+    ("learnetcd/__init__.py", "stepping.tiny_cluster"),  # and for `TinyCluster`
+    # A cluster displays itself in a notebook, and draws itself.
+    ("learnetcd/stepping/tiny_cluster/api/cluster.py", "views.widgets"),
+    ("learnetcd/stepping/cluster/base.py", "views.widgets"),
+    ("learnetcd/stepping/cluster/base.py", "views.figures"),
 }
 """Imports of a higher layer that happen only on first use."""
 
@@ -135,14 +137,14 @@ OWNERS = {
     "textual": {"tui", "lectures"},
     "rich": {"tui", "lectures"},
     "trio": {
-        *("net", "server", "client", "recipes", "recipes.demo", "cluster"),
-        *("verification.fault_injection", "bench", "lectures"),
-        *("tiny", "verification.tiny", "tiny_cluster", "lessons"),
+        *("etcd.net", "etcd.server", "client", "recipes", "recipes.demo", "stepping.cluster"),
+        *("checks.fault_injection", "checks.bench", "lectures"),
+        *("tiny", "checks.tiny", "stepping.tiny_cluster", "lessons"),
     },
-    "dns": {"server"},
-    "prompt_toolkit": {"ctl"},
-    "anywidget": {"widgets"},
-    "ipywidgets": {"widgets", "lessons"},
+    "dns": {"etcd.server"},
+    "prompt_toolkit": {"etcd.etcdctl"},
+    "anywidget": {"views.widgets"},
+    "ipywidgets": {"views.widgets", "lessons"},
 }
 """Libraries that only some packages may import."""
 
@@ -220,7 +222,7 @@ def resolve_from_module(path: str, statement: ast.ImportFrom) -> str:
 
 
 def package_of_module(path: str) -> str:
-    """Which box a file belongs to: `core.raft` for `learnetcd/core/raft/log.py`."""
+    """Which box a file belongs to: `etcd.raft` for `learnetcd/etcd/raft/log.py`."""
     parts = path.removesuffix(".py").removesuffix("/__init__").split("/")
     if parts[0] in OUTER_PACKAGES:
         return parts[0]
@@ -243,7 +245,7 @@ def package_of(name: str) -> str:
     if name in GROUPING_PACKAGES:
         return ""
     if name.partition(".")[0] in learnetcd.__all__:
-        return "cluster"
+        return "stepping.cluster"
     packages = set.union(*LEVELS) | IMPORTABLE_BY_ALL - {""}
     matching = [package for package in packages if f"{name}.".startswith(f"{package}.")]
     return max(matching, key=len, default=name.split(".")[0])
@@ -362,12 +364,14 @@ def test_no_import_violates_the_layers():
 def test_the_client_loads_only_the_v2_store_from_the_core():
     program = "import sys, learnetcd.client; print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", program], text=True).split()
-    packages = {name.split(".")[2] for name in loaded if name.startswith("learnetcd.core.")}
-    assert packages == {"store"}
+    packages = {name.split(".")[2] for name in loaded if name.startswith("learnetcd.etcd.")}
+    assert packages == {"api_v2", "net", "store_v2"}
 
 
 def test_an_import_by_string_counts_as_an_import():
-    found = imports_of("learnetcd/text.py", 'import_module("learnetcd_lectures.measure").run()')
+    found = imports_of(
+        "learnetcd/util/text.py", 'import_module("learnetcd_lectures.measure").run()'
+    )
     assert [item.imported for item in found] == ["learnetcd_lectures.measure"]
 
 
@@ -376,12 +380,13 @@ def test_only_the_modules_that_assemble_a_server_import_its_v3_api():
     importers = {
         found.path
         for found in imports(ROOT)
-        if found.path.startswith("learnetcd/server/")
-        and not found.path.startswith("learnetcd/server/v3/")
-        and f"{found.imported}.".startswith("learnetcd.server.v3.")
+        if found.path.startswith("learnetcd/etcd/server/")
+        and not found.path.startswith("learnetcd/etcd/server/v3/")
+        and f"{found.imported}.".startswith("learnetcd.etcd.server.v3.")
     }
     assert importers == {
-        f"learnetcd/server/{name}.py" for name in ("assembly", "server", "stepped/held_cluster")
+        f"learnetcd/etcd/server/{name}.py"
+        for name in ("assembly", "server", "stepped/held_cluster")
     }
 
 
@@ -408,6 +413,14 @@ def test_no_folder_has_too_many_modules():
     assert {str(folder): size for folder, size in sizes.items() if size > 26} == {}
 
 
+@pytest.mark.parametrize("group", ["", "etcd", "stepping", "views", "checks"])
+def test_the_docstring_of_a_group_maps_its_packages(group):
+    folder = ROOT / "learnetcd" / group
+    docstring = ast.get_docstring(parse_source((folder / "__init__.py").read_text("utf-8")))
+    mapped = re.findall(r"^ +(\w+)/ ", docstring, re.MULTILINE)
+    assert sorted(mapped) == sorted(path.parent.name for path in folder.glob("*/__init__.py"))
+
+
 def test_each_package_lists_its_modules():
     assert wrong_module_lists(ROOT) == []
 
@@ -417,15 +430,17 @@ def test_each_package_lists_its_modules():
 
 def test_a_wrong_next_module_and_an_incomplete_list_are_detected(tmp_path: Path):
     write(
-        tmp_path, "learnetcd/core/raft/__init__.py", '"""Raft. Pages, in reading order: `log`."""'
+        tmp_path, "learnetcd/etcd/raft/__init__.py", '"""Raft. Pages, in reading order: `log`."""'
     )
-    write(tmp_path, "learnetcd/core/raft/log.py", '"""Log. Read next: `learnetcd.core.store`."""')
-    write(tmp_path, "learnetcd/core/raft/roles.py", '"""Roles."""')
-    paths = ["learnetcd/core/raft/log.py", "learnetcd/core/raft/roles.py"]
+    write(
+        tmp_path, "learnetcd/etcd/raft/log.py", '"""Log. Read next: `learnetcd.etcd.store_v2`."""'
+    )
+    write(tmp_path, "learnetcd/etcd/raft/roles.py", '"""Roles."""')
+    paths = ["learnetcd/etcd/raft/log.py", "learnetcd/etcd/raft/roles.py"]
     module_paths = "".join(f"1. [`{path}`](../{path}): x\n" for path in paths)
     write(tmp_path, "docs/tour.md", module_paths)
-    assert wrong_next_modules(tmp_path) == ["learnetcd/core/raft/log.py names store, not roles"]
-    assert wrong_module_lists(tmp_path) == ["learnetcd/core/raft/__init__.py: roles"]
+    assert wrong_next_modules(tmp_path) == ["learnetcd/etcd/raft/log.py names store_v2, not roles"]
+    assert wrong_module_lists(tmp_path) == ["learnetcd/etcd/raft/__init__.py: roles"]
 
 
 def write(root: Path, path: str, text: str) -> None:
@@ -437,16 +452,16 @@ def write(root: Path, path: str, text: str) -> None:
 @pytest.mark.parametrize(
     ("path", "statement"),
     [
-        ("learnetcd/core/raft/log.py", "from learnetcd.core.member.inputs import TimerFired"),
-        ("learnetcd/core/raft/log.py", "from learnetcd import session"),
-        ("learnetcd/core/raft/log.py", "import learnetcd.core.store.node"),
-        ("learnetcd/core/raft/log.py", "from ..store import node"),
-        ("learnetcd/core/raft/log.py", "from ... import simulator"),
-        ("learnetcd/core/raft/log.py", "def later():\n    from learnetcd.etcd.api import keys"),
-        ("learnetcd/simulator/world.py", "from learnetcd.cli.simulate import run_replay"),
+        ("learnetcd/etcd/raft/log.py", "from learnetcd.etcd.member.inputs import TimerFired"),
+        ("learnetcd/etcd/raft/log.py", "from learnetcd.stepping import session"),
+        ("learnetcd/etcd/raft/log.py", "import learnetcd.etcd.store_v2.node"),
+        ("learnetcd/etcd/raft/log.py", "from ..store_v2 import node"),
+        ("learnetcd/etcd/raft/log.py", "from ...stepping import simulator"),
+        ("learnetcd/etcd/raft/log.py", "def later():\n    from learnetcd.etcd.api_v2 import keys"),
+        ("learnetcd/stepping/simulator/world.py", "from learnetcd.cli.simulate import run_replay"),
         ("learnetcd/cli/simulate.py", "import learnetcd_tui"),
-        ("learnetcd/verification/random_runs/swarm.py", "from learnetcd.cli import main"),
-        ("learnetcd/errors.py", "from learnetcd.core.tracing import events"),
+        ("learnetcd/checks/random_runs/swarm.py", "from learnetcd.cli import main"),
+        ("learnetcd/errors.py", "from learnetcd.etcd.tracing import events"),
         ("tui/learnetcd_tui/main.py", "from learnetcd.cli import main"),
         ("tui/learnetcd_tui/main.py", "from learnetcd_lessons.checks.run import Run"),
         ("lessons/learnetcd_lessons/authoring/lint.py", "from learnetcd_book import frames"),
@@ -461,14 +476,17 @@ def test_a_layer_violation_is_detected(tmp_path: Path, path: str, statement: str
 @pytest.mark.parametrize(
     ("path", "statement"),
     [
-        ("learnetcd/core/raft/log.py", "from learnetcd.core.tracing import discard"),
-        ("learnetcd/core/raft/log.py", "from learnetcd.core.raft.entry import Entry"),
-        ("learnetcd/core/raft/log.py", "from . import entry"),
-        ("learnetcd/core/raft/log.py", "from learnetcd.errors import UserError"),
-        ("learnetcd/core/raft/log.py", "from dataclasses import dataclass"),
-        ("learnetcd/session/simulated.py", "from learnetcd import core, simulator"),
+        ("learnetcd/etcd/raft/log.py", "from learnetcd.etcd.tracing import discard"),
+        ("learnetcd/etcd/raft/log.py", "from learnetcd.etcd.raft.entry import Entry"),
+        ("learnetcd/etcd/raft/log.py", "from . import entry"),
+        ("learnetcd/etcd/raft/log.py", "from learnetcd.errors import UserError"),
+        ("learnetcd/etcd/raft/log.py", "from dataclasses import dataclass"),
+        (
+            "learnetcd/stepping/session/simulated.py",
+            "from learnetcd.stepping import labels, simulator",
+        ),
         ("learnetcd/cli/entry_point.py", "from learnetcd import __version__"),
-        ("learnetcd/cli/simulate.py", "from learnetcd.session import simulated"),
+        ("learnetcd/cli/simulate.py", "from learnetcd.stepping.session import simulated"),
         ("tui/learnetcd_tui/main.py", "from learnetcd_tui.application import Application"),
         ("tui/learnetcd_tui/panes/log.py", "from ..words import WORDS"),
         ("lessons/learnetcd_lessons/cli/reading.py", "from learnetcd_tui.main import run"),
@@ -487,16 +505,16 @@ def test_an_import_that_respects_the_layers_is_allowed(tmp_path: Path, path: str
     "statement", ["import time", "import os.path", "from random import choice", "import trio"]
 )
 def test_an_impure_import_in_a_pure_package_is_detected(tmp_path: Path, statement: str):
-    write(tmp_path, "learnetcd/core/raft/log.py", statement)
+    write(tmp_path, "learnetcd/etcd/raft/log.py", statement)
     assert len(impure_imports(tmp_path)) == 1
 
 
 def test_an_exemption_is_for_one_module_and_one_library(tmp_path: Path):
-    write(tmp_path, "learnetcd/session/lock.py", "import threading, time")
-    write(tmp_path, "learnetcd/session/simulated.py", "import threading")
+    write(tmp_path, "learnetcd/stepping/session/lock.py", "import threading, time")
+    write(tmp_path, "learnetcd/stepping/session/simulated.py", "import threading")
     assert impure_imports(tmp_path) == [
-        "learnetcd/session/lock.py:1 imports time",
-        "learnetcd/session/simulated.py:1 imports threading",
+        "learnetcd/stepping/session/lock.py:1 imports time",
+        "learnetcd/stepping/session/simulated.py:1 imports threading",
     ]
 
 
@@ -506,10 +524,10 @@ def test_a_cli_module_may_import_time(tmp_path: Path):
 
 
 def test_textual_outside_the_tui_is_noticed(tmp_path: Path):
-    write(tmp_path, "learnetcd/session/simulated.py", "from textual.app import App")
+    write(tmp_path, "learnetcd/stepping/session/simulated.py", "from textual.app import App")
     write(tmp_path, "tui/learnetcd_tui/main.py", "from textual.app import App")
     assert misplaced_library_imports(tmp_path) == [
-        "learnetcd/session/simulated.py:1 imports textual.app.App"
+        "learnetcd/stepping/session/simulated.py:1 imports textual.app.App"
     ]
 
 

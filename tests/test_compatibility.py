@@ -12,9 +12,9 @@ from shutil import copytree
 import pytest
 
 from learnetcd import cli
-from learnetcd.prompt import Prompt
-from learnetcd.session.real.remote_events import RemoteEvents
-from learnetcd.session.session import Session
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.session.real.remote_events import RemoteEvents
+from learnetcd.stepping.session.session import Session
 from learnetcd_lessons.content.chapter import label_of
 
 RELEASED = Path(__file__).parent / "released/3abfd9b"

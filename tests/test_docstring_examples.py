@@ -121,7 +121,7 @@ def test_docstrings_use_current_names(source: Source):
 @pytest.mark.parametrize(
     ("module", "example", "problem"),
     [
-        ("learnetcd.server.pacing", "await pace()", "pace does not exist"),
+        ("learnetcd.etcd.server.pacing", "await pace()", "pace does not exist"),
         ("learnetcd.client", "Client(urls, shown=user)", "shown is now credentials"),
         ("learnetcd.client.mirror", "mirror.take_in(change)", "take_in is now apply"),
         ("learnetcd.client", "Raises `KeyMissing`.", "KeyMissing is now KeyNotFoundError"),

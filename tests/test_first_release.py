@@ -9,16 +9,16 @@ import pytest
 import trio
 
 from learnetcd.client import Credentials
-from learnetcd.core.raft import SOUND
-from learnetcd.core.tracing.elections import BecameLeader
-from learnetcd.figures import svg
+from learnetcd.etcd.raft import SOUND
+from learnetcd.etcd.tracing.elections import BecameLeader
 from learnetcd.recipes.demo import command
 from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.link import Link
-from learnetcd.session.session import Session
-from learnetcd.simulator import recording
-from learnetcd.simulator.disks.disk import ValueDisk
-from learnetcd.simulator.world import World
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator import recording
+from learnetcd.stepping.simulator.disks.disk import ValueDisk
+from learnetcd.stepping.simulator.world import World
+from learnetcd.views.figures import svg
 from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number

@@ -18,13 +18,13 @@ def modules_loaded_by(modules: str) -> set[str]:
 def test_a_member_starts_without_its_optional_parts():
     assert not modules_loaded_by("learnetcd.cli.serve") & {
         *("bcrypt", "cryptography", "hpack", "importlib.metadata", "yaml"),
-        *("learnetcd.server.secure.certificates", "learnetcd.server.v2proxy"),
-        *("learnetcd.session", "learnetcd.simulator", "learnetcd.student_code"),
+        *("learnetcd.etcd.server.secure.certificates", "learnetcd.etcd.server.v2proxy"),
+        *("learnetcd.stepping.session", "learnetcd.stepping.simulator", "learnetcd.student_code"),
     }
 
 
 def test_the_tui_starts_without_the_server_the_exports_or_the_prompt():
     assert not modules_loaded_by("learnetcd_tui.main, learnetcd_tui.app") & {
-        *("learnetcd.figures.exports", "learnetcd.prompt", "learnetcd.student_code"),
-        *("learnetcd.server", "learnetcd_lessons", "trio"),
+        *("learnetcd.views.figures.exports", "learnetcd.stepping.prompt", "learnetcd.student_code"),
+        *("learnetcd.etcd.server", "learnetcd_lessons", "trio"),
     }

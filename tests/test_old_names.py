@@ -20,7 +20,7 @@ import learnetcd
 from learnetcd.old_names.aliases import add_old_names
 from learnetcd.old_names.moved import MOVED_IN, new_path
 from learnetcd.old_names.renamed import RENAMED
-from learnetcd.source_lookup import source_of
+from learnetcd.util.source_lookup import source_of
 from tests.paths import ROOT
 
 
@@ -39,11 +39,11 @@ def test_an_old_path_works_as_the_first_import_of_a_program(old: str):
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        ("raft.rules", "core.raft.rules"),
-        ("raft.twins", "core.raft.broken_rules"),
-        ("checking.history", "simulator.histories.history"),
+        ("raft.rules", "etcd.raft.rules"),
+        ("raft.twins", "etcd.raft.broken_rules"),
+        ("checking.history", "stepping.simulator.histories.history"),
         ("survival.command", "cli.check_cluster"),
-        ("session.session", "session.session"),
+        ("session.session", "stepping.session.session"),
         ("raftery", "raftery"),
     ],
 )
@@ -143,7 +143,7 @@ def test_an_async_method_accepts_an_old_argument_name(library):
 
 def test_source_is_found_by_an_old_path_and_an_old_name():
     old = source_of("learnetcd.member.member:Member.tell")
-    assert old[1:] == source_of("learnetcd.core.member.member:Member.set_tracer")[1:]
+    assert old[1:] == source_of("learnetcd.etcd.member.member:Member.set_tracer")[1:]
 
 
 def test_rules_are_switched_by_the_argument_that_the_first_release_had():
@@ -162,7 +162,7 @@ def test_chapters_find_old_names_in_the_modules_of_the_lessons():
 
 
 def test_a_package_can_be_reached_as_an_attribute_without_an_import_of_its_own():
-    program = "import learnetcd.session.session; print(learnetcd.raft.majority(5))"
+    program = "import learnetcd.stepping.session.session; print(learnetcd.raft.majority(5))"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
     assert done.stdout == "3\n"
     with pytest.raises(AttributeError, match="has no attribute 'raftery'"):
@@ -171,9 +171,9 @@ def test_a_package_can_be_reached_as_an_attribute_without_an_import_of_its_own()
 
 def test_a_module_that_was_found_by_its_old_path_keeps_its_place():
     scenes = import_module("learnetcd.simulator.tape")
-    assert scenes.__spec__.name == "learnetcd.simulator.live_recorder"
+    assert scenes.__spec__.name == "learnetcd.stepping.simulator.live_recorder"
     assert reload(scenes) is scenes
-    assert resources.files("learnetcd.widgets").joinpath("still.css").is_file()
+    assert resources.files("learnetcd.views.widgets").joinpath("still.css").is_file()
 
 
 def test_an_old_page_can_be_started_as_a_program():
@@ -183,6 +183,11 @@ def test_an_old_page_can_be_started_as_a_program():
         text=True,
     )
     assert done.returncode == 0, done.stderr
+
+
+def test_every_old_path_with_a_stub_can_be_imported():
+    for path in read("packaging/public_old_paths.txt").split():
+        assert import_module(path).__name__ != path
 
 
 def test_a_type_checker_finds_old_paths_by_the_stubs_of_the_wheel(tmp_path: Path):
@@ -234,7 +239,7 @@ def test_our_own_code_and_docs_use_no_old_path():
 
 
 def test_knobs_that_a_program_gives_by_place_keep_their_place():
-    from learnetcd.core.raft.config import Config
+    from learnetcd.etcd.raft.config import Config
 
     names = [field.name for field in fields(Config)]
     assert names[:3] == ["election_ticks", "heartbeat_ticks", "tick_ms"]

@@ -6,21 +6,21 @@ from xml.etree import ElementTree
 
 import pytest
 
-from learnetcd.figures.exports import ExportRequest, export
-from learnetcd.figures.stage.stage_animation import MAX_BEATS, animate_beats
-from learnetcd.figures.stage.stage_still import film_strip, thumbnail
-from learnetcd.simulator.language import library
-from learnetcd.stage import Beat, Frame, Stage
-from learnetcd.stage.nouns import names_in_frame, names_on_board
-from learnetcd.widgets.stage_page import render_beats_page
+from learnetcd.stepping.simulator.language import library
+from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.stepping.stage.nouns import names_in_frame, names_on_board
+from learnetcd.views.figures.exports import ExportRequest, export
+from learnetcd.views.figures.stage.stage_animation import MAX_BEATS, animate_beats
+from learnetcd.views.figures.stage.stage_still import film_strip, thumbnail
+from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
 from tests.lessons.test_chapter_scenes import SHOWN, problems
 from tests.sample_boards import texts_on
 from tests.sample_logs import shown_indexes
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
-from tests.stage.claims.frames import check_animations
-from tests.stage.claims.reasons import check_reasons, unexplained_captions
+from tests.stepping.stage.claims.frames import check_animations
+from tests.stepping.stage.claims.reasons import check_reasons, unexplained_captions
 
 TOO_LONG = ("the-quick-brown-fox", "/scheduler/leader is missing (it exists)")
 """A label with one of these does not fit a small terminal, so its key or value is shortened."""

@@ -34,7 +34,7 @@ def test_a_quick_test_runs_no_program_from_a_system_package():
 
 
 @pytest.mark.parametrize(
-    "entry", [*tiers.QUICK, *tiers.NOT_QUICK, *tiers.LONG, *tiers.SAMPLED, *sorted(tiers.UNITS)]
+    "entry", [*tiers.QUICK, *tiers.NOT_QUICK, *tiers.LONG, *tiers.SAMPLED, *tiers.UNITS]
 )
 def test_each_tier_entry_matches_a_test(entry: str):
     """An entry that a rename left behind would silently move its tests to another tier."""

@@ -20,17 +20,27 @@ VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/")
 
 MAY_MEASURE_TIME = {
     # These outlast a timer of the real etcd, or follow a recording of it.
-    *("conformance/clusters.py", "conformance/servers.py", "conformance/v3_cases.py"),
-    *("ctl/v3_player.py", "oracle/test_in_flight.py", "oracle/test_our_data.py"),
+    "etcd/conformance/clusters.py",
+    "etcd/conformance/servers.py",
+    "etcd/conformance/v3_cases.py",
+    "etcd/etcdctl/v3_player.py",
+    "oracle/test_in_flight.py",
+    "oracle/test_our_data.py",
     "truth/real.py",
     # These outlast a timer of ours, to show that it has no effect.
-    *("server/bootstrap/test_discovery.py", "server/transport/test_link.py"),
-    *("server/v3/test_grpc_calls.py", "session/real/test_live.py"),
+    "etcd/server/bootstrap/test_discovery.py",
+    "etcd/server/transport/test_link.py",
+    "etcd/server/v3/test_grpc_calls.py",
+    "stepping/session/real/test_live.py",
     # These imitate slow work or a slow server.
-    *("lessons/test_sandbox.py", "server/forwarding.py", "server/http/test_server.py"),
-    *("server/v3/test_stream_isolation.py", "session/real/test_attached.py"),
+    "lessons/test_sandbox.py",
+    "etcd/server/forwarding.py",
+    "etcd/server/http/test_server.py",
+    "etcd/server/v3/test_stream_isolation.py",
+    "stepping/session/real/test_attached.py",
     # These give up after minutes.
-    *("session/live.py", "student_code/test_subprocess_run.py"),
+    "stepping/session/live.py",
+    "student_code/test_subprocess_run.py",
 }
 """The files that use `elapsed`. Add one only if no condition or barrier can replace it."""
 

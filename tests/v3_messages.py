@@ -7,8 +7,8 @@ from random import Random
 
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
-from learnetcd.core.wire.proto3 import CODECS, Message, Presence, Row, Scalar
-from learnetcd.core.wire.rpcpb import (
+from learnetcd.etcd.wire.proto3 import CODECS, Message, Presence, Row, Scalar
+from learnetcd.etcd.wire.rpcpb import (
     auth,
     cluster,
     election,

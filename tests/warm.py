@@ -6,8 +6,8 @@
 
 Python imports for a third of a second before a server of ours says its first word, and the tests
 start more than a hundred. It is a process like any other, with a memory, signals and an exit code
-of its own. Only its beginning is another, so where that is tested (`tests/server/test_serve.py`)
-they start cold.
+of its own. Only its beginning is another, so where that is tested
+(`tests/etcd/server/test_serve.py`) they start cold.
 """
 
 import math
@@ -23,7 +23,7 @@ from multiprocessing import get_context, parent_process
 from pathlib import Path
 from types import ModuleType, SimpleNamespace
 
-from learnetcd.server import clock
+from learnetcd.etcd.server import clock
 from tests.waiting import wait_until
 
 _context = get_context("forkserver")

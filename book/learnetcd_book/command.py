@@ -18,7 +18,7 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.progress import show_elapsed
+from learnetcd.util.progress import show_elapsed
 from learnetcd_book.printed import command as printed
 from learnetcd_book.workspace import Workspace, build_version, workspace
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies

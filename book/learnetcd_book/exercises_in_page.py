@@ -26,9 +26,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.simulator.share import read_code
-from learnetcd.text import count, read_text
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.share import read_code
+from learnetcd.util.text import count, read_text
 from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,

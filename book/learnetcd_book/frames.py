@@ -14,13 +14,13 @@ import zlib
 from dataclasses import asdict
 from typing import Any
 
-from learnetcd.figures.svg import element
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.library import scene_names
-from learnetcd.stage import Stage
-from learnetcd.widgets.browser_bridge import BrowserBridge
-from learnetcd.widgets.stage_script import build_poster, build_switchable_script
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.library import scene_names
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.svg import element
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.stage_script import build_poster, build_switchable_script
+from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_to_json
 
 MAX_STOPS = 60

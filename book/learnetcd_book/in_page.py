@@ -19,19 +19,19 @@ import json
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.playground.sandbox import Sandbox
-from learnetcd.session import table_runs
-from learnetcd.session.opening import from_logs
-from learnetcd.session.session import Session, StepSize
-from learnetcd.simulator.log_tables.impossibility import ImpossibleLogsError
-from learnetcd.simulator.log_tables.search import NoHistoryFoundError
-from learnetcd.simulator.log_tables.table import parse_table
-from learnetcd.simulator.share import read_code
-from learnetcd.stage import to_json
-from learnetcd.stage.pictures.log_table import table_grid
-from learnetcd.widgets.browser_bridge import BrowserBridge
-from learnetcd.widgets.playground_bridge import PlaygroundBridge
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.stepping.playground.sandbox import Sandbox
+from learnetcd.stepping.session import table_runs
+from learnetcd.stepping.session.opening import from_logs
+from learnetcd.stepping.session.session import Session, StepSize
+from learnetcd.stepping.simulator.log_tables.impossibility import ImpossibleLogsError
+from learnetcd.stepping.simulator.log_tables.search import NoHistoryFoundError
+from learnetcd.stepping.simulator.log_tables.table import parse_table
+from learnetcd.stepping.simulator.share import read_code
+from learnetcd.stepping.stage import to_json
+from learnetcd.stepping.stage.pictures.log_table import table_grid
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
+from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_from_json
 
 clusters: dict[int, BrowserBridge] = {}

@@ -18,10 +18,10 @@ import inspect
 from collections.abc import Iterator
 from importlib import import_module
 
-from learnetcd.controller.glossary import ALIASES
-from learnetcd.core.raft.broken_rules import BROKEN_RULES
-from learnetcd.core.raft.rules import Rules
-from learnetcd.core.tracing import Rule, TraceEvent
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.etcd.raft.rules import Rules
+from learnetcd.etcd.tracing import Rule, TraceEvent
+from learnetcd.views.controller.glossary import ALIASES
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content import claims, lesson, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapters
@@ -121,7 +121,7 @@ def event_list() -> str:
     """List every trace event, with its summary, its citation and the code that emits it."""
     lines = []
     for name in TRACING:
-        module = import_module(f"learnetcd.core.tracing.{name}")
+        module = import_module(f"learnetcd.etcd.tracing.{name}")
         lines += [f"## {first_line(module).rstrip('.')}", ""]
         for kind in vars(module).values():
             if isinstance(kind, type) and issubclass(kind, TraceEvent) and kind is not TraceEvent:

@@ -14,17 +14,17 @@ from importlib import import_module
 from itertools import islice
 from typing import NamedTuple
 
-from learnetcd.code_view import CodeView, record, view_of
-from learnetcd.core.tracing import Rule, member_name
-from learnetcd.figures.svg import element
-from learnetcd.source_lookup import find_module_file
-from learnetcd.stage import Beat, Stage
-from learnetcd.widgets.stage_script import build_film_script, heading
+from learnetcd.etcd.tracing import Rule, member_name
+from learnetcd.stepping.code_view import CodeView, record, view_of
+from learnetcd.stepping.stage import Beat, Stage
+from learnetcd.util.source_lookup import find_module_file
+from learnetcd.views.figures.svg import element
+from learnetcd.views.widgets.stage_script import build_film_script, heading
 from learnetcd_book import frames
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 
-PACKAGES = ("learnetcd.core.raft.", "learnetcd.core.store.", "learnetcd.core.mvcc.")
+PACKAGES = ("learnetcd.etcd.raft.", "learnetcd.etcd.store_v2.", "learnetcd.etcd.store_v3.")
 RULE_IS_OFF = re.compile(r"^rule \S+ off|^setup:.*broken", re.MULTILINE)
 MAX_SCENES = 2
 """Of the first scenes that run the code, the one that takes the most paths is shown."""

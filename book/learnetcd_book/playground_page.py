@@ -12,9 +12,9 @@ from collections.abc import Iterator
 from textwrap import dedent
 
 from learnetcd.errors import UserError
-from learnetcd.playground.sandbox import Sandbox
-from learnetcd.simulator.language import scene_commands
-from learnetcd.widgets.playground_bridge import PlaygroundBridge
+from learnetcd.stepping.playground.sandbox import Sandbox
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
 from learnetcd_book import frames
 from learnetcd_lessons.checks.exercise import BreakIt
 from learnetcd_lessons.content import lesson, v2_appendix

@@ -9,7 +9,7 @@ import json
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from learnetcd.simulator.language.library import INCIDENTS
+from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.evening import pages, story
 from learnetcd_book.exercises_in_page import LESSONS_FOLDER

@@ -15,12 +15,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 
-from learnetcd.controller.start_here import START_HERE
-from learnetcd.figures.svg import Markup, element
-from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
-from learnetcd.simulator.language.scene_file import CAPTION, Scene
-from learnetcd.simulator.language.scene_header import Incident
-from learnetcd.stage.scripts import next_scene, title
+from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
+from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
+from learnetcd.stepping.simulator.language.scene_header import Incident
+from learnetcd.stepping.stage.scripts import next_scene, title
+from learnetcd.views.controller.start_here import START_HERE
+from learnetcd.views.figures.svg import Markup, element
 from learnetcd_book import frames, indexes
 from learnetcd_book.chapter_page import raw_html
 from learnetcd_lessons.content.chapter import chapters

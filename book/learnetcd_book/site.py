@@ -15,7 +15,7 @@ from argparse import Namespace
 from functools import partial
 from pathlib import Path
 
-from learnetcd.platforms import shell_command
+from learnetcd.util.platforms import shell_command
 from learnetcd_book import code_editor, command, notebook_lab, python_runtime
 from learnetcd_book.workspace import Workspace, workspace
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies

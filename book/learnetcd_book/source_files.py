@@ -10,10 +10,10 @@ import shutil
 from functools import partial
 from pathlib import Path
 
-from learnetcd.figures.stage.stage_still import thumbnail
-from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names
-from learnetcd.stage import Stage
-from learnetcd.widgets import scripts, styles
+from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene, scene_names
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.stage_still import thumbnail
+from learnetcd.views.widgets import scripts, styles
 from learnetcd_book import (
     api_reference,
     frames,

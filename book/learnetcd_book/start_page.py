@@ -2,7 +2,7 @@
 
     start_story.txt         a scene in five acts, of which the last two are alternative endings
     templates/start.html    the page, with each act's heading and button
-    stage/story.js          plays the acts (in `learnetcd.widgets`)
+    stage/story.js          plays the acts (in `learnetcd.views.widgets`)
 
 An *act* is what one click plays. It has a *beat* for each caption, and a beat animates the change
 from one *frame*, or picture of the cluster, to the next. The last act runs in a process whose
@@ -22,16 +22,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from learnetcd.core.raft.broken_rules import BROKEN_RULES
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.simulator.language.scene_runner import play
-from learnetcd.source_lookup import source_of
-from learnetcd.stage import Beat, Flight, Frame, Member, Stage, to_json
-from learnetcd.stage.model import map_frames
-from learnetcd.stage.nouns import STATUS_LOOKS, link_words
-from learnetcd.stage.sentence import Look, Noun
-from learnetcd.verification.mutation.mutant import LEADER_COMPLETENESS, Mutant
-from learnetcd.widgets import scripts, styles
+from learnetcd.checks.mutation.mutant import LEADER_COMPLETENESS, Mutant
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.simulator.language.scene_runner import play
+from learnetcd.stepping.stage import Beat, Flight, Frame, Member, Stage, to_json
+from learnetcd.stepping.stage.model import map_frames
+from learnetcd.stepping.stage.nouns import STATUS_LOOKS, link_words
+from learnetcd.stepping.stage.sentence import Look, Noun
+from learnetcd.util.source_lookup import source_of
+from learnetcd.views.widgets import scripts, styles
 from learnetcd_book.workspace import Texts
 from learnetcd_lessons.terminal.pages import played
 
@@ -45,7 +45,7 @@ _MAX_WRITES = 2
 
 CHILD = """\
 import pickle, sys
-from learnetcd.verification.mutation.patching import patch
+from learnetcd.checks.mutation.patching import patch
 patch(pickle.load(sys.stdin.buffer))
 from learnetcd_book.start_page import BEGINNING, ENDING_WITHOUT_LINE, last_act
 pickle.dump(last_act([*BEGINNING, ENDING_WITHOUT_LINE]), sys.stdout.buffer)
@@ -69,7 +69,7 @@ def files() -> Texts:
 
 def deleted_line() -> str:
     """Return the line that denies a vote to a stale candidate."""
-    *_, lines = source_of("learnetcd.core.raft.rules:GRANT_VOTE")
+    *_, lines = source_of("learnetcd.etcd.raft.rules:GRANT_VOTE")
     (line,) = (line for line in lines if BROKEN_RULES["up-to-date"].clause in line)
     return line
 
@@ -92,7 +92,7 @@ def _ending_without_line() -> list[Beat]:
         name="",
         title="",
         breaks=LEADER_COMPLETENESS,
-        module="core.raft.rules",
+        module="etcd.raft.rules",
         old=f"{line}\n",
         new="",
     )

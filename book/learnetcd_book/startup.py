@@ -8,7 +8,7 @@ from __future__ import annotations
 import random
 import sys
 
-from learnetcd.garbage_collection import import_at_startup
+from learnetcd.util.garbage_collection import import_at_startup
 
 
 def import_page() -> None:

@@ -9,11 +9,11 @@ from __future__ import annotations
 from dataclasses import astuple, replace
 from typing import Any
 
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.stage_lines import parse_goal
-from learnetcd.simulator.language.storyboard import Caption, Storyboard
-from learnetcd.simulator.share import read_code
-from learnetcd.stage.pictures.catalog import default_picture
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.stage_lines import parse_goal
+from learnetcd.stepping.simulator.language.storyboard import Caption, Storyboard
+from learnetcd.stepping.simulator.share import read_code
+from learnetcd.stepping.stage.pictures.catalog import default_picture
 
 
 def storyboard_to_json(session: Session) -> dict[str, Any]:

@@ -24,7 +24,7 @@ from pathlib import Path
 from platformdirs import user_cache_path
 
 from learnetcd.errors import UserError
-from learnetcd.progress import show_elapsed, with_progress
+from learnetcd.util.progress import show_elapsed, with_progress
 from learnetcd_book.python_runtime import PACKAGES
 from learnetcd_lessons.content.chapter import chapters
 

@@ -19,21 +19,21 @@ from collections.abc import Sequence
 from math import inf
 from pathlib import Path
 
+from learnetcd.checks.jobs import runner
+from learnetcd.checks.jobs.pool import UNMODIFIED, Report
+from learnetcd.checks.mutation.mutant import Mutant
+from learnetcd.checks.mutation.mutants import MUTANTS
+from learnetcd.checks.random_runs.verdict import LINEARIZABILITY, history_verdicts
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.figures.operations import draw_operations
-from learnetcd.platforms import shell_command
-from learnetcd.progress import ProgressLine
-from learnetcd.simulator.histories.history import (
+from learnetcd.stepping.simulator.histories.history import (
     replay_with_recorder,
 )
-from learnetcd.simulator.recording import Recording
+from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.student_code.trial import load_after_trial
-from learnetcd.text import count
-from learnetcd.verification.jobs import runner
-from learnetcd.verification.jobs.pool import UNMODIFIED, Report
-from learnetcd.verification.mutation.mutant import Mutant
-from learnetcd.verification.mutation.mutants import MUTANTS
-from learnetcd.verification.random_runs.verdict import LINEARIZABILITY, history_verdicts
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.progress import ProgressLine
+from learnetcd.util.text import count
+from learnetcd.views.figures.operations import draw_operations
 
 SECONDS_PER_MUTANT = 8.0
 """The CPU time spent on random runs before trying scenes and unit tests."""
@@ -230,8 +230,8 @@ def format_crash_test_progress(tally: runner.CrashStatistics) -> str:
 def run_scenes(args: Namespace) -> int:
     """`learnetcd check scenes`: does every scene show its claim?"""
     from learnetcd.cli.simulate import warn_of_stale_quotes
-    from learnetcd.simulator.language.library import load_scene, scene_names
-    from learnetcd.simulator.language.scene_runner import play
+    from learnetcd.stepping.simulator.language.library import load_scene, scene_names
+    from learnetcd.stepping.simulator.language.scene_runner import play
 
     names: Sequence[str] = args.names or scene_names()
     if not names:

@@ -15,15 +15,15 @@ import time
 from argparse import Namespace
 from pathlib import Path
 
-from learnetcd.figures.operations import draw_operations
-from learnetcd.progress import ERASE
-from learnetcd.server.local.local_member import require_compatible_etcd
-from learnetcd.text import count
-from learnetcd.verification.fault_injection.fault_test import (
+from learnetcd.checks.fault_injection.fault_test import (
     FaultTestResult,
     MinimumActivity,
     run_fault_test,
 )
+from learnetcd.etcd.server.local.local_member import require_compatible_etcd
+from learnetcd.util.progress import ERASE
+from learnetcd.util.text import count
+from learnetcd.views.figures.operations import draw_operations
 
 MAX_FINDINGS = 20
 MAX_PICTURES = 3

@@ -7,14 +7,14 @@ from dataclasses import replace
 from pathlib import Path
 from textwrap import indent
 
+from learnetcd.checks.tiny import editions, harness
 from learnetcd.errors import UserError
-from learnetcd.text import count
-from learnetcd.tiny_cluster import failover
-from learnetcd.tiny_cluster.scenarios.catalog import SCENARIOS
-from learnetcd.tiny_cluster.scenarios.trial import try_scenario
-from learnetcd.tiny_cluster.sources import read_sources
-from learnetcd.verification.tiny import editions, harness
-from learnetcd.widgets.stage_page import render_beats_page
+from learnetcd.stepping.tiny_cluster import failover
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import SCENARIOS
+from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
+from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.util.text import count
+from learnetcd.views.widgets.stage_page import render_beats_page
 
 NOT_RUN = "A random run does not use wal.py, codec.py or server.py. To test those, omit --seed."
 

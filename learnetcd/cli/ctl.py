@@ -10,8 +10,8 @@ import os
 import sys
 from collections.abc import Callable, Sequence
 
-from learnetcd.ctl.failures import CommandEnded, print_error
-from learnetcd.text import bytes_to_text
+from learnetcd.etcd.etcdctl.failures import CommandEnded, print_error
+from learnetcd.util.text import bytes_to_text
 
 USE_V2 = "To run v2 commands as they are, use `ETCDCTL_API=2 learnetcd ctl`.\n"
 
@@ -20,7 +20,7 @@ def run(args: Sequence[str]) -> int:
     """Run the words after `learnetcd ctl`, and return the exit code."""
     if os.environ.get("ETCDCTL_API") == "3":  # how the etcdctl of etcd 3.3 selects the v3 API
         return run_v3("ctl", args)
-    from learnetcd.ctl.line import execute
+    from learnetcd.etcd.etcdctl.line import execute
 
     return run_command_line(execute, args)
 
@@ -42,9 +42,9 @@ def run_etcdutl(args: Sequence[str]) -> int:
 
 def run_v3(program: str, args: Sequence[str]) -> int:
     """Run one of the programs that have the v3 verbs."""
-    from learnetcd.ctl.v3.hints import is_meant_for_v2
-    from learnetcd.ctl.v3.line import execute
-    from learnetcd.ctl.v3.programs import PROGRAMS
+    from learnetcd.etcd.etcdctl.v3.hints import is_meant_for_v2
+    from learnetcd.etcd.etcdctl.v3.line import execute
+    from learnetcd.etcd.etcdctl.v3.programs import PROGRAMS
 
     def execute_with_hint(words: list[str]) -> None:
         try:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from argparse import Namespace
 
-from learnetcd.data_files.browser import Browser
-from learnetcd.data_files.contents import read_data_files
-from learnetcd.data_files.findings import ReadingProgress
-from learnetcd.data_files.paths import DataPaths
-from learnetcd.data_files.redaction import Redaction
-from learnetcd.data_files.report import report_lines
-from learnetcd.platforms import shell_command
-from learnetcd.progress import show_elapsed
-from learnetcd.text import printable
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.progress import show_elapsed
+from learnetcd.util.text import printable
+from learnetcd.views.data_files.browser import Browser
+from learnetcd.views.data_files.contents import read_data_files
+from learnetcd.views.data_files.findings import ReadingProgress
+from learnetcd.views.data_files.paths import DataPaths
+from learnetcd.views.data_files.redaction import Redaction
+from learnetcd.views.data_files.report import report_lines
 
 
 def describe_data_files(paths: DataPaths, args: Namespace) -> int:

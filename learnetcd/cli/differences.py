@@ -1,7 +1,7 @@
 """`learnetcd differences`: list the intentional differences from etcd or the Raft paper.
 
     $ learnetcd differences disk
-    learnetcd.etcd.disk.record
+    learnetcd.etcd.storage.record
       a record of the log is padded to a multiple of eight bytes. Ours refuses a record whose
       padding is not zero, so that no changed byte goes unnoticed; etcd ignores the padding.
 
@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.text import count
+from learnetcd.util.text import count
 
 ROOT = Path(__file__).parents[1]
 """The sources of the package."""
@@ -30,14 +30,27 @@ WIDTH = 96
 MARKDOWN_WIDTH = 100
 
 FOLDERS = {
-    "core": "Raft, the store and the member (`core/`)",
-    "etcd": "Files, peer protocol and HTTP API (`etcd/`)",
-    "server": "The server (`server/`)",
-    "net": "TLS and outgoing connections (`net/`)",
-    "client": "The Python client (`client/`)",
-    "ctl": "The command-line client (`ctl/`)",
-    "student_code": "Your own code in a member (`student_code/`)",
-    "verification": "Checks (`verification/`)",
+    (
+        "etcd.raft",
+        "etcd.store_v2",
+        "etcd.store_v3",
+        "etcd.member",
+        "etcd.kubernetes",
+        "etcd.wire",
+        "etcd.tracing",
+    ): "Raft, the store and the member",
+    (
+        "etcd.storage",
+        "etcd.peer",
+        "etcd.api_v2",
+        "etcd.api_v3",
+    ): "Files, peer protocol and HTTP API",
+    ("etcd.server",): "The server (`etcd/server/`)",
+    ("etcd.net",): "TLS and outgoing connections (`etcd/net/`)",
+    ("client",): "The Python client (`client/`)",
+    ("etcd.etcdctl",): "The command-line client (`etcd/etcdctl/`)",
+    ("student_code",): "Your own code in a member (`student_code/`)",
+    ("checks",): "Checks (`checks/`)",
 }
 """The sections of the Markdown list."""
 
@@ -50,7 +63,7 @@ class Difference:
     """One difference."""
 
     symbol: str
-    """`learnetcd.core.store.tree:build_listing`; without the colon, the whole module."""
+    """`learnetcd.etcd.store_v2.tree:build_listing`; without the colon, the whole module."""
     line: int
     sentence: str
     """The text of the note."""
@@ -116,12 +129,12 @@ def markdown() -> str:
     """Return all differences, with a section for each package."""
     all_differences = list(differences())
     lines = []
-    for folder, title in FOLDERS.items():
+    for folders, title in FOLDERS.items():
         lines.append(f"\n## {title}\n")
         lines += [
             markdown_item(difference)
             for difference in all_differences
-            if difference.symbol.startswith(f"learnetcd.{folder}.")
+            if difference.symbol.startswith(tuple(f"learnetcd.{name}." for name in folders))
         ]
     return "\n".join(lines).lstrip() + "\n"
 
@@ -140,7 +153,7 @@ def markdown_item(difference: Difference) -> str:
         subsequent_indent="  ",
         break_long_words=False,
         break_on_hyphens=False,
-    )
+    ).replace("-\n  [", "- [", 1)
 
 
 def run(args: Namespace) -> int:

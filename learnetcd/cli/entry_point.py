@@ -15,16 +15,16 @@ import os
 import sys
 from collections.abc import Callable, Sequence
 
-from learnetcd import compiled
 from learnetcd.cli import streams
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.cli.parser import build_parser
 from learnetcd.errors import UserError, unwrap_exception_group
-from learnetcd.garbage_collection import import_at_startup
 from learnetcd.old_names.command_line import with_current_names
-from learnetcd.platforms import require_unix
-from learnetcd.resource_limits import exhaustion_message
-from learnetcd.text import printable_lines, user_path
+from learnetcd.util import compiled
+from learnetcd.util.garbage_collection import import_at_startup
+from learnetcd.util.platforms import require_unix
+from learnetcd.util.resource_limits import exhaustion_message
+from learnetcd.util.text import printable_lines, user_path
 
 SHOW_TRACEBACKS = "LEARNETCD_TRACEBACK"
 """The environment variable that shows tracebacks, for developers of learnetcd."""

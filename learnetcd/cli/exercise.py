@@ -15,11 +15,11 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.platforms import shell_command
 from learnetcd.student_code.divergence import DEFAULT_RANDOM_RUNS, Divergence
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub
 from learnetcd.student_code.trial import run_trial
+from learnetcd.util.platforms import shell_command
 
 
 def run(args: Namespace) -> int:

@@ -12,11 +12,12 @@ from itertools import chain
 from textwrap import shorten
 from typing import Any, NoReturn, TypedDict
 
-from learnetcd import __version__, compiled
+from learnetcd import __version__
 from learnetcd.cli.commands import COMMANDS, GROUPS
 from learnetcd.cli.commands.row import Command
 from learnetcd.errors import did_you_mean
-from learnetcd.text import printable_lines
+from learnetcd.util import compiled
+from learnetcd.util.text import printable_lines
 
 DESCRIPTION = "See how etcd works: step through a cluster, break it, rewind, and ask why."
 

@@ -17,24 +17,24 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from learnetcd import __version__
-from learnetcd.core.raft.overrides import NO_OVERRIDES, Overrides
 from learnetcd.errors import UserError, unwrap_exception_group
-from learnetcd.resource_limits import exhaustion_message
-from learnetcd.server import server_log
-from learnetcd.server.assembly import Server
-from learnetcd.server.bootstrap.discovery import ClusterFullError
-from learnetcd.server.data_directory import should_run_as_proxy
-from learnetcd.server.notify import notify_systemd_ready
-from learnetcd.server.observe.recording import MemberStart, Recorder, Write
-from learnetcd.server.observe.trace_stream import Formatters
-from learnetcd.server.options.configuration import read_settings
-from learnetcd.server.options.help import help_text
-from learnetcd.server.options.setting_sources import FlagUsageError
-from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import serve_blocking
-from learnetcd.server.shutdown import exit_with_signal
-from learnetcd.server.transport.peers import MemberRemovedError
-from learnetcd.text import printable_lines, read_text
+from learnetcd.etcd.raft.overrides import NO_OVERRIDES, Overrides
+from learnetcd.etcd.server import server_log
+from learnetcd.etcd.server.assembly import Server
+from learnetcd.etcd.server.bootstrap.discovery import ClusterFullError
+from learnetcd.etcd.server.data_directory import should_run_as_proxy
+from learnetcd.etcd.server.notify import notify_systemd_ready
+from learnetcd.etcd.server.observe.recording import MemberStart, Recorder, Write
+from learnetcd.etcd.server.observe.trace_stream import Formatters
+from learnetcd.etcd.server.options.configuration import read_settings
+from learnetcd.etcd.server.options.help import help_text
+from learnetcd.etcd.server.options.setting_sources import FlagUsageError
+from learnetcd.etcd.server.options.settings import Settings
+from learnetcd.etcd.server.server import serve_blocking
+from learnetcd.etcd.server.shutdown import exit_with_signal
+from learnetcd.etcd.server.transport.peers import MemberRemovedError
+from learnetcd.util.resource_limits import exhaustion_message
+from learnetcd.util.text import printable_lines, read_text
 
 HELP = {"--help", "-help", "-h"}
 VERSION = {"--version", "-version", "--version=true", "-version=true"}
@@ -146,7 +146,7 @@ def serve_member_or_proxy(settings: Settings, overrides: Overrides) -> int:
 
 def serve_proxy(settings: Settings) -> int:
     """Run a v2 proxy."""
-    from learnetcd.server.v2proxy import proxy  # a member does not need it
+    from learnetcd.etcd.server.v2proxy import proxy  # a member does not need it
 
     return proxy.serve_blocking(settings)
 
@@ -156,15 +156,17 @@ def trace_formatters(settings: Settings) -> Formatters | None:
     if not settings.trace_stream:
         return None
     # Importing the session and the simulator would add almost 50% to every server's startup time.
-    from learnetcd.session.real.member_status import status_of
-    from learnetcd.simulator.sentences import event_sentence
+    from learnetcd.stepping.session.real.member_status import status_of
+    from learnetcd.stepping.simulator.sentences import event_sentence
 
     return Formatters(event_sentence, status_of)
 
 
 def serve_and_record(settings: Settings) -> int:
     """Run a member, and record its inputs."""
-    from learnetcd.simulator.live_recorder import LiveRecorder  # loaded only for a recording
+    from learnetcd.stepping.simulator.live_recorder import (
+        LiveRecorder,  # loaded only for a recording
+    )
 
     def make_recorder(start: MemberStart, write: Write) -> LiveRecorder:
         return LiveRecorder(

@@ -22,24 +22,29 @@ from dataclasses import replace
 from pathlib import Path
 from time import monotonic
 
-from learnetcd.core.tracing import member_name
-from learnetcd.data_files.paths import locate
 from learnetcd.errors import UserError
+from learnetcd.etcd.tracing import member_name
 from learnetcd.old_names.scenes import current_scene_name
-from learnetcd.platforms import shell_command
-from learnetcd.progress import ProgressLine, draw, show_elapsed
-from learnetcd.simulator.formatting import client_line, outcome_text
-from learnetcd.simulator.language import quotes
-from learnetcd.simulator.language.library import load_scene, scene_names
-from learnetcd.simulator.language.scene_file import Scene, SceneLine
-from learnetcd.simulator.language.scene_runner import SceneResult, SceneRunner, play, play_unchecked
-from learnetcd.simulator.language.storyboard import build_storyboard
-from learnetcd.simulator.recording import TRUNCATED_MESSAGE, Recording, make_recording
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.share import open_recording
-from learnetcd.simulator.statelines import state_lines
-from learnetcd.simulator.world import World
-from learnetcd.text import escape_terminal_codes, printable, printable_lines, user_path
+from learnetcd.stepping.simulator.formatting import client_line, outcome_text
+from learnetcd.stepping.simulator.language import quotes
+from learnetcd.stepping.simulator.language.library import load_scene, scene_names
+from learnetcd.stepping.simulator.language.scene_file import Scene, SceneLine
+from learnetcd.stepping.simulator.language.scene_runner import (
+    SceneResult,
+    SceneRunner,
+    play,
+    play_unchecked,
+)
+from learnetcd.stepping.simulator.language.storyboard import build_storyboard
+from learnetcd.stepping.simulator.recording import TRUNCATED_MESSAGE, Recording, make_recording
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.share import open_recording
+from learnetcd.stepping.simulator.statelines import state_lines
+from learnetcd.stepping.simulator.world import World
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.progress import ProgressLine, draw, show_elapsed
+from learnetcd.util.text import escape_terminal_codes, printable, printable_lines, user_path
+from learnetcd.views.data_files.paths import locate
 
 VALUES_SHOWN = "This shows the keys and values of a real server. Check it before you share it."
 VALUES_HIDDEN = "Keys and values are hidden. See --show-secrets. The recording itself has them all."

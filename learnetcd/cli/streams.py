@@ -14,7 +14,7 @@ import os
 import sys
 from typing import TextIO
 
-from learnetcd.platforms import IS_WINDOWS
+from learnetcd.util.platforms import IS_WINDOWS
 
 ASCII_REPLACEMENTS = {
     "§": "sec. ",

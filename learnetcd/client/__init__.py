@@ -34,7 +34,7 @@ from learnetcd.client.results import (
     RequestRejectedError,
 )
 from learnetcd.client.watch import Watch
-from learnetcd.net.credentials import Credentials
+from learnetcd.etcd.net.credentials import Credentials
 
 __all__ = [
     "AnyClient",

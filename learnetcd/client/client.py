@@ -24,10 +24,10 @@ from learnetcd.client.failover import Members, Transport, require_trio
 from learnetcd.client.http_transport import HttpTransport
 from learnetcd.client.results import Change, KeyNotFoundError, Node
 from learnetcd.client.watch import Watch
-from learnetcd.core.store.path import clean
 from learnetcd.errors import UserError
-from learnetcd.net.credentials import Credentials
-from learnetcd.net.http_client import NO_CREDENTIALS
+from learnetcd.etcd.net.credentials import Credentials
+from learnetcd.etcd.net.http_client import NO_CREDENTIALS
+from learnetcd.etcd.store_v2.path import clean
 
 RESPONSE_TIMEOUT_S = 8.0
 """The timeout for a single response. A member that can't commit a write reports an error after 7 s

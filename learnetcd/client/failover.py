@@ -33,8 +33,8 @@ from learnetcd.client.results import (
     OutcomeUnknownError,
     parse_change,
 )
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import HandshakeError, NoResponseError, NotConnectedError
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.net.http_client import HandshakeError, NoResponseError, NotConnectedError
 
 ResultT = TypeVar("ResultT")
 FORM_HEADERS = {"Content-Type": "application/x-www-form-urlencoded"}

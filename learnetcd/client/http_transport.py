@@ -18,8 +18,8 @@ from urllib.parse import urlsplit
 
 import trio
 
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import (
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.net.http_client import (
     PORTS,
     ClientConnection,
     HandshakeError,

@@ -20,7 +20,7 @@ import trio
 
 from learnetcd.client.results import ClientError
 from learnetcd.client.simulation import is_simulated
-from learnetcd.platforms import uptime_s
+from learnetcd.util.platforms import uptime_s
 
 RENEWALS_PER_TTL = 3
 """The number of renewals per TTL. If a member does not respond, there is still time to send the

@@ -18,15 +18,15 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from learnetcd import errors
-from learnetcd.core.store.errors import (
+from learnetcd.errors import OutcomeUnknownError as OutcomeUnknownError
+from learnetcd.etcd.store_v2.errors import (
     COMPARE_FAILED,
     EVENT_INDEX_CLEARED,
     KEY_EXISTS,
     KEY_NOT_FOUND,
     UNAUTHORIZED,
 )
-from learnetcd.errors import OutcomeUnknownError as OutcomeUnknownError
-from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 ClientError = errors.RequestError
 """The base class of the client's errors, which is the same as `learnetcd.RequestError`."""

@@ -30,8 +30,8 @@ import trio
 
 from learnetcd.client.failover import Members, etcd_index, parse_response
 from learnetcd.client.results import Change
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import NoResponseError
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.net.http_client import NoResponseError
 
 POLL_TIMEOUT_S = 10.0
 """How long to wait for an event from one member before trying the next."""

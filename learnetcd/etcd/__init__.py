@@ -1,15 +1,33 @@
-"""etcd's files, peer protocol and HTTP interface, as data types and functions.
+"""The full edition of etcd. Read `learnetcd/tiny/` first, and then follow `docs/tour.md`.
 
-With these, a member of `learnetcd.core` works with real etcds: they can share a cluster, open each
-other's data directories and serve the same clients.
+The *core* is one member. It does no I/O and reads no clock, so a run can be replayed and rewound.
 
-| folder | contents |
-|---|---|
-| `disk/` | the data directory: write-ahead log (`wal.py`), snapshots, recovery (`recovery.py`) |
-| `peer/` | the messages between members: streams, snapshots, the checks of each request |
-| `api/` | the responses to clients: `/v2/keys` (`keys.py`), `/v2/members`, `/health` ... |
-| `v3/` | the v3 API: gRPC, and its gateway in JSON |
+    raft/        Raft: elections, replication, the safety rules
+    store_v3/    the store: keys with all their versions, transactions, leases, watchers
+    store_v2/    the older API's store: a tree of keys and directories
+    member/      joins Raft to the stores, and takes snapshots (`snapshots.py`)
+    wire/        etcd's protobuf messages
+    tracing/     trace events, from which `stepping/` makes captions and calls hooks
+    kubernetes/  decodes the objects that Kubernetes stores, for display
 
-No module opens a socket: `learnetcd.server` moves the bytes. Only one writes to a real disk:
-`disk/real_files.py`.
+etcd's formats and protocols do no I/O either, except in `storage/real_files.py`.
+
+    storage/     the WAL (`wal.py`), snapshot files (`snapshots.py`), the database, recovery
+    peer/        the messages between members
+    api_v3/      HTTP/2, gRPC and its JSON gateway
+    api_v2/      the responses to `/v2/keys`, `/v2/members` and `/health`
+    duration.py  Go's syntax for durations, as in flags
+
+These packages do the I/O.
+
+    server/      the HTTP server (`http/`), and the trio tasks that run a member on a real disk
+    net/         TLS and outgoing connections
+    etcdctl/     `etcdctl`, `etcdutl` and `ctl`
 """
+
+from learnetcd import old_names
+
+
+def __getattr__(name: str) -> object:
+    """Load a package by its old name."""
+    return old_names.module_of(f"etcd.{name}")

@@ -1,6 +1,6 @@
 """Old names, which keep programs that were written for an earlier release working.
 
-    from learnetcd.raft import Raft, TWINS         learnetcd.core.raft, and its BROKEN_RULES
+    from learnetcd.raft import Raft, TWINS         learnetcd.etcd.raft, and its BROKEN_RULES
     from learnetcd.own import Voter                learnetcd.student_code
 
 The rest of the source uses only current names (`tests/test_old_names.py`), so readers can skip this
@@ -35,5 +35,6 @@ def install() -> None:
 def module_of(name: str) -> ModuleType:
     """Resolve an attribute such as `learnetcd.raft` that was never imported explicitly."""
     if new_path(name) == name:
-        raise AttributeError(f"module 'learnetcd' has no attribute {name!r}")
+        package, _, attribute = f"learnetcd.{name}".rpartition(".")
+        raise AttributeError(f"module {package!r} has no attribute {attribute!r}")
     return import_module(f"learnetcd.{name}")

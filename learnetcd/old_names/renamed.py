@@ -64,20 +64,20 @@ RENAMED: dict[str, dict[str, str]] = {
         "V3RejectedError.__init__(sentence)": "message",
     },
     "learnetcd.client.v3.watch": {"Watch.__init__(span)": "key_range"},
-    "learnetcd.core.member.api_v3.v3_watches": {"tell_one": "notify_watcher"},
-    "learnetcd.core.member.clients": {
+    "learnetcd.etcd.member.api_v3.v3_watches": {"tell_one": "notify_watcher"},
+    "learnetcd.etcd.member.clients": {
         "Waiting": "PendingRequest",
         "forget": "cancel",
         "take_read_index": "handle_read_index",
     },
-    "learnetcd.core.member.command": {"Foreign": "UnknownCommand"},
-    "learnetcd.core.member.identity": {"first_8_bytes": "hash_to_uint64"},
-    "learnetcd.core.member.leases": {
+    "learnetcd.etcd.member.command": {"Foreign": "UnknownCommand"},
+    "learnetcd.etcd.member.identity": {"first_8_bytes": "hash_to_uint64"},
+    "learnetcd.etcd.member.leases": {
         "begin_if_elected": "start_clock_if_leader",
         "end_what_is_due": "revoke_expired",
     },
-    "learnetcd.core.member.member": {"Member.tell": "set_tracer", "guarded": "guard_tracer"},
-    "learnetcd.core.member.namespace": {
+    "learnetcd.etcd.member.member": {"Member.tell": "set_tracer", "guarded": "guard_tracer"},
+    "learnetcd.etcd.member.namespace": {
         "error_outside": "to_client_error",
         "event_outside": "to_client_event",
         "inside": "to_store_key",
@@ -86,8 +86,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "node_outside": "to_client_node",
         "outside": "to_client_path",
     },
-    "learnetcd.core.member.persistence": {"synced": "handle_synced"},
-    "learnetcd.core.member.request": {
+    "learnetcd.etcd.member.persistence": {"synced": "handle_synced"},
+    "learnetcd.etcd.member.request": {
         "Answer": "MemberResponse",
         "KeyRequest.answered_locally": "is_local_read",
         "V3Answer": "V3MemberResponse",
@@ -95,23 +95,23 @@ RENAMED: dict[str, dict[str, str]] = {
         "refuse_what_is_no_text": "require_valid_text",
         "stamped": "with_request_id",
     },
-    "learnetcd.core.member.snapshots": {"saved": "handle_saved"},
-    "learnetcd.core.member.v3": {"V3": "V3State"},
-    "learnetcd.core.member.watches": {
+    "learnetcd.etcd.member.snapshots": {"saved": "handle_saved"},
+    "learnetcd.etcd.member.v3": {"V3": "V3State"},
+    "learnetcd.etcd.member.watches": {
         "catch_one_up": "catch_up_watcher",
         "tell_one": "notify_watcher",
     },
-    "learnetcd.core.mvcc": {"Applied": "ApplyResult", "RefusedByRule": "RuleViolationError"},
-    "learnetcd.core.mvcc.account_rules": {"LossFacts": "RemovalFacts"},
-    "learnetcd.core.mvcc.errors": {"RefusedByRule": "RuleViolationError"},
-    "learnetcd.core.mvcc.mvcc": {"Applied": "ApplyResult", "Mvcc.pass_by": "advance_index"},
-    "learnetcd.core.mvcc.transaction": {"choose": "choose_branch"},
-    "learnetcd.core.mvcc.watch": {
+    "learnetcd.etcd.store_v3": {"Applied": "ApplyResult", "RefusedByRule": "RuleViolationError"},
+    "learnetcd.etcd.store_v3.account_rules": {"LossFacts": "RemovalFacts"},
+    "learnetcd.etcd.store_v3.errors": {"RefusedByRule": "RuleViolationError"},
+    "learnetcd.etcd.store_v3.mvcc": {"Applied": "ApplyResult", "Mvcc.pass_by": "advance_index"},
+    "learnetcd.etcd.store_v3.transaction": {"choose": "choose_branch"},
+    "learnetcd.etcd.store_v3.watch": {
         "WatcherHub.fall_behind": "mark_unsynced",
         "WatcherHub.progress_of_all": "all_progress",
         "WatcherHub.some_are_behind": "has_unsynced",
     },
-    "learnetcd.core.raft": {
+    "learnetcd.etcd.raft": {
         "ConfigChangeRefused": "ConfigChangeError",
         "ProposalRefused": "ProposalDroppedError",
         "SOUND": "DEFAULT_RULES",
@@ -121,37 +121,37 @@ RENAMED: dict[str, dict[str, str]] = {
         "changed": "apply_config_change",
         "simple": "simple_change",
     },
-    "learnetcd.core.raft.broken_rules": {"TWINS": "BROKEN_RULES", "Twin": "BrokenRule"},
-    "learnetcd.core.raft.compaction": {"accept_snapshot": "handle_snapshot"},
-    "learnetcd.core.raft.configuration": {
+    "learnetcd.etcd.raft.broken_rules": {"TWINS": "BROKEN_RULES", "Twin": "BrokenRule"},
+    "learnetcd.etcd.raft.compaction": {"accept_snapshot": "handle_snapshot"},
+    "learnetcd.etcd.raft.configuration": {
         "ConfigChangeRefused": "ConfigChangeError",
         "changed": "apply_config_change",
         "members_in_words": "describe_members",
         "simple": "simple_change",
     },
-    "learnetcd.core.raft.election": {"answer_vote_request": "handle_vote_request"},
-    "learnetcd.core.raft.entry": {"Stored": "StoredState"},
-    "learnetcd.core.raft.log": {
+    "learnetcd.etcd.raft.election": {"answer_vote_request": "handle_vote_request"},
+    "learnetcd.etcd.raft.entry": {"Stored": "StoredState"},
+    "learnetcd.etcd.raft.log": {
         "RaftLog.saved_to": "mark_durable_to",
         "RaftLog.to_apply": "entries_to_apply",
     },
-    "learnetcd.core.raft.membership": {
+    "learnetcd.etcd.raft.membership": {
         "change_applied": "handle_change_applied",
         "checked_payload": "check_change",
     },
-    "learnetcd.core.raft.overrides": {"Parts": "Overrides"},
-    "learnetcd.core.raft.progress": {
+    "learnetcd.etcd.raft.overrides": {"Parts": "Overrides"},
+    "learnetcd.etcd.raft.progress": {
         "Progress.refuse": "handle_rejection",
         "Progress.sent": "record_sent",
     },
-    "learnetcd.core.raft.raft": {"Raft.answer_old_term": "handle_stale_term"},
-    "learnetcd.core.raft.reads": {
+    "learnetcd.etcd.raft.raft": {"Raft.answer_old_term": "handle_stale_term"},
+    "learnetcd.etcd.raft.reads": {
         "ask": "request_read_index",
         "ask_leader": "handle_read_request",
         "give_out": "send_read_index",
     },
-    "learnetcd.core.raft.ready": {"Work": "Ready"},
-    "learnetcd.core.raft.replication": {
+    "learnetcd.etcd.raft.ready": {"Work": "Ready"},
+    "learnetcd.etcd.raft.replication": {
         "ProposalRefused": "ProposalDroppedError",
         "accept_entries": "handle_append",
         "accept_heartbeat": "handle_heartbeat",
@@ -160,34 +160,34 @@ RENAMED: dict[str, dict[str, str]] = {
         "look_further_back": "handle_append_rejection",
         "take_append_reply": "handle_append_response",
     },
-    "learnetcd.core.raft.rules": {
+    "learnetcd.etcd.raft.rules": {
         "Rules.restored": "with_restored",
         "SOUND": "DEFAULT_RULES",
         "_is_free_to_vote": "_can_vote",
     },
-    "learnetcd.core.raft.send_after_sync": {"saved": "handle_saved"},
-    "learnetcd.core.store.event_json": {
+    "learnetcd.etcd.raft.send_after_sync": {"saved": "handle_saved"},
+    "learnetcd.etcd.store_v2.event_json": {
         "encode_event(shown)": "event",
         "encode_event(told)": "event",
         "event": "encode_event",
     },
-    "learnetcd.core.store.node": {"Node.seen_at": "with_ttl_at"},
-    "learnetcd.core.store.snapshot_json": {
+    "learnetcd.etcd.store_v2.node": {"Node.seen_at": "with_ttl_at"},
+    "learnetcd.etcd.store_v2.snapshot_json": {
         "SavedStoreRefused": "InvalidStoreSnapshotError",
         "restored": "decode_store",
         "saved": "snapshot_json",
     },
-    "learnetcd.core.store.store": {"Store.of": "from_parts"},
-    "learnetcd.core.tracing.replication": {"span": "describe_entries"},
-    "learnetcd.core.wire": {"Malformed": "MalformedMessageError"},
-    "learnetcd.core.wire.proto3": {"Unreadable": "FieldDecodeError"},
-    "learnetcd.core.wire.protobuf": {"Kind": "FieldKind", "Malformed": "MalformedMessageError"},
-    "learnetcd.core.wire.rpcpb.errors": {"Refused": "RpcError"},
-    "learnetcd.core.wire.varint": {"BadVarint": "InvalidVarintError"},
-    "learnetcd.ctl.client": {"Client": "EndpointClient"},
-    "learnetcd.ctl.endpoints": {"BadUrl": "InvalidUrlError"},
-    "learnetcd.ctl.exchange": {"Answer": "Response"},
-    "learnetcd.ctl.failures": {
+    "learnetcd.etcd.store_v2.store": {"Store.of": "from_parts"},
+    "learnetcd.etcd.tracing.replication": {"span": "describe_entries"},
+    "learnetcd.etcd.wire": {"Malformed": "MalformedMessageError"},
+    "learnetcd.etcd.wire.proto3": {"Unreadable": "FieldDecodeError"},
+    "learnetcd.etcd.wire.protobuf": {"Kind": "FieldKind", "Malformed": "MalformedMessageError"},
+    "learnetcd.etcd.wire.rpcpb.errors": {"Refused": "RpcError"},
+    "learnetcd.etcd.wire.varint": {"BadVarint": "InvalidVarintError"},
+    "learnetcd.etcd.etcdctl.client": {"Client": "EndpointClient"},
+    "learnetcd.etcd.etcdctl.endpoints": {"BadUrl": "InvalidUrlError"},
+    "learnetcd.etcd.etcdctl.exchange": {"Answer": "Response"},
+    "learnetcd.etcd.etcdctl.failures": {
         "AllEndpointsFailed": "AllEndpointsFailedError",
         "DeadlineExceeded": "DeadlineExceededError",
         "Ended": "CommandEnded",
@@ -196,20 +196,20 @@ RENAMED: dict[str, dict[str, str]] = {
         "NotReached": "ConnectionFailedError",
         "Trouble": "RequestError",
     },
-    "learnetcd.ctl.flags": {"Kind": "FlagKind", "Misused": "UsageError"},
-    "learnetcd.ctl.keys": {"EtcdRefused": "StoreError"},
-    "learnetcd.ctl.v3.gateway": {
+    "learnetcd.etcd.etcdctl.flags": {"Kind": "FlagKind", "Misused": "UsageError"},
+    "learnetcd.etcd.etcdctl.keys": {"EtcdRefused": "StoreError"},
+    "learnetcd.etcd.etcdctl.v3.gateway": {
         "Rejected": "RequestRejectedError",
         "Unreached": "ClusterUnreachableError",
     },
-    "learnetcd.ctl.v3.go_fields": {"Bare": "Unquoted"},
-    "learnetcd.ctl.v3.numbers": {"NotANumber": "InvalidNumberError"},
+    "learnetcd.etcd.etcdctl.v3.go_fields": {"Bare": "Unquoted"},
+    "learnetcd.etcd.etcdctl.v3.numbers": {"NotANumber": "InvalidNumberError"},
     "learnetcd.errors": {
         "nearest": "closest_match",
         "unknown_name": "unknown_name_error",
         "would_be_written": "suggest_examples",
     },
-    "learnetcd.etcd.api.account_changes": {
+    "learnetcd.etcd.api_v2.account_changes": {
         "Refused": "AuthHttpError",
         "Said": "JsonObject",
         "permissions": "permissions_field",
@@ -219,65 +219,65 @@ RENAMED: dict[str, dict[str, str]] = {
         "text": "string_field",
         "texts": "string_list_field",
     },
-    "learnetcd.etcd.api.auth": {
+    "learnetcd.etcd.api_v2.auth": {
         "done": "success",
         "everybody": "list_accounts",
         "newest": "after_earlier_writes",
         "said_of": "user_json",
     },
-    "learnetcd.etcd.api.key_responses": {"told": "to_http_response"},
-    "learnetcd.etcd.api.keys": {
+    "learnetcd.etcd.api_v2.key_responses": {"told": "to_http_response"},
+    "learnetcd.etcd.api_v2.keys": {
         "measured": "measured_response",
         "noticed": "watch_chunk",
         "what_is_asked": "parse_request",
     },
-    "learnetcd.etcd.api.members": {
+    "learnetcd.etcd.api_v2.members": {
         "answered": "with_cluster_header",
         "decided": "response_to_change",
         "found": "dispatch",
         "listed": "list_members",
         "written": "member_json",
     },
-    "learnetcd.etcd.api.meters": {"Deliveries": "SendStats"},
-    "learnetcd.etcd.api.peer_urls": {
+    "learnetcd.etcd.api_v2.meters": {"Deliveries": "SendStats"},
+    "learnetcd.etcd.api_v2.peer_urls": {
         "BadRequest": "BadRequestError",
         "NotUnderstood": "BadRequestError",
     },
-    "learnetcd.etcd.api.request_trace": {"Story": "RequestTrace"},
-    "learnetcd.etcd.api.server_info": {"Facts": "ServerInfo"},
-    "learnetcd.etcd.api.trace_json": {
+    "learnetcd.etcd.api_v2.request_trace": {"Story": "RequestTrace"},
+    "learnetcd.etcd.api_v2.server_info": {"Facts": "ServerInfo"},
+    "learnetcd.etcd.api_v2.trace_json": {
         "Heard": "TracedEvent",
         "encode_line(shown)": "document",
         "encode_line(told)": "document",
         "line": "encode_line",
     },
-    "learnetcd.etcd.disk.backend": {
+    "learnetcd.etcd.storage.backend": {
         "Backend.may_serve": "covers_index",
         "Backend.reach": "advance_index",
         "Bytes": "MemoryDatabase",
         "database": "empty_database",
         "index_of": "consistent_index_of",
     },
-    "learnetcd.etcd.disk.bolt.read_transaction": {"Reading": "ReadTransaction"},
-    "learnetcd.etcd.disk.bolt.write_transaction": {"Writing": "WriteTransaction"},
-    "learnetcd.etcd.disk.errors": {
+    "learnetcd.etcd.storage.bolt.read_transaction": {"Reading": "ReadTransaction"},
+    "learnetcd.etcd.storage.bolt.write_transaction": {"Writing": "WriteTransaction"},
+    "learnetcd.etcd.storage.errors": {
         "DataRefused": "CorruptDataError",
         "DiskFailed": "DiskFailedError",
         "Locked": "FileLockedError",
         "V3Lost": "V3DataLostError",
     },
-    "learnetcd.etcd.disk.memory_files": {"PowerFailed": "PowerFailureError"},
-    "learnetcd.etcd.disk.record": {
+    "learnetcd.etcd.storage.memory_files": {"PowerFailed": "PowerFailureError"},
+    "learnetcd.etcd.storage.record": {
         "Damaged": "CorruptRecordError",
         "Unpacked": "DecodedRecord",
         "checked": "verify_checksum",
         "packed": "pack_record",
     },
-    "learnetcd.etcd.disk.recovery": {"Recovered": "RecoveredState"},
-    "learnetcd.etcd.disk.replay": {"NoHistory": "InvalidHistoryError"},
-    "learnetcd.etcd.disk.scan": {"Placed": "LocatedRecord"},
-    "learnetcd.etcd.disk.snapshots": {"Unreadable": "UnreadableSnapshotError"},
-    "learnetcd.etcd.disk.v3_recovery": {"V3Found": "RecoveredV3"},
+    "learnetcd.etcd.storage.recovery": {"Recovered": "RecoveredState"},
+    "learnetcd.etcd.storage.replay": {"NoHistory": "InvalidHistoryError"},
+    "learnetcd.etcd.storage.scan": {"Placed": "LocatedRecord"},
+    "learnetcd.etcd.storage.snapshots": {"Unreadable": "UnreadableSnapshotError"},
+    "learnetcd.etcd.storage.v3_recovery": {"V3Found": "RecoveredV3"},
     "learnetcd.etcd.peer.delivery": {
         "database_in": "extract_database",
         "packed": "encode_body",
@@ -295,8 +295,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "Incomplete": "IncompleteFrame",
         "Kind": "StreamKind",
     },
-    "learnetcd.etcd.v3.message_json": {"BadJson": "InvalidJsonError"},
-    "learnetcd.etcd.v3.services": {"Many": "Streaming"},
+    "learnetcd.etcd.api_v3.message_json": {"BadJson": "InvalidJsonError"},
+    "learnetcd.etcd.api_v3.services": {"Many": "Streaming"},
     "learnetcd.old_names.figures.cluster_map": {
         "MOST_ENTRIES": "MAX_ENTRIES",
         "corners": "draw_corner_labels",
@@ -309,7 +309,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "safety": "safety_status",
         "shifted": "shift_down",
     },
-    "learnetcd.figures.commands": {
+    "learnetcd.views.figures.commands": {
         "LONG_NUMBER": "LEADING_ZEROS",
         "MOST_KEYS": "MAX_KEYS",
         "Row.__init__(typed)": "command",
@@ -321,9 +321,9 @@ RENAMED: dict[str, dict[str, str]] = {
         "row": "run_command",
         "shortened": "shorten_path",
     },
-    "learnetcd.figures.exports": {"Wish": "ExportRequest"},
-    "learnetcd.figures.graph": {"Arrow": "GraphArrow", "Box": "GraphBox"},
-    "learnetcd.figures.layout": {"Layout": "GraphLayout", "Route": "GraphRoute"},
+    "learnetcd.views.figures.exports": {"Wish": "ExportRequest"},
+    "learnetcd.views.figures.graph": {"Arrow": "GraphArrow", "Box": "GraphBox"},
+    "learnetcd.views.figures.layout": {"Layout": "GraphLayout", "Route": "GraphRoute"},
     "learnetcd.old_names.figures.lock_holders": {
         "LETTERS": "MIN_COLUMN_WIDTH",
         "LOOKS": "LINE_STYLES",
@@ -339,7 +339,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "stretches": "holding_states",
     },
     "learnetcd.old_names.figures.members": {"Drawn": "MemberShape"},
-    "learnetcd.figures.operations": {
+    "learnetcd.views.figures.operations": {
         "BEFORE": "CONTEXT_OPERATIONS",
         "Chart.before": "hidden_summary",
         "Chart.call": "call_slot",
@@ -363,8 +363,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "sentence": "describe_probes",
         "sign": "response_symbol",
     },
-    "learnetcd.figures.quorum_overlap": {"MOST_SETS": "MAX_SETS", "shared": "intersection"},
-    "learnetcd.figures.request_path": {
+    "learnetcd.views.figures.quorum_overlap": {"MOST_SETS": "MAX_SETS", "shared": "intersection"},
+    "learnetcd.views.figures.request_path": {
         "AT_ONCE": "IMMEDIATE_ACTIONS",
         "RequestStage.__init__(does)": "action",
         "RequestStage.does": "action",
@@ -372,27 +372,30 @@ RENAMED: dict[str, dict[str, str]] = {
         "WITH_ENTRY": "ENTRY_ACTIONS",
         "stations": "request_stages",
     },
-    "learnetcd.figures.rows": {"Rows": "TextDiagram"},
-    "learnetcd.figures.space_time": {
+    "learnetcd.views.figures.rows": {"Rows": "TextDiagram"},
+    "learnetcd.views.figures.space_time": {
         "Diagram.cut_short": "shortened_pauses",
         "LETTERS": "LEGEND",
         "MOST_ROWS": "MAX_ROWS",
         "PLAIN": "FAINT_MESSAGES",
         "look_of": "marker_color",
     },
-    "learnetcd.figures.stage.stage_animation": {"Film": "KeyframeAnimation", "Key": "Keyframe"},
-    "learnetcd.figures.stage.stage_sprites": {"Depth": "Layer"},
-    "learnetcd.figures.svg": {
+    "learnetcd.views.figures.stage.stage_animation": {
+        "Film": "KeyframeAnimation",
+        "Key": "Keyframe",
+    },
+    "learnetcd.views.figures.stage.stage_sprites": {"Depth": "Layer"},
+    "learnetcd.views.figures.svg": {
         "escaped": "escape_text",
         "fitted": "truncate_to_width",
         "strip": "draw_backed_text",
         "words": "draw_text",
     },
-    "learnetcd.net.forward_proxy": {
+    "learnetcd.etcd.net.forward_proxy": {
         "NotPassedOn": "ProxyRejectedError",
         "ProxyRejected": "ProxyRejectedError",
     },
-    "learnetcd.net.http_client": {
+    "learnetcd.etcd.net.http_client": {
         "HandshakeFailed": "HandshakeError",
         "NoAnswer": "NoResponseError",
         "NoResponse": "NoResponseError",
@@ -401,20 +404,20 @@ RENAMED: dict[str, dict[str, str]] = {
         "NotConnected": "NotConnectedError",
         "OutOfFiles": "TooManyOpenFilesError",
     },
-    "learnetcd.net.response_reader": {"AnswerReader": "ResponseReader"},
-    "learnetcd.net.tls": {
+    "learnetcd.etcd.net.response_reader": {"AnswerReader": "ResponseReader"},
+    "learnetcd.etcd.net.tls": {
         "NotTrusted": "UntrustedCertificateError",
         "TlsFiles.__init__(looks_at_addresses)": "verifies_addresses",
         "TlsFiles.__init__(wants_certificates)": "requires_client_cert",
         "TlsFiles.looks_at_addresses": "verifies_addresses",
         "TlsFiles.wants_certificates": "requires_client_cert",
     },
-    "learnetcd.net.tls_errors": {
+    "learnetcd.etcd.net.tls_errors": {
         "OfNoUse": "UnusableCertificateError",
         "UnusableCertificate": "UnusableCertificateError",
     },
-    "learnetcd.progress": {"Progress": "ProgressLine"},
-    "learnetcd.prompt.prompt": {"Prompt.displayed_lines": "lines_at"},
+    "learnetcd.util.progress": {"Progress": "ProgressLine"},
+    "learnetcd.stepping.prompt.prompt": {"Prompt.displayed_lines": "lines_at"},
     "learnetcd.recipes.balance": {
         "Balancer.failed": "mark_failed",
         "SET_ASIDE_S": "EXCLUSION_S",
@@ -480,90 +483,93 @@ RENAMED: dict[str, dict[str, str]] = {
         "is_to_do": "is_pending",
     },
     "learnetcd.recipes.wait_queue": {"Place": "WaitQueueEntry"},
-    "learnetcd.server.bootstrap.discovery": {"ClusterIsFull": "ClusterFullError"},
-    "learnetcd.server.data_directory": {"Data": "MemberData"},
-    "learnetcd.server.gates": {"Waiting": "WaitingAction"},
-    "learnetcd.server.http.capture": {"Ear": "Capture", "Overheard": "CapturingConnection"},
-    "learnetcd.server.http.explain_header": {"Explaining": "ExplainMiddleware"},
-    "learnetcd.server.http.reader": {
+    "learnetcd.etcd.server.bootstrap.discovery": {"ClusterIsFull": "ClusterFullError"},
+    "learnetcd.etcd.server.data_directory": {"Data": "MemberData"},
+    "learnetcd.etcd.server.gates": {"Waiting": "WaitingAction"},
+    "learnetcd.etcd.server.http.capture": {"Ear": "Capture", "Overheard": "CapturingConnection"},
+    "learnetcd.etcd.server.http.explain_header": {"Explaining": "ExplainMiddleware"},
+    "learnetcd.etcd.server.http.reader": {
         "Fields": "HeaderFields",
         "Head": "RequestHead",
         "NotHttp": "InvalidHttpError",
         "Received": "ReceivedRequest",
     },
-    "learnetcd.server.local.local_cluster": {"Running": "MemberProcesses"},
-    "learnetcd.server.local.temporary_folder": {"LentFolder": "TemporaryFolder"},
-    "learnetcd.server.member_driver": {
+    "learnetcd.etcd.server.local.local_cluster": {"Running": "MemberProcesses"},
+    "learnetcd.etcd.server.local.temporary_folder": {"LentFolder": "TemporaryFolder"},
+    "learnetcd.etcd.server.member_driver": {
         "Client": "WaitingClient",
         "DiskUse": "PurgeLimits",
         "Question": "LocalClient",
     },
-    "learnetcd.server.observe.recording": {"Start": "MemberStart", "Tape": "InputWriter"},
-    "learnetcd.server.observe.trace_client": {"Place": "WatchedServer"},
-    "learnetcd.server.observe.trace_fanout": {"Listening": "TraceFanout"},
-    "learnetcd.server.observe.trace_stream": {"Words": "Formatters"},
-    "learnetcd.server.options.flag_values": {"BadValue": "InvalidValueError", "Kind": "ValueKind"},
-    "learnetcd.server.options.flags": {"Fate": "FlagSupport"},
-    "learnetcd.server.options.retention": {
+    "learnetcd.etcd.server.observe.recording": {"Start": "MemberStart", "Tape": "InputWriter"},
+    "learnetcd.etcd.server.observe.trace_client": {"Place": "WatchedServer"},
+    "learnetcd.etcd.server.observe.trace_fanout": {"Listening": "TraceFanout"},
+    "learnetcd.etcd.server.observe.trace_stream": {"Words": "Formatters"},
+    "learnetcd.etcd.server.options.flag_values": {
+        "BadValue": "InvalidValueError",
+        "Kind": "ValueKind",
+    },
+    "learnetcd.etcd.server.options.flags": {"Fate": "FlagSupport"},
+    "learnetcd.etcd.server.options.retention": {
         "ByRevision": "RevisionRetention",
         "ByTime": "PeriodicRetention",
     },
-    "learnetcd.server.options.setting_sources": {
+    "learnetcd.etcd.server.options.setting_sources": {
         "Given": "GivenSetting",
         "WrongUsage": "FlagUsageError",
     },
-    "learnetcd.server.purging": {"DiskUse": "PurgeLimits"},
-    "learnetcd.server.secure.certificates": {"Signed": "SignedCertificate"},
-    "learnetcd.server.server": {"Birth": "StartupValues"},
-    "learnetcd.server.server_log": {
+    "learnetcd.etcd.server.purging": {"DiskUse": "PurgeLimits"},
+    "learnetcd.etcd.server.secure.certificates": {"Signed": "SignedCertificate"},
+    "learnetcd.etcd.server.server": {"Birth": "StartupValues"},
+    "learnetcd.etcd.server.server_log": {
         "AsJson": "JsonFormatter",
         "AsLine": "LineFormatter",
         "Pen": "LineWriter",
     },
-    "learnetcd.server.stepped.cluster_thread": {"Life": "Runnable", "Reins": "ClusterThread"},
-    "learnetcd.server.stepped.held_cluster": {
+    "learnetcd.etcd.server.stepped.cluster_thread": {"Life": "Runnable", "Reins": "ClusterThread"},
+    "learnetcd.etcd.server.stepped.held_cluster": {
         "NobodyInParticular": "SilentClient",
         "OwnClient": "SilentClient",
         "Place": "MemberSlot",
     },
-    "learnetcd.server.stepped.held_tasks": {"TaskAtWork": "RunningTask"},
-    "learnetcd.server.tokens": {"Known": "TokenInfo"},
-    "learnetcd.server.transport.link": {"Sink": "OutgoingStream"},
-    "learnetcd.server.transport.peers": {"Removed": "MemberRemovedError"},
-    "learnetcd.server.v2proxy.proxy": {"Passage": "ForwardedRequest"},
-    "learnetcd.server.v2proxy.upstream": {"Asker": "Requester", "Upstreams": "UpstreamPool"},
-    "learnetcd.server.v3.callers": {"Callers": "Authenticator"},
-    "learnetcd.server.v3.large_reads": {"LargeReads": "LargeReadExecutor"},
-    "learnetcd.server.v3.lock_waiters": {
+    "learnetcd.etcd.server.stepped.held_tasks": {"TaskAtWork": "RunningTask"},
+    "learnetcd.etcd.server.tokens": {"Known": "TokenInfo"},
+    "learnetcd.etcd.server.transport.link": {"Sink": "OutgoingStream"},
+    "learnetcd.etcd.server.transport.peers": {"Removed": "MemberRemovedError"},
+    "learnetcd.etcd.server.v2proxy.proxy": {"Passage": "ForwardedRequest"},
+    "learnetcd.etcd.server.v2proxy.upstream": {"Asker": "Requester", "Upstreams": "UpstreamPool"},
+    "learnetcd.etcd.server.v3.callers": {"Callers": "Authenticator"},
+    "learnetcd.etcd.server.v3.large_reads": {"LargeReads": "LargeReadExecutor"},
+    "learnetcd.etcd.server.v3.lock_waiters": {
         "Joining": "JoinTransaction",
         "Place": "LockWaiter",
         "Withdrawal": "WaiterKeyDeletion",
     },
-    "learnetcd.server.v3.member_watch": {"FirstEvents": "EventCollector"},
-    "learnetcd.server.v3.watch": {"HeaderStamper": "StreamResponseSender"},
-    "learnetcd.session.build_views.cluster_view": {"Painter": "ClusterViewBuilder"},
-    "learnetcd.session.build_views.narration": {
+    "learnetcd.etcd.server.v3.member_watch": {"FirstEvents": "EventCollector"},
+    "learnetcd.etcd.server.v3.watch": {"HeaderStamper": "StreamResponseSender"},
+    "learnetcd.stepping.session.build_views.cluster_view": {"Painter": "ClusterViewBuilder"},
+    "learnetcd.stepping.session.build_views.narration": {
         "BranchStory": "BranchLandmarks",
         "Listener": "StepNarrator",
         "StepStory": "StepNarration",
         "Story": "TimelineNarrator",
         "Told": "StepNarration",
     },
-    "learnetcd.session.build_views.request_outcomes": {"Truths": "RequestOutcomes"},
-    "learnetcd.session.changes": {"Facts": "MemberSummary"},
-    "learnetcd.session.command_lines": {
+    "learnetcd.stepping.session.build_views.request_outcomes": {"Truths": "RequestOutcomes"},
+    "learnetcd.stepping.session.changes": {"Facts": "MemberSummary"},
+    "learnetcd.stepping.session.command_lines": {
         "AskedFor": "RequestCaptured",
         "Listener": "CapturingClient",
         "TypedCall": "NoStdinCall",
     },
-    "learnetcd.controller.controller": {
+    "learnetcd.views.controller.controller": {
         "Controller.sight": "view_state",
         "Desk": "Controller",
     },
-    "learnetcd.controller.differences": {"Difference": "ProfileDifference"},
-    "learnetcd.controller.lists": {"Choosable": "SelectionList", "Row": "ListRow"},
-    "learnetcd.controller.speed": {"Pace": "PlaybackSpeed"},
-    "learnetcd.controller.view_state": {
+    "learnetcd.views.controller.differences": {"Difference": "ProfileDifference"},
+    "learnetcd.views.controller.lists": {"Choosable": "SelectionList", "Row": "ListRow"},
+    "learnetcd.views.controller.speed": {"Pace": "PlaybackSpeed"},
+    "learnetcd.views.controller.view_state": {
         "Source": "SourceExcerpt",
         "Answer": "Explanation",
         "Card": "PredictionCard",
@@ -571,23 +577,34 @@ RENAMED: dict[str, dict[str, str]] = {
         "Standing": "ClusterMode",
         "WhyAnswer": "Explanation",
     },
-    "learnetcd.session.predictions": {"Judgement": "PredictionResult"},
-    "learnetcd.session.real.attached": {"Waiting": "GateInput"},
-    "learnetcd.session.real.attached_replay": {"RetoldSession": "AttachedReplay"},
-    "learnetcd.session.real.live_views": {"Lookout": "LiveDetails"},
-    "learnetcd.session.real.read_only": {"Look": "StatusReport", "Onlooker": "ReadOnlySession"},
-    "learnetcd.session.real.remote_events": {"Hearsay": "RemoteEvents"},
-    "learnetcd.session.run_tree": {
+    "learnetcd.stepping.session.predictions": {"Judgement": "PredictionResult"},
+    "learnetcd.stepping.session.real.attached": {"Waiting": "GateInput"},
+    "learnetcd.stepping.session.real.attached_replay": {"RetoldSession": "AttachedReplay"},
+    "learnetcd.stepping.session.real.live_views": {"Lookout": "LiveDetails"},
+    "learnetcd.stepping.session.real.read_only": {
+        "Look": "StatusReport",
+        "Onlooker": "ReadOnlySession",
+        "ReadOnlySession.greeting": "welcome_message",
+        "ReadOnlySession.has_news": "has_updates",
+        "ReadOnlySession.invitation": "example_commands",
+        "ReadOnlySession.take_news": "poll_updates",
+    },
+    "learnetcd.stepping.session.real.remote_events": {"Hearsay": "RemoteEvents"},
+    "learnetcd.stepping.session.run_tree": {
         "Background": "BackgroundActivity",
         "Beginning": "Origin",
         "Stops": "BranchStops",
     },
-    "learnetcd.session.session": {
+    "learnetcd.stepping.session.session": {
         "Acting": "Session",
         "Grain": "StepSize",
         "Looking": "Session",
         "Reached": "RunOutcome",
         "Reader": "Session",
+        "Session.greeting": "welcome_message",
+        "Session.has_news": "has_updates",
+        "Session.invitation": "example_commands",
+        "Session.take_news": "poll_updates",
         "Session.is_played": "is_replayed",
         "Session.keep_votes": "set_class_votes",
         "Session.load(is_patient)": "replay_all",
@@ -601,20 +618,20 @@ RENAMED: dict[str, dict[str, str]] = {
         "Session.turn_to": "switch_to_session",
         "Session.watches": "watch_expression",
     },
-    "learnetcd.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
-    "learnetcd.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
-    "learnetcd.stage.foreground": {"Foreground": "BackgroundFilter"},
-    "learnetcd.figures.symbols": {"milliseconds": "format_ms"},
-    "learnetcd.session.views": {"SignView": "MarkerView"},
-    "learnetcd.session.views.run": {"SignView": "MarkerView"},
-    "learnetcd.simulator.clients": {
+    "learnetcd.stepping.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
+    "learnetcd.stepping.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
+    "learnetcd.stepping.stage.foreground": {"Foreground": "BackgroundFilter"},
+    "learnetcd.views.figures.symbols": {"milliseconds": "format_ms"},
+    "learnetcd.stepping.session.views": {"SignView": "MarkerView"},
+    "learnetcd.stepping.session.views.run": {"SignView": "MarkerView"},
+    "learnetcd.stepping.simulator.clients": {
         "Clients.answer": "record_response",
         "Clients.ask": "add",
         "Clients.leave": "abandon",
     },
-    "learnetcd.simulator.decisions": {"Impossible": "ImpossibleDecisionError"},
-    "learnetcd.simulator.decisions.decision": {"Impossible": "ImpossibleDecisionError"},
-    "learnetcd.simulator.disks.disk": {
+    "learnetcd.stepping.simulator.decisions": {"Impossible": "ImpossibleDecisionError"},
+    "learnetcd.stepping.simulator.decisions.decision": {"Impossible": "ImpossibleDecisionError"},
+    "learnetcd.stepping.simulator.disks.disk": {
         "Disk.live_by": "set_rules",
         "DiskFailed": "DiskWriteError",
         "DiskRefused": "CorruptDiskError",
@@ -622,9 +639,9 @@ RENAMED: dict[str, dict[str, str]] = {
         "Row": "BaseDisk",
         "ValueDisk.live_by": "set_rules",
     },
-    "learnetcd.simulator.disks.disk_faults": {"WriteFailed": "WriteFailedError"},
-    "learnetcd.simulator.disks.initial_disk": {"Beginning": "InitialDisk"},
-    "learnetcd.simulator.histories.history": {
+    "learnetcd.stepping.simulator.disks.disk_faults": {"WriteFailed": "WriteFailedError"},
+    "learnetcd.stepping.simulator.disks.initial_disk": {"Beginning": "InitialDisk"},
+    "learnetcd.stepping.simulator.histories.history": {
         "ENOUGH_STEPS": "MAX_SEARCH_STEPS",
         "Judged": "KeyVerdict",
         "Reply": "KeyResponse",
@@ -640,7 +657,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "told_by": "to_key_response",
         "witnessed": "replay_with_recorder",
     },
-    "learnetcd.simulator.histories.linearizability": {
+    "learnetcd.stepping.simulator.histories.linearizability": {
         "EventList.put_back": "relink",
         "EventList.take_out": "unlink",
         "Finding": "Linearizable",
@@ -652,37 +669,40 @@ RENAMED: dict[str, dict[str, str]] = {
         "Search.take_back": "backtrack",
         "Verdict": "LinearizabilityResult",
     },
-    "learnetcd.simulator.invariants": {"Judge": "InvariantChecker"},
-    "learnetcd.simulator.invariants.checker": {
+    "learnetcd.stepping.simulator.invariants": {"Judge": "InvariantChecker"},
+    "learnetcd.stepping.simulator.invariants.checker": {
         "Described": "InvariantInfo",
         "InvariantChecker.checked": "check_count",
         "InvariantChecker.safe": "holding_count",
         "Judge": "InvariantChecker",
     },
-    "learnetcd.simulator.invariants.disk": {"KnownDisk": "ShadowDisk"},
-    "learnetcd.simulator.invariants.elections": {
+    "learnetcd.stepping.simulator.invariants.disk": {"KnownDisk": "ShadowDisk"},
+    "learnetcd.stepping.simulator.invariants.elections": {
         "OneVote": "OneVotePerTerm",
         "SteadyVote": "VoteStability",
     },
-    "learnetcd.simulator.invariants.invariant": {"Invariant.crashed": "handle_crash"},
-    "learnetcd.simulator.invariants.reads": {"FreshReads": "LinearizableReads"},
-    "learnetcd.simulator.invariants.step": {"Picture": "RaftSummary"},
-    "learnetcd.simulator.invariants.stores": {"SameContent": "StoreConsistency"},
-    "learnetcd.simulator.language.conditions": {"Form": "ConditionForm"},
-    "learnetcd.simulator.language.expressions": {
+    "learnetcd.stepping.simulator.invariants.invariant": {"Invariant.crashed": "handle_crash"},
+    "learnetcd.stepping.simulator.invariants.reads": {"FreshReads": "LinearizableReads"},
+    "learnetcd.stepping.simulator.invariants.step": {"Picture": "RaftSummary"},
+    "learnetcd.stepping.simulator.invariants.stores": {"SameContent": "StoreConsistency"},
+    "learnetcd.stepping.simulator.language.conditions": {"Form": "ConditionForm"},
+    "learnetcd.stepping.simulator.language.expressions": {
         "SeenMember": "MemberProxy",
         "SeenMembers": "MemberListProxy",
         "WatchExpression": "Expression",
     },
-    "learnetcd.simulator.language.form": {"Form": "CommandForm"},
-    "learnetcd.simulator.language.scene_commands": {"Act": "SceneCommand", "Form": "CommandForm"},
-    "learnetcd.simulator.language.scene_file": {
+    "learnetcd.stepping.simulator.language.form": {"Form": "CommandForm"},
+    "learnetcd.stepping.simulator.language.scene_commands": {
+        "Act": "SceneCommand",
+        "Form": "CommandForm",
+    },
+    "learnetcd.stepping.simulator.language.scene_file": {
         "BadScene": "InvalidSceneError",
         "Line": "SceneLine",
         "Scene.acts": "commands",
         "Scene.is_about_a_violation": "expects_violation",
     },
-    "learnetcd.simulator.language.scene_runner": {
+    "learnetcd.stepping.simulator.language.scene_runner": {
         "Moment": "NarratedStep",
         "Result": "SceneResult",
         "SHOWN": "MAX_LISTED",
@@ -695,8 +715,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "improvise": "play_unchecked",
         "nobody": "no_observer",
     },
-    "learnetcd.simulator.live_recorder": {"Tape": "LiveRecorder"},
-    "learnetcd.simulator.machine": {
+    "learnetcd.stepping.simulator.live_recorder": {"Tape": "LiveRecorder"},
+    "learnetcd.stepping.simulator.machine": {
         "Machine.ask_apply": "request_apply",
         "Machine.ask_snapshot": "request_snapshot",
         "Machine.ask_sync": "request_sync",
@@ -706,7 +726,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "Machine.under_way": "pending_tasks",
         "Machine.when": "to_cluster_time",
     },
-    "learnetcd.simulator.recording": {
+    "learnetcd.stepping.simulator.recording": {
         "Lines": "LazyDecisions",
         "Mark": "RunCheckpoint",
         "Pen": "RecordingWriter",
@@ -718,18 +738,18 @@ RENAMED: dict[str, dict[str, str]] = {
         "mark_of": "make_checkpoint",
         "refuse_two_lines": "check_single_line",
     },
-    "learnetcd.simulator.setup": {
+    "learnetcd.stepping.simulator.setup": {
         "Knob": "SettingValue",
         "Setup.with_times_of": "with_delays_of",
         "within_7": "are_valid_ids",
     },
-    "learnetcd.simulator.step_sizes": {"Grain": "StepSize", "Scout": "Lookahead"},
-    "learnetcd.simulator.timeline": {
+    "learnetcd.stepping.simulator.step_sizes": {"Grain": "StepSize", "Scout": "Lookahead"},
+    "learnetcd.stepping.simulator.timeline": {
         "Timeline.expect": "queue_recording",
         "Timeline.make_ready": "ensure_played",
         "Timeline.same_until": "last_shared_step",
     },
-    "learnetcd.simulator.world": {
+    "learnetcd.stepping.simulator.world": {
         "Impossible": "ImpossibleDecisionError",
         "World.cannot_start": "report_start_failure",
         "World.happens": "begin_step",
@@ -741,7 +761,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "World.own": "writable_machine",
         "World.report_on": "report_snapshot",
     },
-    "learnetcd.simulator.world_queries": {
+    "learnetcd.stepping.simulator.world_queries": {
         "conflicts": "logs_conflict",
         "core": "raft_of",
         "happens_by_itself": "is_automatic",
@@ -783,62 +803,62 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.student_code.subprocess_run": {"Ended": "ProcessResult"},
     "learnetcd.student_code.trial": {"tried": "run_trial"},
     "learnetcd.student_code.values": {"Malformed": "MalformedMessageError"},
-    "learnetcd.bench.core": {"Busy": "BusyCluster"},
-    "learnetcd.bench.failover": {"Prober": "WriteProber"},
-    "learnetcd.bench.http": {"Costs": "TlsCost"},
-    "learnetcd.bench.proxy": {"Passed": "ProxyCost"},
-    "learnetcd.bench.servers": {"Rate": "Throughput"},
-    "learnetcd.bench.stalls": {"Load": "LoadClient"},
-    "learnetcd.bench.students": {"Page": "StudentPage"},
-    "learnetcd.bench.watchers": {"Way": "WatchApi"},
-    "learnetcd.verification.crash_points.crashes": {
+    "learnetcd.checks.bench.core": {"Busy": "BusyCluster"},
+    "learnetcd.checks.bench.failover": {"Prober": "WriteProber"},
+    "learnetcd.checks.bench.http": {"Costs": "TlsCost"},
+    "learnetcd.checks.bench.proxy": {"Passed": "ProxyCost"},
+    "learnetcd.checks.bench.servers": {"Rate": "Throughput"},
+    "learnetcd.checks.bench.stalls": {"Load": "LoadClient"},
+    "learnetcd.checks.bench.students": {"Page": "StudentPage"},
+    "learnetcd.checks.bench.watchers": {"Way": "WatchApi"},
+    "learnetcd.checks.crash_points.crashes": {
         "Crashes": "CrashTester",
         "Loss": "DataLoss",
         "Lost": "DataLossError",
     },
-    "learnetcd.verification.crash_points.disk_model": {
+    "learnetcd.checks.crash_points.disk_model": {
         "Ledger": "DiskModel",
         "Moment": "DiskState",
     },
-    "learnetcd.verification.crash_points.disk_workloads": {"Life": "Workload"},
-    "learnetcd.verification.fault_injection.client_history": {
+    "learnetcd.checks.crash_points.disk_workloads": {"Life": "Workload"},
+    "learnetcd.checks.fault_injection.client_history": {
         "Book": "ClientHistory",
         "Expired": "Expiration",
         "Heard": "V2Response",
         "Seen": "ObservedEvent",
     },
-    "learnetcd.verification.fault_injection.clients": {
+    "learnetcd.checks.fault_injection.clients": {
         "Client": "TestClient",
         "Plain": "KeyClient",
     },
-    "learnetcd.verification.fault_injection.fault_test": {
+    "learnetcd.checks.fault_injection.fault_test": {
         "Enough": "MinimumActivity",
         "Ordeal": "FaultTest",
         "Outcome": "FaultTestResult",
         "survive": "run_fault_test",
     },
-    "learnetcd.verification.fault_injection.faults": {"Trial": "FaultContext"},
-    "learnetcd.verification.fault_injection.faulty_files": {"Disk": "DiskFaultMarkers"},
-    "learnetcd.verification.fault_injection.final_checks": {"Judgement": "FinalCheckResult"},
-    "learnetcd.verification.fault_injection.index_order": {"Contents": "ReplayedKeys"},
-    "learnetcd.verification.fault_injection.members": {
+    "learnetcd.checks.fault_injection.faults": {"Trial": "FaultContext"},
+    "learnetcd.checks.fault_injection.faulty_files": {"Disk": "DiskFaultMarkers"},
+    "learnetcd.checks.fault_injection.final_checks": {"Judgement": "FinalCheckResult"},
+    "learnetcd.checks.fault_injection.index_order": {"Contents": "ReplayedKeys"},
+    "learnetcd.checks.fault_injection.members": {
         "Finding": "GuaranteeViolatedError",
         "PromiseBroken": "GuaranteeViolatedError",
         "Survivor": "MemberProcess",
     },
-    "learnetcd.verification.fault_injection.network": {
+    "learnetcd.checks.fault_injection.network": {
         "Network": "RelayNetwork",
         "Way": "RelayLink",
     },
-    "learnetcd.verification.fault_injection.ordered_response": {"Placed": "OrderedResponse"},
-    "learnetcd.verification.fault_injection.queue_clients": {"Queuer": "QueueClient"},
-    "learnetcd.verification.fault_injection.ttl_clients": {"Holder": "TtlClient"},
-    "learnetcd.verification.fault_injection.v3.history": {
+    "learnetcd.checks.fault_injection.ordered_response": {"Placed": "OrderedResponse"},
+    "learnetcd.checks.fault_injection.queue_clients": {"Queuer": "QueueClient"},
+    "learnetcd.checks.fault_injection.ttl_clients": {"Holder": "TtlClient"},
+    "learnetcd.checks.fault_injection.v3.history": {
         "Hold": "LockHold",
         "LeaseLife": "LeaseRecord",
         "V3Answer": "V3Exchange",
     },
-    "learnetcd.verification.jepsen_history": {
+    "learnetcd.checks.jepsen_history": {
         "ASKED": "FUNCTIONS",
         "ENDS": "COMPLETION_TYPES",
         "OTHER_WORDS": "FUNCTION_ALIASES",
@@ -852,37 +872,37 @@ RENAMED: dict[str, dict[str, str]] = {
         "pair": "parse_pair",
         "verdicts": "check_each_key",
     },
-    "learnetcd.verification.jobs.findings": {"Shrunk": "ShrunkFinding"},
-    "learnetcd.verification.jobs.runner": {
+    "learnetcd.checks.jobs.findings": {"Shrunk": "ShrunkFinding"},
+    "learnetcd.checks.jobs.runner": {
         "Catch": "MutantResult",
         "CrashTally": "CrashStatistics",
         "Explored": "SearchStatistics",
         "Tally": "SwarmStatistics",
     },
-    "learnetcd.verification.model.model_checker": {"Found": "Counterexample"},
-    "learnetcd.verification.model.start_states": {"Beginning": "StartState"},
-    "learnetcd.verification.model.state_key": {"Facts": "MemberFacts"},
-    "learnetcd.verification.random_runs.random_scheduler": {"Chaos": "RandomScheduler"},
-    "learnetcd.verification.random_runs.swarm": {
+    "learnetcd.checks.model.model_checker": {"Found": "Counterexample"},
+    "learnetcd.checks.model.start_states": {"Beginning": "StartState"},
+    "learnetcd.checks.model.state_key": {"Facts": "MemberFacts"},
+    "learnetcd.checks.random_runs.random_scheduler": {"Chaos": "RandomScheduler"},
+    "learnetcd.checks.random_runs.swarm": {
         "Broken": "CheckFailedError",
         "Finding": "SwarmFinding",
         "Run": "SwarmRun",
     },
-    "learnetcd.verification.random_runs.swarm_plans": {
+    "learnetcd.checks.random_runs.swarm_plans": {
         "Chance": "RandomStream",
         "Plan": "SwarmPlan",
     },
-    "learnetcd.verification.shrinking": {"Broken": "ViolatingRun", "Wish": "PortableDecision"},
-    "learnetcd.verification.tiny.invariants": {"Violation": "ViolationError"},
-    "learnetcd.widgets.browser_bridge": {"Seat": "BrowserBridge"},
-    "learnetcd.widgets.cluster_methods": {
+    "learnetcd.checks.shrinking": {"Broken": "ViolatingRun", "Wish": "PortableDecision"},
+    "learnetcd.checks.tiny.invariants": {"Violation": "ViolationError"},
+    "learnetcd.views.widgets.browser_bridge": {"Seat": "BrowserBridge"},
+    "learnetcd.views.widgets.cluster_methods": {
         "ClusterMethods.back(grain)": "step_size",
         "ClusterMethods.choose(place)": "index",
         "ClusterMethods.forward(grain)": "step_size",
         "ClusterMethods.seat": "bridge",
         "Expressions": "ClusterMethods",
     },
-    "learnetcd.widgets.results": {
+    "learnetcd.views.widgets.results": {
         "ActResult": "ActionResult",
         "Ended": "RunResult",
         "Reasons": "WhyResult",

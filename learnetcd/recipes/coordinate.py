@@ -35,7 +35,7 @@ from learnetcd.client import (
     Node,
 )
 from learnetcd.client.failover import retry_through_outage
-from learnetcd.core.store.path import clean
+from learnetcd.etcd.store_v2.path import clean
 from learnetcd.recipes.presence import in_background
 
 __all__ = ["completed_rounds", "wait_at_barrier", "wait_until", "wait_until_naively"]

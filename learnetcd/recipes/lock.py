@@ -31,7 +31,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from learnetcd.client import AnyClient, KeyExistsError, v3
-from learnetcd.core.store.path import clean
+from learnetcd.etcd.store_v2.path import clean
 from learnetcd.recipes.coordinate import wait_until
 from learnetcd.recipes.presence import Presence, unique_name
 from learnetcd.recipes.wait_queue import first_in_queue

@@ -44,8 +44,8 @@ from learnetcd.client import (
 )
 from learnetcd.client.renewal import RENEWALS_PER_TTL, RETRY_DELAY_S, Renewal, now
 from learnetcd.client.simulation import random_source
-from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 from learnetcd.errors import UserError
+from learnetcd.etcd.store_v2.errors import COMPARE_FAILED, MESSAGES
 
 REFRESHES_PER_TTL = RENEWALS_PER_TTL
 """The number of refreshes per TTL."""

@@ -39,7 +39,7 @@ from learnetcd.client import (
     OutcomeUnknownError,
 )
 from learnetcd.client.renewal import RETRY_DELAY_S
-from learnetcd.core.store.path import clean
+from learnetcd.etcd.store_v2.path import clean
 from learnetcd.recipes.coordinate import wait_until
 from learnetcd.recipes.presence import Presence, unique_name
 

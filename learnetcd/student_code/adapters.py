@@ -27,14 +27,14 @@ from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 
-from learnetcd.core.raft import replication, roles
-from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
-from learnetcd.core.raft.log import RaftLog
-from learnetcd.core.raft.messages import AppendEntries, AppendEntriesReply
-from learnetcd.core.raft.overrides import Overrides, State, Wal
-from learnetcd.core.raft.quorum import committed_index
-from learnetcd.core.raft.raft import Raft
-from learnetcd.core.raft.rules import (
+from learnetcd.etcd.raft import replication, roles
+from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
+from learnetcd.etcd.raft.log import RaftLog
+from learnetcd.etcd.raft.messages import AppendEntries, AppendEntriesReply
+from learnetcd.etcd.raft.overrides import Overrides, State, Wal
+from learnetcd.etcd.raft.quorum import committed_index
+from learnetcd.etcd.raft.raft import Raft
+from learnetcd.etcd.raft.rules import (
     ACCEPT_APPEND,
     COMMIT,
     GRANT_VOTE,
@@ -42,15 +42,15 @@ from learnetcd.core.raft.rules import (
     TruncateFacts,
     VoteFacts,
 )
-from learnetcd.core.tracing import Clause, Rule
-from learnetcd.core.tracing.replication import (
+from learnetcd.etcd.tracing import Clause, Rule
+from learnetcd.etcd.tracing.replication import (
     CommitHeldBack,
     EntriesAccepted,
     EntriesRemoved,
     EntryCommitted,
 )
-from learnetcd.core.tracing.rule import Facts
-from learnetcd.simulator.setup import Setup
+from learnetcd.etcd.tracing.rule import Facts
+from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.student_code.disk import StudentDisk
 from learnetcd.student_code.feedback import first_difference
 from learnetcd.student_code.file import StudentCode

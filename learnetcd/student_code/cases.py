@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from itertools import combinations, combinations_with_replacement, product
 
-from learnetcd.etcd.disk.record import RecordType
+from learnetcd.etcd.storage.record import RecordType
 from learnetcd.student_code import reference
 from learnetcd.student_code.feedback import CallArguments
 from learnetcd.student_code.values import (

@@ -27,15 +27,20 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-from learnetcd.core.member.command import decode_command
-from learnetcd.core.raft.entry import Entry, Snapshot, StoredState
-from learnetcd.core.raft.rules import Rules
-from learnetcd.core.raft.seeded_random import draw
-from learnetcd.core.wire import crc32c
-from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.etcd.disk.record import TYPES, RecordType
-from learnetcd.simulator.disks.disk import BaseDisk, DiskWriteError, IncrementalReplay, Record
-from learnetcd.simulator.disks.file_disk import SEGMENT_BYTES, decode_record, encode_record
+from learnetcd.etcd.member.command import decode_command
+from learnetcd.etcd.raft.entry import Entry, Snapshot, StoredState
+from learnetcd.etcd.raft.rules import Rules
+from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.etcd.storage.record import TYPES, RecordType
+from learnetcd.etcd.wire import crc32c
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
+from learnetcd.stepping.simulator.disks.disk import (
+    BaseDisk,
+    DiskWriteError,
+    IncrementalReplay,
+    Record,
+)
+from learnetcd.stepping.simulator.disks.file_disk import SEGMENT_BYTES, decode_record, encode_record
 from learnetcd.student_code import values
 from learnetcd.student_code.guarded_call import StudentCodeError
 from learnetcd.student_code.values import ReadLog

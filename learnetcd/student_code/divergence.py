@@ -18,16 +18,15 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from learnetcd.core.raft.overrides import Overrides
-from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.decisions import Decision, Deliver, ImpossibleDecisionError
-from learnetcd.simulator.language.library import load_scene
-from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.simulator.recording import Recording, make_recording
-from learnetcd.simulator.setup import V2, Setup
-from learnetcd.simulator.world import World
+from learnetcd.etcd.raft.overrides import Overrides
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator.decisions import Decision, Deliver, ImpossibleDecisionError
+from learnetcd.stepping.simulator.language.library import load_scene
+from learnetcd.stepping.simulator.language.scene_file import Scene
+from learnetcd.stepping.simulator.recording import Recording, make_recording
+from learnetcd.stepping.simulator.setup import V2, Setup
+from learnetcd.stepping.simulator.world import World
 from learnetcd.student_code import random_workload
 from learnetcd.student_code.adapters import build_overrides
 from learnetcd.student_code.cases import CASES, EXCLUDABLE_CASES, is_either_result_safe
@@ -35,6 +34,7 @@ from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.file import StudentCode
 from learnetcd.student_code.guarded_call import StudentCodeError
 from learnetcd.student_code.parts import FUNCTIONS
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 SCENES = {
     "grant_vote": (

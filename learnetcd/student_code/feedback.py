@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE
-from learnetcd.core.raft.quorum import majority
-from learnetcd.core.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE, AppendFacts, VoteFacts
-from learnetcd.core.store.errors import MESSAGES
-from learnetcd.core.tracing import member_name
+from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE
+from learnetcd.etcd.raft.quorum import majority
+from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE, AppendFacts, VoteFacts
+from learnetcd.etcd.store_v2.errors import MESSAGES
+from learnetcd.etcd.tracing import member_name
 from learnetcd.student_code import reference
 from learnetcd.student_code.values import (
     AppendAnswer,

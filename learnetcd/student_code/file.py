@@ -18,7 +18,6 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 
 from learnetcd.errors import UserError
-from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.guarded_call import (
     StepLimitExceeded,
@@ -28,7 +27,8 @@ from learnetcd.student_code.guarded_call import (
     line_of,
 )
 from learnetcd.student_code.parts import FUNCTIONS, PARTS
-from learnetcd.text import join_with_and, read_text
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.text import join_with_and, read_text
 
 
 @fast_dataclass(frozen=True, slots=True)

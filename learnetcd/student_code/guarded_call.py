@@ -23,7 +23,7 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any
 
-from learnetcd.trace_function import set_trace
+from learnetcd.util.trace_function import set_trace
 
 MAX_STEPS = 500_000
 """The instruction limit for one call; logs in the lessons have only a few dozen entries."""

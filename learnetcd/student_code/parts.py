@@ -24,9 +24,9 @@ from functools import cache, partial
 from types import UnionType
 from typing import Any, get_args, get_origin, get_type_hints
 
-from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.student_code import feedback, reference, values
 from learnetcd.student_code.feedback import CallArguments, CallResult
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 Describe = Callable[[CallResult, CallResult], str]
 Why = Callable[[CallArguments, CallResult, CallResult], str]

@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.core.member.request import KeyRequest, Method, ReadKind
-from learnetcd.core.raft.seeded_random import draw
-from learnetcd.simulator.decisions import Campaign, Crash, Decision, Restart, Submit
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.world import World
+from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind
+from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.stepping.simulator.decisions import Campaign, Crash, Decision, Restart, Submit
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.world import World
 
 STEPS = 400
 """The length of a run."""

@@ -8,27 +8,23 @@ fill in.
 
 from __future__ import annotations
 
-from learnetcd.core.raft import quorum as counting
-from learnetcd.core.raft import send_after_sync
-from learnetcd.core.raft.config import PROFILES
-from learnetcd.core.raft.configuration import Configuration
-from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
-from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
-from learnetcd.core.raft.log import RaftLog
-from learnetcd.core.raft.messages import (
+from learnetcd.etcd.raft import quorum as counting
+from learnetcd.etcd.raft import send_after_sync
+from learnetcd.etcd.raft.config import PROFILES
+from learnetcd.etcd.raft.configuration import Configuration
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
+from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
+from learnetcd.etcd.raft.log import RaftLog
+from learnetcd.etcd.raft.messages import (
     AppendEntries,
     AppendEntriesReply,
     RequestVote,
     RequestVoteReply,
 )
-from learnetcd.core.raft.quorum import VoteResult, committed_index, majority, vote_result
-from learnetcd.core.raft.raft import Raft
-from learnetcd.core.raft.rules import COMMIT, CommitFacts
-from learnetcd.core.store.errors import EtcdError
-from learnetcd.core.store.node import Node
-from learnetcd.core.store.store import Store
-from learnetcd.core.store.tree import with_item
-from learnetcd.etcd.disk.record import (
+from learnetcd.etcd.raft.quorum import VoteResult, committed_index, majority, vote_result
+from learnetcd.etcd.raft.raft import Raft
+from learnetcd.etcd.raft.rules import COMMIT, CommitFacts
+from learnetcd.etcd.storage.record import (
     CorruptRecordError,
     RecordType,
     make_record,
@@ -36,6 +32,10 @@ from learnetcd.etcd.disk.record import (
     unpack_record,
     verify_checksum,
 )
+from learnetcd.etcd.store_v2.errors import EtcdError
+from learnetcd.etcd.store_v2.node import Node
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.etcd.store_v2.tree import with_item
 from learnetcd.student_code.values import (
     AppendAnswer,
     AppendRequest,

@@ -11,15 +11,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.core.member import namespace
-from learnetcd.core.member.execution import result_of
-from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.core.store.errors import EtcdError
-from learnetcd.core.store.event import Event
-from learnetcd.core.store.node import Node
-from learnetcd.core.store.path import split_key
-from learnetcd.core.store.store import Store
-from learnetcd.core.store.tree import Directory, Item, find
+from learnetcd.etcd.member import namespace
+from learnetcd.etcd.member.execution import result_of
+from learnetcd.etcd.member.request import KeyRequest, Method
+from learnetcd.etcd.store_v2.errors import EtcdError
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.store_v2.node import Node
+from learnetcd.etcd.store_v2.path import split_key
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.etcd.store_v2.tree import Directory, Item, find
 from learnetcd.student_code import reference
 from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.values import Command, Key, Refuse, Remove, Write
@@ -74,7 +74,7 @@ def key_at(store: Store, path: str) -> Key | None:
 
 
 def command_of(request: KeyRequest) -> Command:
-    """Convert a request to a `Command`; see `learnetcd.core.member.execution`."""
+    """Convert a request to a `Command`; see `learnetcd.etcd.member.execution`."""
     action = _action_of(request)
     if action in ("compareAndSwap", "compareAndDelete"):
         return Command(action, request.key, request.value, request.prev_value, request.prev_index)

@@ -12,9 +12,9 @@ import inspect
 import re
 import textwrap
 
-from learnetcd.source_lookup import source_of
 from learnetcd.student_code import values
 from learnetcd.student_code.parts import Part
+from learnetcd.util.source_lookup import source_of
 
 FIELD_WIDTH = 92
 IMPORT_WIDTH = 88

@@ -23,8 +23,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Never
 
-from learnetcd import platforms
-from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.util import platforms
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 MAX_FILE_BYTES = 16 << 20
 """The maximum number of bytes that the subprocess may write to one file."""

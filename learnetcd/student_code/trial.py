@@ -22,8 +22,8 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import parse
-from learnetcd.simulator.setup import Setup
+from learnetcd.stepping.simulator.decisions import parse
+from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.student_code.cases import CASES
 from learnetcd.student_code.divergence import DEFAULT_RANDOM_RUNS, Divergence, first_divergence
 from learnetcd.student_code.file import StudentCode, load

@@ -16,10 +16,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass  # not fast_dataclass: these must really be frozen
 
-from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState
-from learnetcd.core.store.errors import COMPARE_FAILED, KEY_EXISTS, KEY_NOT_FOUND
-from learnetcd.core.wire import crc32c, walpb
-from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, HardState
+from learnetcd.etcd.store_v2.errors import COMPARE_FAILED, KEY_EXISTS, KEY_NOT_FOUND
+from learnetcd.etcd.wire import crc32c, walpb
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
 
 __all__ = [
     "COMPARE_FAILED",

@@ -26,18 +26,18 @@ and run `python -m NAME` in the parent directory. Speed is not a goal.
 
 What is left out, and where the full edition has it:
 
-    directories, TTLs           learnetcd/core/store/
-    the v3 API, leases          learnetcd/core/mvcc/
-    pre-vote, check-quorum      learnetcd/core/raft/election.py
-    reads that skip the log     learnetcd/core/raft/reads.py
-    membership changes          learnetcd/core/raft/membership.py
-    flow control                learnetcd/core/raft/progress.py
-    one fsync for many writes   learnetcd/server/group_commit.py
-    etcd's file formats         learnetcd/etcd/disk/
+    directories, TTLs           learnetcd/etcd/store_v2/
+    the v3 API, leases          learnetcd/etcd/store_v3/
+    pre-vote, check-quorum      learnetcd/etcd/raft/election.py
+    reads that skip the log     learnetcd/etcd/raft/reads.py
+    membership changes          learnetcd/etcd/raft/membership.py
+    flow control                learnetcd/etcd/raft/progress.py
+    one fsync for many writes   learnetcd/etcd/server/group_commit.py
+    etcd's file formats         learnetcd/etcd/storage/
     etcd's peer protocol        learnetcd/etcd/peer/
-    users and roles             learnetcd/core/mvcc/accounts.py
-    TLS                         learnetcd/server/secure/
-    connection limits           learnetcd/server/http/
+    users and roles             learnetcd/etcd/store_v3/accounts.py
+    TLS                         learnetcd/etcd/server/secure/
+    connection limits           learnetcd/etcd/server/http/
 
 Without flow control, a link must carry a snapshot within 10 seconds, and a batch of entries within
 an election timeout. A member trusts whatever reaches its peer port, so run it on loopback or on a

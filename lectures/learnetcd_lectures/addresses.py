@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import psutil
 
 from learnetcd.errors import UserError
-from learnetcd.server.options.configuration import is_ip_address
+from learnetcd.etcd.server.options.configuration import is_ip_address
 
 WILDCARDS = {"0.0.0.0": "127.0.0.1", "::": "::1"}
 """The hosts that stand for every interface, each with its loopback address."""

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lectures.chapter_lecture import generate_lecture_text
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.parts import Lecture

@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from learnetcd.simulator.language.scene_file import CAPTION, Scene
-from learnetcd.simulator.language.stage_lines import parse_caption
+from learnetcd.stepping.simulator.language.scene_file import CAPTION, Scene
+from learnetcd.stepping.simulator.language.stage_lines import parse_caption
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
 

@@ -23,10 +23,10 @@ import psutil
 from platformdirs import user_state_path
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.platforms import replace_file
-from learnetcd.simulator.class_vote import ClassVote
-from learnetcd.text import read_text
+from learnetcd.stepping.simulator.class_vote import ClassVote
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.platforms import replace_file
+from learnetcd.util.text import read_text
 
 # The file extensions. Recordings are written by `class_recordings`.
 RECORD = ".json"

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from learnetcd.simulator.class_vote import ClassVote
+from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import RECORDING, ClassRecord
 from learnetcd_lectures.parts import AnswerPart, Part, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture

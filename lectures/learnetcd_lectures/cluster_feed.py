@@ -9,10 +9,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from learnetcd.session.run_tree import History
-from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView
-from learnetcd.widgets.stage_script import build_script_since
+from learnetcd.stepping.session.run_tree import History
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import ClusterView
+from learnetcd.views.widgets.stage_script import build_script_since
 from learnetcd_lectures.spoilers import LectureStage, Spoilers
 
 MAX_BEATS = 5

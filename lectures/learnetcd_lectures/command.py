@@ -15,12 +15,12 @@ from importlib.resources import files
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.platforms import shell_command
-from learnetcd.session.session import Session
-from learnetcd.simulator.language import quotes
-from learnetcd.text import printable
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language import quotes
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import printable
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.catalogue import SUFFIX, lecture_names, lecture_text, lectures
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import save_recordings

@@ -17,9 +17,9 @@ from pathlib import Path
 from string import ascii_uppercase
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.class_vote import ClassVote
-from learnetcd.simulator.recording import HEADER, Recording
-from learnetcd.text import printable, read_text
+from learnetcd.stepping.simulator.class_vote import ClassVote
+from learnetcd.stepping.simulator.recording import HEADER, Recording
+from learnetcd.util.text import printable, read_text
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import RECORD, RECORDING, ClassRecord, record_paths
 

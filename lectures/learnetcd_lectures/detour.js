@@ -1,9 +1,9 @@
 // What a lecturer does besides following the script: counting hands, trying an idea, and asking why.
 // Both the projector page and the presenter page have it.
 
-import { isShortcut } from "../../learnetcd/widgets/stage/keys.js";
-import { button } from "../../learnetcd/widgets/stage/shapes.js";
-import { Stage } from "../../learnetcd/widgets/stage/stage.js";
+import { isShortcut } from "../../learnetcd/views/widgets/stage/keys.js";
+import { button } from "../../learnetcd/views/widgets/stage/shapes.js";
+import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
 import { element, press, send, shrinkToFit } from "./lecturer.js";
 import { Toolbar } from "./toolbar.js";
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from learnetcd.session.views import ClusterView
+from learnetcd.stepping.session.views import ClusterView
 from learnetcd_lectures.parts import AnswerPart
 
 # How much longer than the longest wrong option the correct one may be.

@@ -43,11 +43,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import MISTAKES
-from learnetcd.simulator.language import scene_file
-from learnetcd.simulator.language.stage_lines import parse_caption
-from learnetcd.simulator.setup import V3
-from learnetcd.text import normalize_newlines, shorten_message
+from learnetcd.stepping.simulator.language import scene_file
+from learnetcd.stepping.simulator.language.stage_lines import parse_caption
+from learnetcd.stepping.simulator.setup import V3
+from learnetcd.util.input_limits import MISTAKES
+from learnetcd.util.text import normalize_newlines, shorten_message
 from learnetcd_lectures.lecture_lines import (
     HEADER_KEYWORDS,
     SCENE_KEYWORDS,

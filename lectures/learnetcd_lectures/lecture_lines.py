@@ -12,13 +12,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from learnetcd.controller.keys import key_of_label
-from learnetcd.controller.lists import LISTS
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error
-from learnetcd.simulator.language import conditions, scene_commands, scene_file
-from learnetcd.simulator.language.free_text import is_decoration, without_comment
-from learnetcd.simulator.setup import V2, V3
-from learnetcd.text import printable
+from learnetcd.stepping.simulator.language import conditions, scene_commands, scene_file
+from learnetcd.stepping.simulator.language.free_text import is_decoration, without_comment
+from learnetcd.stepping.simulator.setup import V2, V3
+from learnetcd.util.text import printable
+from learnetcd.views.controller.keys import key_of_label
+from learnetcd.views.controller.lists import LISTS
 from learnetcd_lectures.parts import (
     ActionPart,
     Card,

@@ -18,9 +18,9 @@ from collections.abc import Iterator
 from statistics import median
 from urllib.parse import urlsplit
 
-from learnetcd.bench.figure import Figure, at_most, print_table
-from learnetcd.bench.servers import SERVERS, pin_to_core, start_client
-from learnetcd.session.session import Session, StepSize
+from learnetcd.checks.bench.figure import Figure, at_most, print_table
+from learnetcd.checks.bench.servers import SERVERS, pin_to_core, start_client
+from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 
@@ -93,7 +93,7 @@ def measure_vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
 def send_command(students: subprocess.Popen[bytes], command: str) -> float:
     """Send the students a command, and return the time at which the last one finished.
 
-    `learnetcd.bench.students` lists the commands.
+    `learnetcd.checks.bench.students` lists the commands.
     """
     assert students.stdin is not None
     assert students.stdout is not None

@@ -6,9 +6,9 @@ during a write, that write would then never commit, which is not what etcd does.
 
 from __future__ import annotations
 
-from learnetcd.session import table_runs
-from learnetcd.session.session import Session
-from learnetcd.simulator.decisions import ChangeSettings
+from learnetcd.stepping.session import table_runs
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.decisions import ChangeSettings
 
 COMMIT_RULE = "§5.4.2"
 """A scene that cites this section, as Figure 8 does, shows what happens without the no-op."""

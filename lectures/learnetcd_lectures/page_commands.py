@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from typing import Literal, get_args
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.log_tables.table import parse_table
+from learnetcd.stepping.simulator.log_tables.table import parse_table
 
 PlayAction = Literal["play", "pause", "faster", "slower", "hold", "release"]
 """Play waits from "hold" to "release", while a menu is open."""

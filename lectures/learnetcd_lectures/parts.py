@@ -15,8 +15,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from string import ascii_uppercase
 
-from learnetcd.controller.keys import key_of_label
-from learnetcd.simulator.language import conditions, scene_file
+from learnetcd.stepping.simulator.language import conditions, scene_file
+from learnetcd.views.controller.keys import key_of_label
 from learnetcd_lectures.room import Question
 
 

@@ -15,10 +15,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from learnetcd.controller.controller import NEW_BRANCH, Controller
-from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
-from learnetcd.simulator.class_vote import ClassVote
+from learnetcd.stepping.simulator.class_vote import ClassVote
+from learnetcd.views.controller.controller import NEW_BRANCH, Controller
+from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
 from learnetcd_lectures.lecturer.playback import Playback

@@ -1,6 +1,6 @@
 // The presenter page: what the class sees, what comes next, what to say, and the answers so far.
 
-import { Stage } from "../../learnetcd/widgets/stage/stage.js";
+import { Stage } from "../../learnetcd/views/widgets/stage/stage.js";
 import { askWhatIf, clickableStage, countHands, drawDetour } from "./detour.js";
 import { element, find, lead, press, shrinkToFit } from "./lecturer.js";
 

@@ -16,25 +16,25 @@ from itertools import chain, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
-from learnetcd.controller import display
-from learnetcd.controller.controller import ACTIONS, Controller
-from learnetcd.controller.keys import Key
-from learnetcd.controller.lists import LISTS
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, Narration
-from learnetcd.simulator.language import library, quotes
-from learnetcd.simulator.language.scene_file import Scene, SceneLine
-from learnetcd.simulator.language.scene_runner import (
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import ClusterView, Narration
+from learnetcd.stepping.simulator.language import library, quotes
+from learnetcd.stepping.simulator.language.scene_file import Scene, SceneLine
+from learnetcd.stepping.simulator.language.scene_runner import (
     find_mismatch,
     find_state_mismatch,
     find_verdict_mismatch,
     start_scene,
 )
-from learnetcd.simulator.language.storyboard import Storyboard
-from learnetcd.simulator.setup import V2
-from learnetcd.stage import Stage
-from learnetcd.stage.pictures.catalog import RAFT
+from learnetcd.stepping.simulator.language.storyboard import Storyboard
+from learnetcd.stepping.simulator.setup import V2
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.views.controller import display
+from learnetcd.views.controller.controller import ACTIONS, Controller
+from learnetcd.views.controller.keys import Key
+from learnetcd.views.controller.lists import LISTS
 from learnetcd_lectures.giveaways import find_giveaways
 from learnetcd_lectures.lecture import InvalidLectureError
 from learnetcd_lectures.parts import (

@@ -35,10 +35,10 @@ from time import monotonic
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.session.lock import RLock, locked
-from learnetcd.session.session import Session
-from learnetcd.text import read_text
+from learnetcd.stepping.session.lock import RLock, locked
+from learnetcd.stepping.session.session import Session
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.text import read_text
 from learnetcd_lectures.cluster_feed import ClusterFeed
 from learnetcd_lectures.page_commands import Action, PageCommand
 from learnetcd_lectures.spoilers import NO_SPOILERS, Spoilers

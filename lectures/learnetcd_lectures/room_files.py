@@ -17,11 +17,11 @@ from functools import cache
 from importlib.resources import files
 from secrets import token_urlsafe
 
-from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
-from learnetcd.etcd.api.responses import PLAIN_TEXT
-from learnetcd.stage.palette import PALETTE, Color
-from learnetcd.widgets.scripts import script
-from learnetcd.widgets.styles import page_style_sheet
+from learnetcd.etcd.api_v2.http import Headers, HttpRequest, HttpResponse
+from learnetcd.etcd.api_v2.responses import PLAIN_TEXT
+from learnetcd.stepping.stage.palette import PALETTE, Color
+from learnetcd.views.widgets.scripts import script
+from learnetcd.views.widgets.styles import page_style_sheet
 
 SECURITY_HEADERS: Headers = (
     ("Content-Security-Policy", "default-src 'self'; style-src 'self' 'unsafe-inline'; "
@@ -51,7 +51,7 @@ SCRIPTS_AND_STYLES = (
     "detour.css",
     "toolbar.js",
 )
-STAGE = re.compile(r"\.\./\.\./learnetcd/widgets/stage/\w+\.js")
+STAGE = re.compile(r"\.\./\.\./learnetcd/views/widgets/stage/\w+\.js")
 """How the pages import the stage in the source tree. All its modules are served as `stage.js`."""
 CONTENT_TYPES = {"html": "text/html", "js": "text/javascript", "css": "text/css"}
 

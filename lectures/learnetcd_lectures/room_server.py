@@ -50,13 +50,13 @@ from urllib.parse import parse_qs
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.api.http import HttpRequest, HttpResponse
-from learnetcd.server.http.connection import Connection
-from learnetcd.server.http.reader import HttpReader
-from learnetcd.server.http.responder import Responder, Stream
-from learnetcd.server.http.server import HttpServer
-from learnetcd.server.ports import listen_at
-from learnetcd.server.stepped.cluster_thread import ClusterThread
+from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse
+from learnetcd.etcd.server.http.connection import Connection
+from learnetcd.etcd.server.http.reader import HttpReader
+from learnetcd.etcd.server.http.responder import Responder, Stream
+from learnetcd.etcd.server.http.server import HttpServer
+from learnetcd.etcd.server.ports import listen_at
+from learnetcd.etcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd_lectures.addresses import ADVICE, WILDCARDS, check_host, http_url
 from learnetcd_lectures.page_commands import ACTIONS, parse_page_command
 from learnetcd_lectures.room import Room

@@ -20,14 +20,14 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
-from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Client, Frame, Member, Stage, StageView
-from learnetcd.stage.board import Board, BoardArrow, BoardRow, Line, Tile, Tone
-from learnetcd.stage.meters import with_commit_meters
-from learnetcd.stage.model import Meter, map_frames
-from learnetcd.stage.pictures.author_notes import AuthorNote
-from learnetcd.stage.pictures.logs import with_log_grid
-from learnetcd.stage.pictures.picture import describe_rows
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat, Client, Frame, Member, Stage, StageView
+from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, Line, Tile, Tone
+from learnetcd.stepping.stage.meters import with_commit_meters
+from learnetcd.stepping.stage.model import Meter, map_frames
+from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
+from learnetcd.stepping.stage.pictures.logs import with_log_grid
+from learnetcd.stepping.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
 

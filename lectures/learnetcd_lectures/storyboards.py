@@ -14,13 +14,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from learnetcd.core.tracing import discard
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.simulator.decisions import Decision, Submit, Sync
-from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.language.conditions import Condition
-from learnetcd.simulator.language.storyboard import Caption, Storyboard
+from learnetcd.etcd.tracing import discard
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.decisions import Decision, Submit, Sync
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.language.conditions import Condition
+from learnetcd.stepping.simulator.language.storyboard import Caption, Storyboard
 from learnetcd_lectures.parts import ActionPart, ScenePart
 
 

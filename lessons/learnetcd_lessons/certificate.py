@@ -28,10 +28,10 @@ from typing import TYPE_CHECKING
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
-from learnetcd.input_limits import SAVED_WORK, parse_nested
-from learnetcd.platforms import require_unix
-from learnetcd.text import printable, read_text
-from learnetcd.versions import upgrade_advice
+from learnetcd.util.input_limits import SAVED_WORK, parse_nested
+from learnetcd.util.platforms import require_unix
+from learnetcd.util.text import printable, read_text
+from learnetcd.util.versions import upgrade_advice
 from learnetcd_lessons.assignments.changed_tests import added_test_note
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers

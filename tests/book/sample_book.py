@@ -10,7 +10,7 @@ from unittest.mock import patch
 from sphinx.application import Sphinx
 
 from learnetcd.cli import main
-from learnetcd.simulator.language.library import INCIDENTS
+from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_book import source_files
 from learnetcd_lessons.content.chapter import chapter_by_number
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.stage import Stage
-from learnetcd.widgets.browser_bridge import BrowserBridge
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd_book import frames
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.jupyter import lab

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from learnetcd.prompt.cluster import kubectl
-from learnetcd.simulator.language.scene_runner import play
-from learnetcd.transcript_format import parse_steps
-from learnetcd.widgets.browser_bridge import BrowserBridge
+from learnetcd.stepping.prompt.cluster import kubectl
+from learnetcd.stepping.simulator.language.scene_runner import play
+from learnetcd.util.transcript_format import parse_steps
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
 from learnetcd_book.evening import story
 from learnetcd_lessons.terminal.pages import played
 from tests.lessons.test_transcripts import check_transcript, type_line

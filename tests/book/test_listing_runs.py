@@ -29,6 +29,6 @@ def test_each_listing_of_raft_or_a_store_has_a_beat_that_runs_it(chapter):
 
 
 def test_a_rule_is_shown_once_when_it_holds_and_once_when_it_fails():
-    codes = codes_below(chapter_by_number(3), "learnetcd.core.raft.rules:GRANT_VOTE")
+    codes = codes_below(chapter_by_number(3), "learnetcd.etcd.raft.rules:GRANT_VOTE")
     clauses = [[holds for line in code["lines"] for holds, _ in line["clauses"]] for code in codes]
     assert clauses == [[True, True], [False]]

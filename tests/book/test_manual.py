@@ -9,11 +9,11 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.cli.differences import differences
-from learnetcd.controller.keys import GROUPS, KEYS
-from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
-from learnetcd.simulator.invariants.checker import catalogue
-from learnetcd.simulator.language import conditions, scene_commands
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.simulator.invariants.checker import catalogue
+from learnetcd.stepping.simulator.language import conditions, scene_commands
+from learnetcd.views.controller.keys import GROUPS, KEYS
 from learnetcd_book.manual import command_reference, contents, source_links, tables
 from learnetcd_book.manual.pages import LINK, adapt_links, manual_pages
 from learnetcd_book.workspace import Workspace
@@ -147,8 +147,8 @@ def test_links_into_the_source_lead_to_their_definitions():
 
 
 def test_a_link_into_the_source_follows_its_definition():
-    link = "[`replication.propose`](../learnetcd/core/raft/replication.py#L{})"
-    lines = (ROOT / "learnetcd/core/raft/replication.py").read_text("utf-8").splitlines()
+    link = "[`replication.propose`](../learnetcd/etcd/raft/replication.py#L{})"
+    lines = (ROOT / "learnetcd/etcd/raft/replication.py").read_text("utf-8").splitlines()
     (line,) = (number for number, text in enumerate(lines, 1) if text.startswith("def propose("))
     assert source_links.update_links(link.format(1)) == link.format(line)
     with pytest.raises(UserError, match="no_such_function"):

@@ -10,11 +10,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from learnetcd.figures.stage.colors import VOTE
-from learnetcd.simulator.language.library import load_scene, scene_names
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.simulator.share import make_share_code
-from learnetcd.stage import Stage
+from learnetcd.stepping.simulator.language.library import load_scene, scene_names
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.simulator.share import make_share_code
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.colors import VOTE
 from learnetcd_book import (
     exercises_in_page,
     frames,
@@ -170,7 +170,7 @@ def test_the_source_for_a_page_needs_only_the_standard_library(tmp_path: Path):
     with zipfile.ZipFile(tmp_path / "source.zip") as source:
         source.extractall(tmp_path)
     program = "from learnetcd_book import in_page, exercises_in_page\n"
-    program += "from learnetcd.prompt.kubeadm.manifest import *; parse(original(ETCD))"
+    program += "from learnetcd.stepping.prompt.kubeadm.manifest import *; parse(original(ETCD))"
     command = [sys.executable, "-E", "-S", "-c", program]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")

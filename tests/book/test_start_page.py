@@ -2,10 +2,10 @@
 
 import pytest
 
-from learnetcd.stage import Beat
-from learnetcd.stage.sentence import Noun
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.sentence import Noun
 from learnetcd_book import start_page
-from tests.widgets.example_animation import PICTURE, REFRESH, story, words_in
+from tests.views.widgets.example_animation import PICTURE, REFRESH, story, words_in
 
 
 @pytest.fixture(scope="module")

@@ -67,8 +67,8 @@ def test_command_lists_all_differences_or_filters_by_word(capsys: pytest.Capture
     assert f"{len(list(differences()))} differences." in capsys.readouterr().out
     assert cli.main(["differences", "padding"]) == 0
     output = capsys.readouterr().out
-    assert "learnetcd.etcd.disk.record" in output
-    assert "learnetcd.core.store" not in output
+    assert "learnetcd.etcd.storage.record" in output
+    assert "learnetcd.etcd.store_v2" not in output
     assert cli.main(["differences", "quaternions"]) == 2
     assert "No difference mentions 'quaternions'" in capsys.readouterr().err
 

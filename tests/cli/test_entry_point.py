@@ -66,7 +66,11 @@ def test_help_does_not_import_the_tui_or_the_core():
     )
     modules = finished.stdout.split()
     assert "textual" not in modules
-    our_modules = {name.split(".")[1] for name in modules if name.startswith("learnetcd.")}
+    our_modules = {
+        name.replace(".util.", ".").split(".")[1]
+        for name in modules
+        if name.startswith("learnetcd.")
+    }
     small_modules = {"compiled", "errors", "garbage_collection", "resource_limits", "text"}
     assert our_modules == {
         "cli",
@@ -74,6 +78,7 @@ def test_help_does_not_import_the_tui_or_the_core():
         "input_limits",
         "old_names",
         "platforms",
+        "util",
         *small_modules,
     }
 

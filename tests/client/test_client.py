@@ -17,11 +17,11 @@ from learnetcd.client import (
 )
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.errors import UserError
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import HttpClient, NotConnectedError
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.net.http_client import HttpClient, NotConnectedError
+from learnetcd.etcd.server.options.raft_config import TIMEOUT_MS
+from learnetcd.etcd.server.options.settings import Settings
 from learnetcd.recipes.lock import locked
-from learnetcd.server.options.raft_config import TIMEOUT_MS
-from learnetcd.server.options.settings import Settings
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 from tests.processes import OURS, Process
 

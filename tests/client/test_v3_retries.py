@@ -7,9 +7,9 @@ import trio
 from trio.testing import MockClock
 
 from learnetcd.client import Mirror, v3
-from learnetcd.core.wire.rpcpb import errors
 from learnetcd.errors import UserError
-from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.wire.rpcpb import errors
 from learnetcd.recipes import lock, pubsub
 
 OK = {"header": {"revision": "7"}}

@@ -12,7 +12,7 @@ from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell
 from playwright.sync_api import expect
 
-from learnetcd.widgets.still import WIDGET_VIEW
+from learnetcd.views.widgets.still import WIDGET_VIEW
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress

@@ -6,9 +6,9 @@ import shutil
 import pytest
 from selenium.webdriver import WebKitGTK, WebKitGTKOptions, WebKitGTKService
 
-from learnetcd.bench.site import serve_folder
-from learnetcd.session.session import Session
-from learnetcd.widgets.stage_page import render_stage_page
+from learnetcd.checks.bench.site import serve_folder
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.test_stage import scene

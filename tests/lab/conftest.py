@@ -37,7 +37,7 @@ FRONT_ENDS = {"jupyterlab": ("LabApp", "lab/tree"), "notebook": ("JupyterNoteboo
 """By module: the class that its options configure, and the path of its notebooks."""
 
 CELLS = (
-    "from learnetcd.widgets import Cluster, LiveCluster\n"
+    "from learnetcd.views.widgets import Cluster, LiveCluster\n"
     'c = Cluster(3, profile="paper", seed=7)\nc',
     'c.run_until("leader")',
     "live = LiveCluster(3, folder=FOLDER, seed=1)\nlive",
@@ -69,7 +69,7 @@ def published() -> Path:
 @pytest.fixture
 def lab(tmp_path: Path):
     """A server with one notebook; the address of the notebook."""
-    from tests.session.live import choose_ports
+    from tests.stepping.session.live import choose_ports
 
     choose_ports(tmp_path / "members", 3)
     cells = [cell.replace("FOLDER", repr(str(tmp_path / "members"))) for cell in CELLS]

@@ -8,11 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import NamedTuple
 
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import StageView
-from learnetcd.tiny_cluster.run import open_run
-from learnetcd.widgets.run_stage import RunStage
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import StageView
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.widgets.run_stage import RunStage
 from learnetcd_tui.app.run_application import RunApplication
 from tests.lab.stage_page import StagePage
 from tests.tui.screen_helpers import new_app

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page, sync_playwright
 
-from learnetcd.bench.site import serve_folder
+from learnetcd.checks.bench.site import serve_folder
 from tests.lab.conftest import OFFLINE_BROWSER_FLAGS
 from tests.lab.published import INCIDENT
 from tests.paths import ROOT

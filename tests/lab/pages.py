@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from learnetcd.stage import Stage
-from learnetcd.widgets.styles import page_style_sheet
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.widgets.styles import page_style_sheet
 from learnetcd_book import frames, source_files
 from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number

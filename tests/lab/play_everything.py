@@ -5,11 +5,11 @@ from pathlib import Path
 
 from playwright.sync_api import Error, Page
 
-from learnetcd.session.session import Session
-from learnetcd.simulator.language import limits
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.stage import Stage, to_json
-from learnetcd.widgets.stage_page import render_stage_page
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language import limits
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.stage import Stage, to_json
+from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_book.storyboards import storyboard_to_json
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.content.chapter import chapters

@@ -2,7 +2,7 @@
 
 import os
 
-from learnetcd.simulator.language.library import INCIDENTS
+from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.paths import ROOT
 

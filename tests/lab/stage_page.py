@@ -4,11 +4,11 @@ import json
 
 from playwright.sync_api import Locator, Page, expect
 
-from learnetcd.session.session import Session
-from learnetcd.widgets import scripts
-from learnetcd.widgets.browser_bridge import BrowserBridge
-from learnetcd.widgets.styles import style_sheet
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets import scripts
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.styles import style_sheet
+from learnetcd.views.widgets.transcript import Transcript
 
 CONNECT = """
 const listeners = new Set();

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, Response, expect
 
-from learnetcd.bench.site import serve_folder
+from learnetcd.checks.bench.site import serve_folder
 from tests.lab.conftest import axe_script
 from tests.lab.published import BASE_URL, CHAPTER, INCIDENT
 from tests.waiting import TIMEOUT_S

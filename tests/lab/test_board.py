@@ -2,9 +2,9 @@
 
 from playwright.sync_api import Page, expect
 
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.widgets.stage_page import render_stage_page
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd_lessons.terminal.pages import played
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 import pytest
 
-from learnetcd.controller.keys import KEYS
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.keys import KEYS
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.keyboard_users import Seen, play_in_browser, play_in_terminal
 from tests.lab.stage_page import StagePage

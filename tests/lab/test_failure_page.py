@@ -2,11 +2,11 @@
 
 from playwright.sync_api import Page, expect
 
-from learnetcd.raft_lab import film, runner
-from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.stages import STAGES
-from learnetcd.verification.tiny.editions import FOLDER
-from learnetcd.widgets.stage_page import render_beats_page
+from learnetcd.checks.raft_lab import film, runner
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.stages import STAGES
+from learnetcd.checks.tiny.editions import FOLDER
+from learnetcd.views.widgets.stage_page import render_beats_page
 
 
 def test_nothing_covers_the_failure_and_its_traceback_keeps_its_lines(page: Page, tmp_path):

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from learnetcd.bench.site import serve_folder
+from learnetcd.checks.bench.site import serve_folder
 from learnetcd_lectures.room_server import lecturers_address
 from tests.lab.published import CHAPTER
 from tests.lab.running_lecture import running_lecture

@@ -4,9 +4,9 @@ from itertools import groupby
 
 import pytest
 
-from learnetcd.figures.stage.stage_animation import animate_beats
-from learnetcd.widgets.stage_page import render_beats_page
-from tests.stage.test_hops import one_beat
+from learnetcd.views.figures.stage.stage_animation import animate_beats
+from learnetcd.views.widgets.stage_page import render_beats_page
+from tests.stepping.stage.test_hops import one_beat
 
 ELECTION = "time out S1\nrun until leader"
 

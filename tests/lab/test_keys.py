@@ -2,9 +2,9 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.widgets.controls.keyboard import BROWSER_KEYS
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets.controls.keyboard import BROWSER_KEYS
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
 from tests.tui.screen_helpers import LARGE, new_app

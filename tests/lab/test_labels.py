@@ -1,12 +1,12 @@
-"""Long keys and values in a real browser. `tests/stage/test_labels.py` generates many more."""
+"""Long keys and values in a real browser. `tests/stepping/stage/test_labels.py` has more."""
 
 import re
 
 import pytest
 from playwright.sync_api import Page
 
-from learnetcd.figures.stage.stage_still import NARROW, WIDE, captioned_frame
-from learnetcd.widgets.stage_script import build_script
+from learnetcd.views.figures.stage.stage_still import NARROW, WIDE, captioned_frame
+from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.test_overlaps import (
     BOARD_OVERLAPS,

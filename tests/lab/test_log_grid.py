@@ -3,13 +3,13 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from learnetcd.session.opening import from_logs
-from learnetcd.session.session import Session
-from learnetcd.widgets import scripts
-from learnetcd.widgets.styles import style_sheet
+from learnetcd.stepping.session.opening import from_logs
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets import scripts
+from learnetcd.views.widgets.styles import style_sheet
 from learnetcd_book.in_page import handle_request
 from tests.lab.stage_page import StagePage
-from tests.stage.test_log_picture import FIGURE_7
+from tests.stepping.stage.test_log_picture import FIGURE_7
 
 IS_LEGIBLE = """() => {
   const area = document.querySelector(".picture").getBoundingClientRect();

@@ -7,11 +7,11 @@ from typing import Any
 
 from playwright.sync_api import Page
 
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
-from learnetcd.stage.pictures.catalog import RAFT
-from learnetcd.widgets.stage_page import render_stage_page
-from learnetcd.widgets.stage_script import build_script
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.views.widgets.stage_page import render_stage_page
+from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS
 from tests.shipped import drawn_runs
 

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
-from learnetcd.widgets.controls.pane import TITLES
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.widgets.controls.pane import TITLES
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 from tests.lab.conftest import PAGE_ERRORS, axe_script

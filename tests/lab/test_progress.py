@@ -6,7 +6,7 @@ from contextlib import contextmanager
 import pytest
 from playwright.sync_api import expect
 
-from learnetcd.bench.site import serve_folder
+from learnetcd.checks.bench.site import serve_folder
 from learnetcd_book import progress
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.lab.conftest import (

@@ -5,10 +5,10 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from learnetcd.session.session import Session
-from learnetcd.stage import to_json
-from learnetcd.stage.frames.log_columns import fit_columns, known_indexes, wide_index
-from learnetcd.widgets import scripts
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import to_json
+from learnetcd.stepping.stage.frames.log_columns import fit_columns, known_indexes, wide_index
+from learnetcd.views.widgets import scripts
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT
 from tests.sample_logs import repair_beats, repaired_logs

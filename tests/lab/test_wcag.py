@@ -6,11 +6,11 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from learnetcd.bench.site import serve_folder
-from learnetcd.playground.sandbox import Sandbox
-from learnetcd.session.session import Session
-from learnetcd.widgets.playground_bridge import PlaygroundBridge
-from learnetcd.widgets.scripts import script
+from learnetcd.checks.bench.site import serve_folder
+from learnetcd.stepping.playground.sandbox import Sandbox
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.widgets.playground_bridge import PlaygroundBridge
+from learnetcd.views.widgets.scripts import script
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 from tests.lab.conftest import PAGE_ERRORS

@@ -5,8 +5,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecture import parse

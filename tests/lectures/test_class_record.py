@@ -8,9 +8,9 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures import addresses, command, room_server
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.class_record import (

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.stage.model import MAX_CAPTION_WORDS
+from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.projector import preview_next_stage
 from learnetcd_lectures.parts import ActionPart, AnswerPart

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.bench.servers import start_client
+from learnetcd.checks.bench.servers import start_client
 from learnetcd_lectures import measure
 
 

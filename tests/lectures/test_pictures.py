@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
-from learnetcd.simulator.language import scene_file
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language import scene_file
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.chapter_lecture import scene_lines
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecture import InvalidLectureError, parse

@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session, Subject
+from learnetcd.stepping.session.session import Session, Subject
 from learnetcd_lectures.class_recordings import save_recordings
 from learnetcd_lectures.command import print_comparison
 from learnetcd_lectures.presentation import Presentation

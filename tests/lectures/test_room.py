@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session, StepSize
+from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.room import Question, RevealedAnswer, Room
 
 QUESTION = Question("Who stands first?", ("S1", "S2", "S3"))

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, serve_room
 from tests.waiting import TIMEOUT_S, wait_until

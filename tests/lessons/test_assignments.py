@@ -249,7 +249,7 @@ def test_no_shipped_solution_or_stub_is_rejected_or_suspected_of_tampering(tmp_p
 def test_only_the_tiny_editions_own_raft_is_flagged_in_the_lab(tmp_path: Path):
     assert review(tmp_path, "18.4", solution("18.4")).flags == ("copy of a shipped solution",)
     for name in ("literal.py", "pipelined.py"):
-        text = (ROOT / "tests/raft_lab/solutions" / name).read_text()
+        text = (ROOT / "tests/checks/raft_lab/solutions" / name).read_text()
         text = text.replace("learnetcd.tiny.raft", "records")  # a student has them from the stub
         assert review(tmp_path, "18.4", text).flags == ()
 

@@ -5,10 +5,10 @@ import json
 import pytest
 
 from learnetcd import __version__
+from learnetcd.checks.raft_lab import report
+from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.cli import main
 from learnetcd.errors import UserError
-from learnetcd.raft_lab import report
-from learnetcd.raft_lab.stages import STAGES
 from learnetcd_lessons import certificate
 from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.assignment import read_assignment

@@ -12,7 +12,7 @@ import pytest
 
 from learnetcd.cli import build_parser, main
 from learnetcd.cli.commands import COMMANDS
-from learnetcd.server.options.setting_sources import from_command_line
+from learnetcd.etcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.cli import parser as lesson_command
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import chapters

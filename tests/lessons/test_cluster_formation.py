@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.server.local import tutorial_cluster
+from learnetcd.etcd.server.local import tutorial_cluster
 from learnetcd_lessons.checks.cluster_formation import form_clusters
 from learnetcd_lessons.checks.configurations import CHANGES, example_files
 from learnetcd_lessons.checks.servers import Servers

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
 from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.cli.parser import build_parser
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.stage import Stage
 from learnetcd_lessons.belief_test.paper import QUESTIONS
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import chapters

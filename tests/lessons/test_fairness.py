@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.language.scene_file import parse
+from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.checks import goals
 from learnetcd_lessons.checks.clients import (
     Client,

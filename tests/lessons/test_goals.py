@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.prompt import Prompt
-from learnetcd.simulator.language.stage_lines import Goal
-from learnetcd.stage import Stage
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.simulator.language.stage_lines import Goal
+from learnetcd.stepping.stage import Stage
 from learnetcd_book.playground_page import levels
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run

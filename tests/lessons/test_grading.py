@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.language.scene_file import parse
+from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right, Round
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
 from learnetcd_lessons.content.chapter import chapter_by_number

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.recording import Recording
+from learnetcd.stepping.simulator.recording import Recording
 from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id

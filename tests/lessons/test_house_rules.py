@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.language.library import scene_names
+from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd_lessons.authoring.cheats import accepted_cheats
 from learnetcd_lessons.authoring.house_rules import scripting_in, style_violations
 from learnetcd_lessons.checks import goals

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from learnetcd import platforms
 from learnetcd.errors import UserError
+from learnetcd.util import platforms
 from learnetcd_lessons.content.course import MAIN_ROUTE, estimate_minutes
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
 from learnetcd_lessons.fault_test.history import Change, History, Operation

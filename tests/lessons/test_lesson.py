@@ -29,7 +29,7 @@ x = 1
 
 print(x)
 ```
-```{source} learnetcd.core.raft.rules:GRANT_VOTE
+```{source} learnetcd.etcd.raft.rules:GRANT_VOTE
 ```
 
 ```{scene} vote-once
@@ -54,7 +54,7 @@ def test_a_lesson_is_split_at_its_fences():
     assert lesson.parse(TEXT) == (
         Prose("# Votes\n\nA {term}`quorum` decides. {claim}`A4`"),
         Cell("x = 1\n\nprint(x)"),
-        Source("learnetcd.core.raft.rules:GRANT_VOTE"),
+        Source("learnetcd.etcd.raft.rules:GRANT_VOTE"),
         ScenePart("vote-once"),
         QuizPart("who"),
         ExercisePart("grant_vote"),
@@ -79,10 +79,10 @@ def test_roles_are_found_and_stripped_from_plain_text():
 
 
 def test_source_text_finds_functions_and_values_by_symbol():
-    assert lesson.source_text("learnetcd.core.raft.rules:GRANT_VOTE").startswith(
+    assert lesson.source_text("learnetcd.etcd.raft.rules:GRANT_VOTE").startswith(
         "GRANT_VOTE: Rule["
     )
-    assert lesson.source_text("learnetcd.core.raft.election:start_election").startswith(
+    assert lesson.source_text("learnetcd.etcd.raft.election:start_election").startswith(
         "def start_election(raft: Raft"
     )
 

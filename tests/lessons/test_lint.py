@@ -76,12 +76,12 @@ def test_a_question_without_exactly_one_right_answer_is_noticed():
 
 def test_source_that_gives_away_an_exercise_is_reported(monkeypatch):
     """Also under other names of variables."""
-    text = "```{source} learnetcd.core.raft.rules:_candidate_is_up_to_date\n```"
+    text = "```{source} learnetcd.etcd.raft.rules:_candidate_is_up_to_date\n```"
     monkeypatch.setattr(Chapter, "full_text", lambda _: text)
     found = lint_messages(
         with_exercise("grant_vote", reference_symbols=(), shown_in="", optional=False)
     )
-    assert "by showing learnetcd.core.raft.rules:_candidate_is_up_to_date, gives away" in found
+    assert "by showing learnetcd.etcd.raft.rules:_candidate_is_up_to_date, gives away" in found
 
 
 def test_a_wrong_attempt_with_unexpected_feedback_is_reported(monkeypatch: pytest.MonkeyPatch):
@@ -140,8 +140,8 @@ def test_a_quiz_that_names_no_belief_or_scene_is_noticed():
     ("fence", "expected"),
     [
         (
-            "```{source} learnetcd.core.raft.rules:NO_SUCH_RULE\n```",
-            "there is no learnetcd.core.raft.rules",
+            "```{source} learnetcd.etcd.raft.rules:NO_SUCH_RULE\n```",
+            "there is no learnetcd.etcd.raft.rules",
         ),
         ("```{exercise} no_such\n```", "there is no no_such"),
         ("```{exercises} grant_vote\n```", "unknown directive {exercises}"),

@@ -2,8 +2,8 @@
 
 import pytest
 
-from learnetcd.core.tracing.replication import AppendRefused
-from learnetcd.simulator.language.scene_file import parse
+from learnetcd.etcd.tracing.replication import AppendRefused
+from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.chapters.log_repair.exercises import (
     ADVANCE_TO_START,
     COUNTS,

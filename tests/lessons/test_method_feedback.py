@@ -4,8 +4,8 @@ import ast
 
 import pytest
 
-from learnetcd.tiny_cluster import failover
-from learnetcd.tiny_cluster.sources import read_sources
+from learnetcd.stepping.tiny_cluster import failover
+from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
 from learnetcd_lessons.content.markup import hints_html

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd import platforms
+from learnetcd.util import platforms
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import course, shipped_scenes
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.extras import install_command
-from learnetcd.figures.figure import Figure
-from learnetcd.stage import Stage
+from learnetcd.stepping.stage import Stage
+from learnetcd.util.extras import install_command
+from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.grader import grade
@@ -128,7 +128,7 @@ def test_a_wrong_client_opens_at_the_response_that_it_returned(lesson_folder: Pa
 
 
 def test_a_session_that_reaches_the_goal_is_graded_and_saved(lesson: Lesson):
-    from learnetcd.session.session import Session
+    from learnetcd.stepping.session.session import Session
 
     session = Session.open()
     for member in (1, 2, 3):
@@ -162,7 +162,7 @@ def test_the_cluster_of_another_exercise_is_not_graded(lesson: Lesson):
 
 
 def test_reference_code_is_not_locked(lesson: Lesson):
-    symbol = "learnetcd.core.raft.rules:GRANT_VOTE"
+    symbol = "learnetcd.etcd.raft.rules:GRANT_VOTE"
     assert repr(lesson.source(symbol)).startswith("GRANT_VOTE: Rule")
 
 

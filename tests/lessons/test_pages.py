@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lessons.checks.exercise import Wrong
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading.answer_sheet import shuffled_options

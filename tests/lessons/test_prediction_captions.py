@@ -1,6 +1,6 @@
 """A prediction's run shows only what its question is about."""
 
-from learnetcd.stage import Stage
+from learnetcd.stepping.stage import Stage
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.terminal import pages

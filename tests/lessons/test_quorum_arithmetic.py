@@ -5,7 +5,7 @@ from math import comb
 
 import pytest
 
-from learnetcd.core.raft.quorum import majority, tolerance
+from learnetcd.etcd.raft.quorum import majority, tolerance
 from learnetcd_lessons.content.chapter import chapter_by_number
 
 SECONDS = {"hours": 3600, "minutes": 60, "seconds": 1}

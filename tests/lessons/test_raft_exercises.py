@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.simulator.language.reader_text import TYPED
+from learnetcd.stepping.simulator.language.reader_text import TYPED
 from learnetcd_lessons.jupyter.cells import Lesson
 
 TYPED_SOLUTIONS = [

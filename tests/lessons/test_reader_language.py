@@ -7,7 +7,7 @@ from importlib.resources import files
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.language import scene_commands
+from learnetcd.stepping.simulator.language import scene_commands
 from learnetcd_lessons.assignments import predictions
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm
 from learnetcd_lessons.checks.exercise import Predict

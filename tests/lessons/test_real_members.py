@@ -2,9 +2,9 @@
 
 import pytest
 
-from learnetcd import platforms
 from learnetcd.errors import UserError
-from learnetcd.transcript_format import match_output, parse_steps
+from learnetcd.util import platforms
+from learnetcd.util.transcript_format import match_output, parse_steps
 from learnetcd_lessons.checks.servers import environment
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.content.transcripts import terminal_blocks

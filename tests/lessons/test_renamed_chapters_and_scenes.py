@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from learnetcd.old_names.scenes import SCENES
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.library import load_scene, scene_names, scene_text
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.library import load_scene, scene_names, scene_text
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.stage import Stage
 from learnetcd_book import redirects
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, folder_merge

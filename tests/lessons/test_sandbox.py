@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.cli import main
-from learnetcd.raft_lab.stages import STAGES
 from learnetcd_lessons.assignments import predictions
 from learnetcd_lessons.assignments.assignment import read_assignment
 from learnetcd_lessons.assignments.handout import personal_questions

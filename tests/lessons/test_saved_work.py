@@ -18,7 +18,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
 from learnetcd.cli import main
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
 from learnetcd_book import exercises_in_page, in_page
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers
 from learnetcd_lessons.checks.verdict import ExerciseResult

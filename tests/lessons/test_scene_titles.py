@@ -1,6 +1,6 @@
 """The stage shows a chapter's scene under its title, not under its file name."""
 
-from learnetcd.stage import Stage
+from learnetcd.stepping.stage import Stage
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal.pages import open_scene_session
 

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.glossary import GLOSSARY
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.glossary import GLOSSARY
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.search import chinese
 from learnetcd_lessons.search.entries import course_index, plain

@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from learnetcd.widgets import Cluster, still
+from learnetcd.views.widgets import Cluster, still
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter.cells import Lesson
 

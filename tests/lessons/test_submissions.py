@@ -417,11 +417,14 @@ def test_an_archive_cannot_write_outside_the_copy(tmp_path: Path):
 
 
 def test_a_disguised_copy_of_a_lab_is_recognized_but_other_designs_are_not():
-    paths = [ROOT / "learnetcd/tiny/raft.py", *(ROOT / "tests/raft_lab/solutions").glob("*.py")]
+    paths = [
+        ROOT / "learnetcd/tiny/raft.py",
+        *(ROOT / "tests/checks/raft_lab/solutions").glob("*.py"),
+    ]
     designs = {path.name: originality.own_code("18.4", path.read_bytes()) for path in paths}
     for first, second in itertools.combinations(["raft.py", "literal.py", "pipelined.py"], 2):
         assert not originality.is_nearly_identical(designs[first], designs[second])
-    text = (ROOT / "tests/raft_lab/solutions/literal.py").read_text()
+    text = (ROOT / "tests/checks/raft_lab/solutions/literal.py").read_text()
     disguised = re.sub(r"\b(_[a-z]\w+|peer|votes|next_index)\b", r"\1_2", text)
     assert disguised != text
     copy = originality.own_code("18.4", f"# Mine\n{disguised}".encode())

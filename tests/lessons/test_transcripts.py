@@ -6,9 +6,9 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from learnetcd.transcript_format import match_output, parse_steps
-from learnetcd.widgets.browser_bridge import BrowserBridge
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.util.transcript_format import match_output, parse_steps
+from learnetcd.views.widgets.browser_bridge import BrowserBridge
+from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book import in_page
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import TerminalPart

@@ -11,8 +11,8 @@ from textwrap import dedent
 
 import pytest
 
-from learnetcd import platforms
 from learnetcd.cli import main
+from learnetcd.util import platforms
 from learnetcd_book import notebook_lab
 from learnetcd_lessons.content.definitions import source_text
 from learnetcd_lessons.content.lesson import Cell, Prose

@@ -4,10 +4,10 @@ import os
 
 import pytest
 
+from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import main
-from learnetcd.stage.model import MAX_CAPTION_WORDS
+from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.tiny import member
-from learnetcd.verification.tiny.editions import FOLDER
 from learnetcd_book.printed.chapter import chapter_files
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number

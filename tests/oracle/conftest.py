@@ -19,7 +19,7 @@ def folder(tmp_path: Path) -> Iterator[Path]:
 @pytest.fixture
 def long_attach_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """On a busy machine, a server's first status takes longer than a user would wait."""
-    monkeypatch.setattr("learnetcd.server.observe.trace_client.RESPONSE_TIMEOUT_S", TIMEOUT_S)
+    monkeypatch.setattr("learnetcd.etcd.server.observe.trace_client.RESPONSE_TIMEOUT_S", TIMEOUT_S)
 
 
 @pytest.fixture

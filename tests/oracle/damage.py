@@ -20,11 +20,11 @@ from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
 
-from learnetcd.data_files.contents import read_data_files
-from learnetcd.data_files.paths import locate, numbers_in_name
-from learnetcd.data_files.verdict import headline
-from learnetcd.etcd.disk.record import unpack_record
-from learnetcd.etcd.disk.tail import SECTOR
+from learnetcd.etcd.storage.record import unpack_record
+from learnetcd.etcd.storage.tail import SECTOR
+from learnetcd.views.data_files.contents import read_data_files
+from learnetcd.views.data_files.paths import locate, numbers_in_name
+from learnetcd.views.data_files.verdict import headline
 from tests.processes import OPENER, REAL, Process, environment
 from tests.waiting import TIMEOUT_S, wait_until
 

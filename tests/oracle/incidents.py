@@ -18,11 +18,11 @@ from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from learnetcd.prompt.cluster.endpoints import client_url
-from learnetcd.simulator.decisions import LoseData, SaveBackup
-from learnetcd.simulator.world import World
+from learnetcd.stepping.prompt.cluster.endpoints import client_url
+from learnetcd.stepping.simulator.decisions import LoseData, SaveBackup
+from learnetcd.stepping.simulator.world import World
 from tests.processes import OPENER, REAL, Process, environment, url_of
-from tests.prompt.cluster import outcomes
+from tests.stepping.prompt.cluster import outcomes
 from tests.waiting import TIMEOUT_S, wait_until
 
 PORTS = range(2379, 2389)

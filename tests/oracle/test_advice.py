@@ -4,8 +4,8 @@ import subprocess
 
 import pytest
 
-from learnetcd.ctl.hints import V2_EQUIVALENTS
-from learnetcd.ctl.v3.hints import V3_EQUIVALENTS, V3_FLAG_NAMES
+from learnetcd.etcd.etcdctl.hints import V2_EQUIVALENTS
+from learnetcd.etcd.etcdctl.v3.hints import V3_EQUIVALENTS, V3_FLAG_NAMES
 from tests.processes import environment
 from tests.waiting import TIMEOUT_S
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.conformance.exchange import Connection, ConnectionClosedError, RawResponse
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.conformance.exchange import Connection, ConnectionClosedError, RawResponse
 from tests.processes import OURS, REAL
 from tests.waiting import wait_until
 
@@ -249,7 +249,7 @@ def test_mixed_cluster_shares_its_accounts(tmp_path: Path):
 
 @pytest.mark.parametrize(("command", "events"), [(REAL, 2), (OURS, 1)], ids=["theirs", "ours"])
 def test_etcd_keeps_notifying_a_revoked_watcher_and_we_do_not(command, events, tmp_path: Path):
-    """Differs: see learnetcd/etcd/api/credentials.py."""
+    """Differs: see learnetcd/etcd/api_v2/credentials.py."""
     cluster = Cluster(tmp_path, [command])
     try:
         cluster.wait_until_they_serve()
@@ -272,7 +272,7 @@ def test_etcd_keeps_notifying_a_revoked_watcher_and_we_do_not(command, events, t
 
 
 def test_empty_pattern_makes_etcd_disconnect_and_us_reject(both_servers):
-    """Differs: see learnetcd/etcd/api/accounts.py."""
+    """Differs: see learnetcd/etcd/api_v2/accounts.py."""
     theirs, ours = (cluster.specs[0].ports[0] for cluster in both_servers)
     for port in (theirs, ours):
         enable_auth(port)

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.etcd.conformance.clusters import Cluster
 from tests.processes import OURS, REAL, free_ports, url_of
 from tests.waiting import wait_until
 

@@ -5,10 +5,10 @@ import subprocess
 
 import pytest
 
-from learnetcd.etcd.disk.directory import Directory
-from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.recovery import recover
-from tests.ctl.running import run
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import recover
+from tests.etcd.etcdctl.running import run
 from tests.processes import REAL, Process, environment, free_ports, url_of
 from tests.waiting import TIMEOUT_S
 

@@ -5,9 +5,9 @@ import shutil
 import pytest
 
 from tests.certificates import SecureCluster
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl import accounts, v2_tutorial
-from tests.ctl.player import (
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.etcdctl import accounts, v2_tutorial
+from tests.etcd.etcdctl.player import (
     CASES,
     ONE_MEMBER,
     THREE_MEMBERS,
@@ -17,7 +17,7 @@ from tests.ctl.player import (
     Player,
     run_in_subprocess,
 )
-from tests.ctl.running import CTL, run_in_process
+from tests.etcd.etcdctl.running import CTL, run_in_process
 from tests.processes import OURS, REAL
 
 THEIRS = ["etcdctl"]
@@ -82,7 +82,7 @@ PAIRS = pytest.mark.parametrize(
     [(CTL, REAL), (THEIRS, OURS), (THEIRS, REAL)],
     ids=["ours on theirs", "theirs on ours", "theirs on theirs"],
 )
-"""`tests/ctl/test_on_our_server.py` has the fourth pair."""
+"""`tests/etcd/etcdctl/test_on_our_server.py` has the fourth pair."""
 
 
 @PAIRS

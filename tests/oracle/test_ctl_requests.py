@@ -2,10 +2,10 @@
 
 import pytest
 
-from tests.ctl.player import run_in_subprocess
-from tests.ctl.running import environment
-from tests.ctl.test_bad_servers import NON_RETRIED_COMMANDS, http_response, stub_server
-from tests.ctl.test_watching import WATCHES, first_watch_query
+from tests.etcd.etcdctl.player import run_in_subprocess
+from tests.etcd.etcdctl.running import environment
+from tests.etcd.etcdctl.test_bad_servers import NON_RETRIED_COMMANDS, http_response, stub_server
+from tests.etcd.etcdctl.test_watching import WATCHES, first_watch_query
 from tests.processes import PATIENT_V2
 from tests.waiting import TIMEOUT_S
 

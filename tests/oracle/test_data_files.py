@@ -15,14 +15,14 @@ from typing import Any
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.core.wire.rpcpb.lease import Lease
-from learnetcd.data_files.browser import Browser
-from learnetcd.data_files.contents import DataFiles, read_data_files
-from learnetcd.data_files.database import ReadOnlyFile
-from learnetcd.data_files.paths import locate
-from learnetcd.data_files.redaction import Redaction
-from learnetcd.data_files.report import report_lines
-from learnetcd.etcd.disk.bolt.meta import Meta, newest_meta
+from learnetcd.etcd.storage.bolt.meta import Meta, newest_meta
+from learnetcd.etcd.wire.rpcpb.lease import Lease
+from learnetcd.views.data_files.browser import Browser
+from learnetcd.views.data_files.contents import DataFiles, read_data_files
+from learnetcd.views.data_files.database import ReadOnlyFile
+from learnetcd.views.data_files.paths import locate
+from learnetcd.views.data_files.redaction import Redaction
+from learnetcd.views.data_files.report import report_lines
 from tests.oracle import damage as sweep
 from tests.oracle.damage import etcdctl, overwrite
 from tests.processes import REAL, Process, environment, free_ports, free_url

@@ -6,12 +6,12 @@ import subprocess
 
 import pytest
 
-from learnetcd.core.mvcc.buckets import CONSISTENT_INDEX, META
-from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.etcd.disk.backend import BUCKETS
-from learnetcd.etcd.disk.bolt.database import Database
-from learnetcd.etcd.disk.bolt.free_pages import find_free_pages
-from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.storage.backend import BUCKETS
+from learnetcd.etcd.storage.bolt.database import Database
+from learnetcd.etcd.storage.bolt.free_pages import find_free_pages
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.store_v3.buckets import CONSISTENT_INDEX, META
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
 from tests.processes import PATIENT_V3, environment
 from tests.waiting import TIMEOUT_S
 

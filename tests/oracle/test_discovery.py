@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.etcd.conformance.clusters import Cluster
+from tests.etcd.server.forwarding import running_forward_proxy
 from tests.processes import OURS, REAL
-from tests.server.forwarding import running_forward_proxy
 
 
 @pytest.mark.parametrize("registry", [OURS, REAL], ids=["at ours", "at a real one"])

@@ -8,13 +8,13 @@ import pytest
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.server.bootstrap.preflight import check_own_urls
-from learnetcd.server.options.configuration import read_settings
-from learnetcd.server.options.flags import FLAGS, LEARNETCD_ONLY, NEWER, REMOVED_IN_2
-from learnetcd.server.options.replaced_flags import NEWER_FLAGS
-from learnetcd.server.options.setting_sources import FlagUsageError
+from learnetcd.etcd.server.bootstrap.preflight import check_own_urls
+from learnetcd.etcd.server.options.configuration import read_settings
+from learnetcd.etcd.server.options.flags import FLAGS, LEARNETCD_ONLY, NEWER, REMOVED_IN_2
+from learnetcd.etcd.server.options.replaced_flags import NEWER_FLAGS
+from learnetcd.etcd.server.options.setting_sources import FlagUsageError
+from tests.etcd.server.options.test_etcd_command_lines import STARTS_ETCD
 from tests.processes import REAL, Process, environment
-from tests.server.options.test_etcd_command_lines import STARTS_ETCD
 from tests.waiting import TIMEOUT_S
 
 DIFFERENT_DEFAULTS = {

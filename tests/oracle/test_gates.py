@@ -4,10 +4,10 @@ from pathlib import Path
 
 import trio
 
-from learnetcd.server.assembly import Server
-from learnetcd.server.gates import Gates
+from learnetcd.etcd.server.assembly import Server
+from learnetcd.etcd.server.gates import Gates
+from tests.etcd.server.test_server import with_server
 from tests.processes import PATIENT_V2, environment
-from tests.server.test_server import with_server
 from tests.waiting import TIMEOUT_S, eventually
 
 

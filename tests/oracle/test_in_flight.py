@@ -10,15 +10,15 @@ from contextlib import closing
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.conformance.exchange import Connection
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.conformance.exchange import Connection
 from tests.processes import OURS, REAL
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
 ELECTION_S = 1
 REQUEST_TIMEOUT_S = 5 + 2 * ELECTION_S
 TIMED_OUT = "etcdserver: request timed out"
-# So it is said if the next leader was elected within two election timeouts (tests/core/member).
+# So it is said if the next leader was elected within two election timeouts (tests/etcd/member).
 LEADER_FAILED = f"{TIMED_OUT}, possibly due to previous leader failure"
 
 

@@ -13,7 +13,7 @@ import pytest
 
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import chapters
-from tests.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.oracle.members import Members
 from tests.oracle.terminals import MismatchError, Typist
 from tests.processes import OURS, REAL, Process, environment

@@ -8,9 +8,9 @@ import subprocess
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.wire.rpcpb.kv import (
+from learnetcd.etcd.api_v3 import request_lines
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.wire.rpcpb.kv import (
     CompactionRequest,
     Compare,
     CompareResult,
@@ -21,17 +21,17 @@ from learnetcd.core.wire.rpcpb.kv import (
     RequestOp,
     TxnRequest,
 )
-from learnetcd.core.wire.rpcpb.lease import (
+from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseGrantRequest,
     LeaseLeasesRequest,
     LeaseRevokeRequest,
     LeaseTimeToLiveRequest,
 )
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.etcd.v3 import request_lines
-from learnetcd.session.session import StepSize
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.stepping.session.session import StepSize
+from learnetcd.views.controller.controller import Controller
 from tests.processes import PATIENT_V2, PATIENT_V3, environment
-from tests.session.demos import (
+from tests.stepping.session.demos import (
     HEAL,
     QUORUM_READ,
     SUCCESSFUL_WRITE,
@@ -41,7 +41,7 @@ from tests.session.demos import (
     WRITE_WITH_ONE_MEMBER_DOWN,
     LiveDemo,
 )
-from tests.session.live import READ_QUERIES, choose_ports, ready_session, step_until
+from tests.stepping.session.live import READ_QUERIES, choose_ports, ready_session, step_until
 from tests.tui.test_terminal import Tmux
 from tests.waiting import TIMEOUT_S, wait_until
 
@@ -296,7 +296,7 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
 
 def test_suggested_commands_work_unmodified(folder):
     with ready_session(folder) as session:
-        for line in session.invitation:
+        for line in session.example_commands:
             client = subprocess.Popen(line, shell=True, stdout=subprocess.PIPE, env=environment())
             wait_until(session.waiting_requests)
             step_until(session, lambda client=client: client.poll() is not None)
@@ -309,7 +309,7 @@ def test_etcdctl_reads_what_the_put_key_wrote(folder):
     with ready_session(folder) as session:
         Controller(session).do("put", "x=1")
         assert session.run_until("request put x=1 done").came_true
-        line = session.invitation[0].replace("put msg hello", "get x")
+        line = session.example_commands[0].replace("put msg hello", "get x")
         client = subprocess.Popen(line, shell=True, stdout=subprocess.PIPE, env=environment())
         wait_until(session.waiting_requests)
         step_until(session, lambda: client.poll() is not None)

@@ -2,8 +2,8 @@
 
 import signal
 
+from tests.etcd.server.local.test_local_cluster import Terminal
 from tests.processes import free_port_range
-from tests.server.local.test_local_cluster import Terminal
 from tests.waiting import TIMEOUT_S
 
 

@@ -7,10 +7,10 @@ import trio
 
 from learnetcd.client import v3
 from learnetcd.recipes.lock import locked
-from tests.ctl.running import environment
-from tests.ctl.test_v3_locks import start_ctl
+from tests.etcd.etcdctl.running import environment
+from tests.etcd.etcdctl.test_v3_locks import start_ctl
+from tests.etcd.server.v3.json_calls import queue, wait_for_queue
 from tests.processes import OURS, PATIENT_V3, REAL, Process
-from tests.server.v3.json_calls import queue, wait_for_queue
 from tests.waiting import TIMEOUT_S
 
 

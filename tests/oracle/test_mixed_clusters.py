@@ -7,8 +7,8 @@ import threading
 
 import pytest
 
-from tests.conformance.clusters import Cluster
-from tests.conformance.exchange import ConnectionClosedError, ReadTimeoutError
+from tests.etcd.conformance.clusters import Cluster
+from tests.etcd.conformance.exchange import ConnectionClosedError, ReadTimeoutError
 from tests.processes import OURS, REAL
 from tests.waiting import wait_until
 

@@ -9,8 +9,7 @@ from urllib.error import HTTPError
 import grpc
 import pytest
 
-from tests.processes import OPENER, OURS, REAL, Process, environment
-from tests.server.monitored import (
+from tests.etcd.server.monitored import (
     DASHBOARD_METRICS,
     EXPECTED_AT_EVERY_MEMBER,
     EXPECTED_AT_FIRST_MEMBER,
@@ -20,6 +19,7 @@ from tests.server.monitored import (
     wait_for,
     wait_for_values,
 )
+from tests.processes import OPENER, OURS, REAL, Process, environment
 from tests.waiting import TIMEOUT_S
 
 LAZILY_CREATED_METRICS = re.compile(r"_sent_failures_|_disconnected_|_store_\w+_failed_|v3\w+pb")

@@ -8,11 +8,11 @@ from http.client import HTTPConnection
 
 import pytest
 
-from learnetcd.core.mvcc.hash_kv import hash_kv
-from learnetcd.core.wire.rpcpb.errors import RpcError
-from tests.core.mvcc.gateway_json import parse_message, to_gateway_json
-from tests.core.mvcc.member import CALLS, FakeMember
-from tests.core.mvcc.random_requests import RequestGenerator
+from learnetcd.etcd.store_v3.hash_kv import hash_kv
+from learnetcd.etcd.wire.rpcpb.errors import RpcError
+from tests.etcd.store_v3.gateway_json import parse_message, to_gateway_json
+from tests.etcd.store_v3.member import CALLS, FakeMember
+from tests.etcd.store_v3.random_requests import RequestGenerator
 from tests.oracle.test_v3 import etcdctl_v3
 from tests.processes import REAL, Process
 from tests.waiting import TIMEOUT_S

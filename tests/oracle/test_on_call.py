@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-from learnetcd.prompt.cluster.endpoints import client_url
-from learnetcd.simulator.language.library import MEMBER_INCIDENTS, load_scene
+from learnetcd.stepping.prompt.cluster.endpoints import client_url
+from learnetcd.stepping.simulator.language.library import MEMBER_INCIDENTS, load_scene
 from tests.oracle.wrong_repairs import at_the_prompt, compare
-from tests.prompt.cluster.outcomes import MACHINES, Sequence, transcript
-from tests.prompt.cluster.sequences import reference_repair
+from tests.stepping.prompt.cluster.outcomes import MACHINES, Sequence, transcript
+from tests.stepping.prompt.cluster.sequences import reference_repair
 
 
 @pytest.mark.parametrize("name", MEMBER_INCIDENTS)

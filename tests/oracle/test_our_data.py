@@ -5,18 +5,18 @@ import subprocess
 
 import pytest
 
-from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
-from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
-from learnetcd.core.store import Store
-from learnetcd.core.store.snapshot_json import decode_store, snapshot_json
-from learnetcd.core.wire.etcdserverpb import Metadata, Request
-from learnetcd.etcd.disk.backend import consistent_index_of
-from learnetcd.etcd.disk.directory import Directory
-from learnetcd.etcd.disk.errors import FileLockedError
-from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.recovery import recover
-from learnetcd.etcd.disk.storage import create, open_storage
-from learnetcd.verification.crash_points.disk_model import are_equivalent
+from learnetcd.checks.crash_points.disk_model import are_equivalent
+from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
+from learnetcd.etcd.storage.backend import consistent_index_of
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.errors import FileLockedError
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import recover
+from learnetcd.etcd.storage.storage import create, open_storage
+from learnetcd.etcd.store_v2 import Store
+from learnetcd.etcd.store_v2.snapshot_json import decode_store, snapshot_json
+from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
 from tests.processes import REAL, Process, environment
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 

@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from learnetcd.server.local.local_member import environment, free_addresses, local_members
+from learnetcd.etcd.server.local.local_member import environment, free_addresses, local_members
 from learnetcd_lessons.checks.own_server import check_with_real_cluster
 from learnetcd_lessons.content.chapter import MEMBER_FILE, assemble_member, chapter_by_number
 

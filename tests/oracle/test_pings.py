@@ -10,9 +10,9 @@ from h2.connection import H2Connection
 from h2.errors import ErrorCodes
 from h2.events import ConnectionTerminated, DataReceived, Event, PingAckReceived, StreamEnded
 
-from learnetcd.core.wire.rpcpb.kv import RangeRequest
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
-from learnetcd.etcd.v3.frames import frame_message
+from learnetcd.etcd.api_v3.frames import frame_message
+from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
 from tests.processes import OURS, REAL, Process
 from tests.waiting import TIMEOUT_S
 

@@ -4,8 +4,8 @@ import re
 import subprocess
 from difflib import unified_diff
 
-from learnetcd.prompt import Prompt
-from learnetcd.session.session import Session
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.session.session import Session
 from tests.processes import REAL, Process, environment
 
 TIME_LIMIT_S = 180

@@ -10,11 +10,11 @@ from urllib.request import HTTPSHandler, ProxyHandler, build_opener
 
 import pytest
 
-from learnetcd.server.secure import certificates
+from learnetcd.etcd.server.secure import certificates
 from tests.certificates import SecureCluster, client_context, pki
-from tests.conformance.cases import start_proxy
-from tests.conformance.clusters import Cluster
-from tests.conformance.exchange import Connection, RawResponse
+from tests.etcd.conformance.cases import start_proxy
+from tests.etcd.conformance.clusters import Cluster
+from tests.etcd.conformance.exchange import Connection, RawResponse
 from tests.processes import OURS, REAL, Process, free_ports
 from tests.waiting import wait_until
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.etcd.conformance.clusters import Cluster
+from tests.etcd.server.monitored import samples_of
+from tests.etcd.server.replay_helpers import assert_same_log, keys_of, replay_member
 from tests.processes import OURS, PATIENT_V2, REAL, Process, environment
-from tests.server.monitored import samples_of
-from tests.server.replay_helpers import assert_same_log, keys_of, replay_member
 from tests.waiting import TIMEOUT_S, wait_until
 
 

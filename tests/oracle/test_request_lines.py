@@ -5,7 +5,8 @@ import subprocess
 
 import pytest
 
-from learnetcd.core.wire.rpcpb.kv import (
+from learnetcd.etcd.api_v3.request_lines import etcdctl_command
+from learnetcd.etcd.wire.rpcpb.kv import (
     Compare,
     CompareTarget,
     PutRequest,
@@ -13,7 +14,6 @@ from learnetcd.core.wire.rpcpb.kv import (
     RequestOp,
     TxnRequest,
 )
-from learnetcd.etcd.v3.request_lines import etcdctl_command
 from tests.processes import OURS, Process
 
 VALUES = [

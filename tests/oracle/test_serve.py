@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.ctl.running import run
+from tests.etcd.etcdctl.running import run
+from tests.etcd.server.test_serve import last_entry_if_committed
 from tests.processes import OURS, PATIENT_V2, Process, environment, serve
-from tests.server.test_serve import last_entry_if_committed
 from tests.waiting import TIMEOUT_S, wait_until
 
 Start = Callable[..., Process]

@@ -7,11 +7,11 @@ import subprocess
 
 import pytest
 
-from learnetcd.prompt import Prompt
-from learnetcd.prompt.shell.arguments import OPTIONS
-from learnetcd.prompt.shell.file_system import WAL
-from learnetcd.session.session import Session
-from tests.prompt.shell.test_options import NEED_A_MEMBER, NEED_A_NODE
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.prompt.shell.arguments import OPTIONS
+from learnetcd.stepping.prompt.shell.file_system import WAL
+from learnetcd.stepping.session.session import Session
+from tests.stepping.prompt.shell.test_options import NEED_A_MEMBER, NEED_A_NODE
 from tests.waiting import TIMEOUT_S
 
 SUPPORTED = r"""

@@ -1,4 +1,4 @@
-"""Tab in zsh and fish: the shells themselves, and keys of a server of ours. (bash: tests/ctl.)"""
+"""Tab in real zsh and fish, with keys of a server of ours. For bash, see tests/etcd/etcdctl."""
 
 import os
 import pty
@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.ctl.running import CTL, environment
+from tests.etcd.etcdctl.running import CTL, environment
 from tests.processes import OURS, Process
 from tests.waiting import TIMEOUT_S
 

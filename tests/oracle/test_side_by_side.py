@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from tests.conformance.exchange import RawResponse
-from tests.conformance.servers import SocketServer
+from tests.etcd.conformance.exchange import RawResponse
+from tests.etcd.conformance.servers import SocketServer
 from tests.processes import OURS, REAL, Process
 
 REQUESTS = 2000

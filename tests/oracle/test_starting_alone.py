@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.etcd.conformance.clusters import Cluster
 from tests.processes import OURS, REAL, environment
 from tests.waiting import TIMEOUT_S
 

@@ -1,6 +1,6 @@
 """`learnetcd check cluster --etcd 1`: a real etcd among the members, the same judgement."""
 
-from learnetcd.verification.fault_injection.fault_test import MinimumActivity, run_fault_test
+from learnetcd.checks.fault_injection.fault_test import MinimumActivity, run_fault_test
 
 
 def test_mixed_cluster_survives_a_leader_kill_and_another_fault(folder):

@@ -5,17 +5,17 @@ from threading import Thread
 
 import pytest
 
-from learnetcd.core.raft.entry import Entry, HardState
-from learnetcd.core.store.snapshot_json import snapshot_json
-from learnetcd.core.wire import raftpb
-from learnetcd.core.wire.etcdserverpb import Request
-from learnetcd.etcd.disk import mapping, snapshots
-from learnetcd.etcd.disk.directory import Directory, SnapshotName
-from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.record import RecordType, pack_record
-from learnetcd.etcd.disk.recovery import recover
-from learnetcd.etcd.disk.storage import open_storage
-from tests.etcd.disk.test_vectors import MESSAGES
+from learnetcd.etcd.raft.entry import Entry, HardState
+from learnetcd.etcd.storage import mapping, snapshots
+from learnetcd.etcd.storage.directory import Directory, SnapshotName
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.record import RecordType, pack_record
+from learnetcd.etcd.storage.recovery import recover
+from learnetcd.etcd.storage.storage import open_storage
+from learnetcd.etcd.store_v2.snapshot_json import snapshot_json
+from learnetcd.etcd.wire import raftpb
+from learnetcd.etcd.wire.etcdserverpb import Request
+from tests.etcd.storage.test_vectors import MESSAGES
 from tests.waiting import wait_until
 
 MIN_WRITES = 60

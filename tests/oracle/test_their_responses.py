@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.conformance.cases import V2_CASES, Case, run_cases, selected_cases
+from tests.etcd.conformance.cases import V2_CASES, Case, run_cases, selected_cases
 from tests.processes import REAL
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.conformance.cases import selected_cases
-from tests.conformance.v3_cases import CASES, Case, run_v3_cases
+from tests.etcd.conformance.cases import selected_cases
+from tests.etcd.conformance.v3_cases import CASES, Case, run_v3_cases
 from tests.processes import REAL
 
 

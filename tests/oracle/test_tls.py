@@ -10,7 +10,7 @@ from urllib.request import HTTPSHandler, ProxyHandler, Request, build_opener
 
 import pytest
 
-from learnetcd.server.secure import certificates
+from learnetcd.etcd.server.secure import certificates
 from tests.certificates import SecureCluster, client_context, pki
 from tests.processes import OURS, REAL
 from tests.waiting import TIMEOUT_S, wait_until

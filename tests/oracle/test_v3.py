@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster, watcher_count
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster, watcher_count
 from tests.processes import OURS, PATIENT_V3, REAL, Process
 from tests.waiting import TIMEOUT_S, wait_until
 

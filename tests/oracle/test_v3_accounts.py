@@ -12,8 +12,8 @@ from urllib.request import Request
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl.running import CTL, environment, run_in_process
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.etcdctl.running import CTL, environment, run_in_process
 from tests.processes import OPENER, OURS, PATIENT_V3, REAL, Process
 from tests.waiting import TIMEOUT_S, wait_until
 

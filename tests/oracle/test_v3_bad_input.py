@@ -12,8 +12,8 @@ from h2.connection import H2Connection
 from h2.events import ResponseReceived, StreamReset, TrailersReceived
 from hyperframe.frame import GoAwayFrame
 
-from learnetcd.core.wire.rpcpb.kv import RangeRequest
-from learnetcd.etcd.v3.frames import frame_message
+from learnetcd.etcd.api_v3.frames import frame_message
+from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
 from tests.processes import OURS, REAL, Process
 from tests.waiting import TIMEOUT_S, wait_until
 

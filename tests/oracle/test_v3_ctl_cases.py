@@ -1,16 +1,16 @@
 """The recorded command lines of the v3 API: etcdctl on both servers, and our ctl on etcd.
 
-`tests/ctl/test_v3.py` plays our ctl on our server.
+`tests/etcd/etcdctl/test_v3.py` plays our ctl on our server.
 """
 
 import shutil
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl.player import run_in_subprocess
-from tests.ctl.running import CTL, run_in_process
-from tests.ctl.v3_player import CASES, Player
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.etcdctl.player import run_in_subprocess
+from tests.etcd.etcdctl.running import CTL, run_in_process
+from tests.etcd.etcdctl.v3_player import CASES, Player
 from tests.processes import OURS, REAL
 
 

@@ -7,8 +7,8 @@ from itertools import product
 
 import pytest
 
-from tests.ctl.player import run_in_subprocess
-from tests.ctl.running import CTL, run_in_process
+from tests.etcd.etcdctl.player import run_in_subprocess
+from tests.etcd.etcdctl.running import CTL, run_in_process
 from tests.oracle.test_v3 import etcdctl_v3
 from tests.processes import OURS, PATIENT_V3, REAL, Process, environment, free_ports, url_of
 from tests.waiting import TIMEOUT_S

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.processes import OURS, PATIENT_V3, REAL, Process
 from tests.waiting import TIMEOUT_S, wait_until
 

@@ -10,12 +10,12 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.errors import UserError
-from learnetcd.net.credentials import Credentials
-from learnetcd.session.real.attached import AttachedSession
-from tests.ctl.running import run, run_program
+from learnetcd.etcd.net.credentials import Credentials
+from learnetcd.stepping.session.real.attached import AttachedSession
+from tests.etcd.etcdctl.running import run, run_program
+from tests.etcd.server.local.test_local_cluster import Terminal
 from tests.processes import OURS, Process, free_port_range
-from tests.server.local.test_local_cluster import Terminal
-from tests.session.real.test_attached import narration_text, wait
+from tests.stepping.session.real.test_attached import narration_text, wait
 from tests.waiting import TIMEOUT_S
 
 LIKE_3_6 = """\

@@ -3,7 +3,8 @@
     python -m tests.oracle.timing
 
 It takes about five minutes, and needs `strace`, which delays the members' fsyncs. A proxy in front
-of each member delays the messages between members. The cases are in tests/simulator/timing.py.
+of each member delays the messages between members. The cases are in
+tests/stepping/simulator/timing.py.
 """
 
 import json
@@ -21,7 +22,7 @@ from tempfile import TemporaryDirectory
 import trio
 
 from tests.processes import OPENER, Process, free_ports, url_of
-from tests.simulator.timing import (
+from tests.stepping.simulator.timing import (
     CASES,
     INTERVAL_MS,
     MEMBERS,

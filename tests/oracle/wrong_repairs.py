@@ -22,12 +22,12 @@ from pathlib import Path
 from random import Random, randrange
 from tempfile import TemporaryDirectory
 
-from learnetcd.simulator.language.library import MEMBER_INCIDENTS, load_scene
+from learnetcd.stepping.simulator.language.library import MEMBER_INCIDENTS, load_scene
 from tests.oracle.incidents import PORTS, Operator, opening
 from tests.processes import free_ports
-from tests.prompt.cluster import outcomes
-from tests.prompt.cluster.outcomes import Sequence, Simulation, transcript
-from tests.prompt.cluster.sequences import wrong_repair
+from tests.stepping.prompt.cluster import outcomes
+from tests.stepping.prompt.cluster.outcomes import Sequence, Simulation, transcript
+from tests.stepping.prompt.cluster.sequences import wrong_repair
 
 SKIPPED = (outcomes.NOT_SIMULATED, outcomes.NEWER_ETCD)
 _ports = []

@@ -19,8 +19,8 @@ import pytest
 from jupyter_client.manager import start_new_kernel
 
 from learnetcd import UserError
+from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.cli import main
-from learnetcd.raft_lab.guard import Program
 from learnetcd.student_code.subprocess_run import run_isolated
 from learnetcd.student_code.trial import load_after_trial
 from learnetcd_lectures.room import Question, Room

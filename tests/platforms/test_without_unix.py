@@ -70,7 +70,7 @@ def test_all_other_commands_and_the_course_load_without_the_teachers_grader():
     program = """
 import pkgutil, sys
 import learnetcd.client, learnetcd.recipes, learnetcd_lessons.jupyter.cells
-import learnetcd.tiny_cluster.walk, learnetcd_lessons.checks.lab
+import learnetcd.stepping.tiny_cluster.walk, learnetcd_lessons.checks.lab
 from learnetcd import Cluster, LiveCluster
 from learnetcd.cli.commands import COMMANDS
 from learnetcd_lessons.content.chapter import chapters
@@ -91,7 +91,7 @@ assert "learnetcd_lessons.assignments.sandbox" not in sys.modules
 def test_memory_and_output_are_limited(statement, message):
     program = f"""
 import threading
-from learnetcd.platforms import limit_resources
+from learnetcd.util.platforms import limit_resources
 limit_resources(memory_bytes=100_000_000, file_bytes=1000)
 {statement}
 threading.Event().wait()

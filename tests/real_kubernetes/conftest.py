@@ -5,9 +5,9 @@ from contextlib import closing
 
 import pytest
 
-from learnetcd.session.real.kubernetes import KubernetesSession
+from learnetcd.stepping.session.real.kubernetes import KubernetesSession
 from tests.real_kubernetes.programs import Kubectl
-from tests.session.live import WALL_MS
+from tests.stepping.session.live import WALL_MS
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 import yaml
 
-from learnetcd.prompt.kubeadm import pki
+from learnetcd.stepping.prompt.kubeadm import pki
 from tests.processes import OPENER, environment, free_ports
 from tests.waiting import TIMEOUT_S, wait_until
 

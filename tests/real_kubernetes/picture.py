@@ -8,13 +8,13 @@ from contextlib import closing
 
 from animation import AnimationFrame, animate
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.real.kubernetes import KubernetesSession
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.real.kubernetes import KubernetesSession
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from tests.paths import ROOT
 from tests.real_kubernetes.programs import Kubectl
-from tests.session.live import WALL_MS
+from tests.stepping.session.live import WALL_MS
 from tests.waiting import TIMEOUT_S, wait_until
 
 CREATE = ("create", "configmap", "hello")

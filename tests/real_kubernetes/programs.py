@@ -7,9 +7,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.server.local.control_plane import ControlPlane
-from learnetcd.session.real.kubernetes import KubernetesSession
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.server.local.control_plane import ControlPlane
+from learnetcd.stepping.session.real.kubernetes import KubernetesSession
 from tests.processes import environment
 from tests.waiting import TIMEOUT_S
 

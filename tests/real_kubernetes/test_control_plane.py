@@ -6,8 +6,8 @@ import shutil
 
 import pytest
 
-from tests.conformance.clusters import STABLE_LEADER, Cluster
-from tests.ctl.running import run
+from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
+from tests.etcd.etcdctl.running import run
 from tests.processes import OURS
 from tests.real_kubernetes.programs import CONFIG_MAPS, apiserver
 from tests.waiting import wait_until

@@ -1,6 +1,7 @@
 """The repairs and traps of the kubeadm incidents, at the prompt and on the real programs.
 
-tests/prompt/kubeadm/test_incidents.py cites the kubelet's source for the traps that are its own.
+tests/stepping/prompt/kubeadm/test_incidents.py cites the kubelet's source for the traps that are
+its own.
 """
 
 import json
@@ -9,12 +10,12 @@ import re
 import pytest
 import yaml
 
-from learnetcd.prompt import Prompt
-from learnetcd.prompt.kubeadm import manifest, pki
-from learnetcd.simulator.language.library import load_scene
-from tests.prompt.kubeadm import repairs
-from tests.prompt.kubeadm.repairs import BACKUP, ETCD, NEW, SET_FLAG, SET_VOLUME, UNPACK
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.prompt.kubeadm import manifest, pki
+from learnetcd.stepping.simulator.language.library import load_scene
 from tests.real_kubernetes.node import PODS, Node
+from tests.stepping.prompt.kubeadm import repairs
+from tests.stepping.prompt.kubeadm.repairs import BACKUP, ETCD, NEW, SET_FLAG, SET_VOLUME, UNPACK
 from tests.waiting import wait_until
 
 ETCDCTL = f"etcdctl --endpoints=https://127.0.0.1:2379 {repairs.TLS}"

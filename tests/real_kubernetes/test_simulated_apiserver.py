@@ -5,11 +5,11 @@ import re
 import shlex
 from dataclasses import replace
 
-from learnetcd.core.kubernetes.writes import parse_write
-from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.simulator.kubernetes.errors import ApiError
-from learnetcd.simulator.kubernetes.objects import ApiObject, key_of
+from learnetcd.etcd.kubernetes.writes import parse_write
+from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.stepping.simulator.kubernetes.errors import ApiError
+from learnetcd.stepping.simulator.kubernetes.objects import ApiObject, key_of
 from learnetcd_lessons.checks.kubernetes import start_apiserver
 from tests.paths import ROOT
 from tests.real_kubernetes.programs import requests_of

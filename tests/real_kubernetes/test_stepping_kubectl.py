@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.core.kubernetes.writes import parse_write
-from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.errors import UserError
-from learnetcd.server.local.control_plane import ControlPlane
-from learnetcd.session.real.kubernetes import DEFAULT_PREFIXES
-from learnetcd.stage import Stage
+from learnetcd.etcd.kubernetes.writes import parse_write
+from learnetcd.etcd.server.local.control_plane import ControlPlane
+from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
+from learnetcd.stepping.session.real.kubernetes import DEFAULT_PREFIXES
+from learnetcd.stepping.stage import Stage
 from tests.processes import environment, free_url
 from tests.real_kubernetes.programs import requests_of
 from tests.waiting import TIMEOUT_S, wait_until

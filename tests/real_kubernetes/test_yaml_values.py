@@ -4,7 +4,7 @@ import json
 import subprocess
 
 from tests.processes import environment, free_ports
-from tests.test_yaml_files import VALUES
+from tests.util.test_yaml_files import VALUES
 from tests.waiting import TIMEOUT_S
 
 

@@ -6,9 +6,9 @@ from random import Random
 import pytest
 import trio
 
-from learnetcd.cluster.programs.transport import SimulatedTransport
-from learnetcd.net.http_client import NoResponseError
+from learnetcd.etcd.net.http_client import NoResponseError
 from learnetcd.recipes.demo.demos import DEMOS
+from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
 from tests.recipes.test_plays import APIS, RECOVERY_S, run_demo
 from tests.tiers import IS_LONG
 

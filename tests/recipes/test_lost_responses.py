@@ -4,10 +4,10 @@ import pytest
 import trio
 
 from learnetcd.client import OutcomeUnknownError, v3
-from learnetcd.cluster.programs.transport import SimulatedTransport
-from learnetcd.net.http_client import NoResponseError
+from learnetcd.etcd.net.http_client import NoResponseError
 from learnetcd.recipes import coordinate, lock, queue
 from learnetcd.recipes.demo.access import Access
+from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 both_apis = pytest.mark.parametrize("use_v3", [False, True], ids=["v2", "v3"])

@@ -6,15 +6,15 @@ from pathlib import Path
 import pytest
 
 from learnetcd import cli
+from learnetcd.checks.random_runs.swarm import run
+from learnetcd.checks.random_runs.swarm_plans import draw_plan
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.simulator.disks.file_disk import SEGMENT_BYTES
-from learnetcd.simulator.setup import VALUES, Setup
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.disks.file_disk import SEGMENT_BYTES
+from learnetcd.stepping.simulator.setup import VALUES, Setup
 from learnetcd.student_code import FUNCTIONS, Entry, load_source
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.disk import StudentDisk
-from learnetcd.verification.random_runs.swarm import run
-from learnetcd.verification.random_runs.swarm_plans import draw_plan
 from learnetcd_tui.options import parse_members
 
 from . import files

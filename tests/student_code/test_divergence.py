@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.errors import UserError
-from learnetcd.simulator.timeline import Timeline
+from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.student_code import (
     Entry,
     Follower,

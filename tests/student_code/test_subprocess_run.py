@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.checks.jobs import runner
 from learnetcd.errors import UserError
 from learnetcd.student_code import trial
-from learnetcd.verification.jobs import runner
 from tests.processes import thread_states
 from tests.waiting import WaitTimeoutError, elapsed, wait_until
 

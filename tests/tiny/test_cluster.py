@@ -11,8 +11,8 @@ from random import Random
 
 import pytest
 
+from learnetcd.checks.jepsen_history import check_history
 from learnetcd.tiny.member import SNAPSHOT_COUNT
-from learnetcd.verification.jepsen_history import check_history
 from tests.processes import url_of
 from tests.tiny.cluster import TinyCluster, request
 from tests.waiting import wait_until

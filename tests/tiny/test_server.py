@@ -6,9 +6,9 @@ from contextlib import closing
 
 import pytest
 
-from tests.conformance.cases import V2_CASES
-from tests.conformance.player import Player
-from tests.conformance.servers import SocketServer
+from tests.etcd.conformance.cases import V2_CASES
+from tests.etcd.conformance.player import Player
+from tests.etcd.conformance.servers import SocketServer
 from tests.tiny.cluster import TinyCluster, request
 from tests.waiting import TIMEOUT_S
 

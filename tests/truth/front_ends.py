@@ -7,13 +7,13 @@ import re
 from contextlib import contextmanager, suppress
 
 from learnetcd import Cluster, RequestError
-from learnetcd.cluster.request import Request
-from learnetcd.controller.controller import Controller
-from learnetcd.prompt.cluster.endpoints import client_url, peer_url
-from learnetcd.prompt.prompt import Prompt
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.simulator.defaults import default_setup
+from learnetcd.stepping.cluster.request import Request
+from learnetcd.stepping.prompt.cluster.endpoints import client_url, peer_url
+from learnetcd.stepping.prompt.prompt import Prompt
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.views.controller.controller import Controller
 from tests.truth.table import FOUNDERS, FailedError, result_in
 
 

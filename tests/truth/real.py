@@ -6,7 +6,7 @@ import shlex
 import signal
 import subprocess
 
-from learnetcd.etcd.api.member_changes import CONNECTED_S
+from learnetcd.etcd.api_v2.member_changes import CONNECTED_S
 from tests.processes import OPENER, Process, environment, free_ports, url_of
 from tests.truth.relays import Relays
 from tests.truth.table import FOUNDERS, FailedError, result_in

@@ -7,7 +7,7 @@ from random import Random
 
 import trio
 
-from learnetcd.verification.fault_injection.network import RelayNetwork
+from learnetcd.checks.fault_injection.network import RelayNetwork
 from tests.paths import ROOT
 from tests.processes import free_ports, url_of
 

@@ -8,9 +8,9 @@ import asyncio
 
 from animation import AnimationFrame, animate
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from tests.paths import ROOT
 

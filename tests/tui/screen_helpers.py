@@ -7,10 +7,10 @@ import difflib
 import os
 from pathlib import Path
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"

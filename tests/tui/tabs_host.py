@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from textual.binding import Binding
 
-from learnetcd.pages import Subject, catalog
+from learnetcd.views.pages import Subject, catalog
 from learnetcd_tui.tabs.layout import lay_out
 from learnetcd_tui.tabs.pane import DetailsPane
 from learnetcd_tui.terminal_app import TerminalApp

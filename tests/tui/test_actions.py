@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, PacketView
-from learnetcd.simulator.language.library import scene_text
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import ClusterView, PacketView
+from learnetcd.stepping.simulator.language.library import scene_text
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.narrate import execute_line
 
 

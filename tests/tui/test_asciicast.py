@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.lists import LISTS
-from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.simulator.recording import Recording
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.lists import LISTS
+from learnetcd.views.controller.target import Target
 from learnetcd_tui.app import Application
 from learnetcd_tui.narrate import narrate
 from learnetcd_tui.screencast import MAX_STEPS, SIZE, record_screencast

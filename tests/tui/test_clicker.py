@@ -1,7 +1,7 @@
 """A clicker has two keys that matter: page up and page down."""
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from tests.tui.terminal_user import screen_after
 

@@ -11,22 +11,22 @@ from random import Random
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.core.kubernetes.values import encode
-from learnetcd.core.kubernetes.writes import build_transaction
-from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
-from learnetcd.core.mvcc.mvcc import Mvcc
-from learnetcd.core.wire import etcdserverpb, raftpb, walpb
-from learnetcd.core.wire.rpcpb.kv import PutRequest
-from learnetcd.data_files.browser import Browser
-from learnetcd.data_files.contents import DataFiles, read_data_files
-from learnetcd.data_files.database import ReadOnlyFile
-from learnetcd.data_files.findings import ReadingProgress
-from learnetcd.data_files.paths import DataPaths, locate
-from learnetcd.data_files.redaction import Redaction
-from learnetcd.data_files.report import report_lines
 from learnetcd.errors import UserError
-from learnetcd.etcd.disk.backend import serialize_store
-from learnetcd.etcd.disk.record import RecordType, make_record, pack_record
+from learnetcd.etcd.kubernetes.values import encode
+from learnetcd.etcd.kubernetes.writes import build_transaction
+from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.etcd.storage.backend import serialize_store
+from learnetcd.etcd.storage.record import RecordType, make_record, pack_record
+from learnetcd.etcd.store_v3.mvcc import Mvcc
+from learnetcd.etcd.wire import etcdserverpb, raftpb, walpb
+from learnetcd.etcd.wire.rpcpb.kv import PutRequest
+from learnetcd.views.data_files.browser import Browser
+from learnetcd.views.data_files.contents import DataFiles, read_data_files
+from learnetcd.views.data_files.database import ReadOnlyFile
+from learnetcd.views.data_files.findings import ReadingProgress
+from learnetcd.views.data_files.paths import DataPaths, locate
+from learnetcd.views.data_files.redaction import Redaction
+from learnetcd.views.data_files.report import report_lines
 from learnetcd_tui.data_files_app import DataFilesApplication
 from learnetcd_tui.stage.data_files import DataFilesPlayer
 from learnetcd_tui.stage.picture import draw_picture

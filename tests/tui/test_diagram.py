@@ -1,6 +1,6 @@
 """The sequence diagram, the logs and the meters, drawn without Textual.
 
-`tests/stage/claims/diagram.py` compares the rows with the hooks of generated runs.
+`tests/stepping/stage/claims/diagram.py` compares the rows with the hooks of generated runs.
 """
 
 import re
@@ -8,13 +8,13 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.explain.subjects import Subject
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
-from learnetcd.tiny_cluster.moment import Command
-from learnetcd.tiny_cluster.run import open_run
+from learnetcd.stepping.session.explain.subjects import Subject
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of, wrap
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.diagram.cards import CARD_ROWS
@@ -24,8 +24,8 @@ from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.timing import duration_s
 from learnetcd_tui.stage.title import draw_title
 from learnetcd_tui.theme import ASCII, span_style
-from tests.stage.claims.reader import Reader
-from tests.tiny_cluster.copies import play_until
+from tests.stepping.stage.claims.reader import Reader
+from tests.stepping.tiny_cluster.copies import play_until
 
 ROOM = (80, 19)
 """The picture's room at 80x24."""

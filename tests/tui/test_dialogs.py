@@ -5,18 +5,18 @@ from argparse import Namespace
 import pytest
 from terminal_user import screen_after, use
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import HIDDEN, KEYS
-from learnetcd.controller.lists import ListRow
-from learnetcd.controller.menu.item import MenuItem
-from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
-from learnetcd.pages.catalog import SECTIONS
-from learnetcd.pages.menu import Menu
-from learnetcd.pages.places import AMBIGUOUS_NAMES, PICTURES, view_places
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.library import scene_text
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.library import scene_text
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import HIDDEN, KEYS
+from learnetcd.views.controller.lists import ListRow
+from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.target import Target
+from learnetcd.views.pages.catalog import SECTIONS
+from learnetcd.views.pages.menu import Menu
+from learnetcd.views.pages.places import AMBIGUOUS_NAMES, PICTURES, view_places
 from learnetcd_tui.dialogs import Dialogs, ListDialog, show_help
 from learnetcd_tui.dialogs.help import ESSENTIAL_KEYS
 from learnetcd_tui.guide import Lesson, SearchResult

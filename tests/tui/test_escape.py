@@ -4,11 +4,11 @@ import random
 
 import pytest
 
-from learnetcd.controller.keys import KEYS
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
-from learnetcd.stage.run import Film
-from learnetcd.tiny_cluster.run import open_run
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.run import Film
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.controller.keys import KEYS
 from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.guide import Guide, GuidePage

@@ -4,9 +4,9 @@ import pytest
 from terminal_user import screen_after, use
 from test_narrate import narration_output
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
-from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 
 SMALL = (80, 24)

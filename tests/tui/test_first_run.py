@@ -8,11 +8,11 @@ from pkgutil import resolve_name
 import pytest
 
 from learnetcd.cli import build_parser
-from learnetcd.controller.differences import DIFFERENCES
-from learnetcd.controller.start_here import START_HERE
-from learnetcd.core.raft.config import PROFILES, Config
 from learnetcd.errors import UserError
-from learnetcd.simulator.language.library import scene_names
+from learnetcd.etcd.raft.config import PROFILES, Config
+from learnetcd.stepping.simulator.language.library import scene_names
+from learnetcd.views.controller.differences import DIFFERENCES
+from learnetcd.views.controller.start_here import START_HERE
 from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.options import (
     LARGE_RECORDING_BYTES,

@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from learnetcd import cli
-from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.simulator.decisions import Submit
-from learnetcd.simulator.language.scene_commands import parse
-from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.timeline import Timeline
+from learnetcd.etcd.member.request import KeyRequest, Method
+from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.simulator.language.scene_commands import parse
+from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.timeline import Timeline
 
 ESCAPE_SEQUENCES = "\x1b[2J\x1b]0;mine\x07\n\x9b1m\u202e"
 """Wipes the screen, sets the title of the window, begins a line, and turns the rest around."""

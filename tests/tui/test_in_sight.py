@@ -2,8 +2,8 @@
 
 from terminal_user import screen_after, use
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from learnetcd_tui.guide import Guide, GuidePage
 

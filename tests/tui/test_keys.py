@@ -4,12 +4,12 @@ import random
 
 import pytest
 
-from learnetcd.controller.controller import ACTIONS, NEW_BRANCH, Controller
-from learnetcd.controller.keys import KEYS
-from learnetcd.controller.lists import LISTS
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import ACTIONS, NEW_BRANCH, Controller
+from learnetcd.views.controller.keys import KEYS
+from learnetcd.views.controller.lists import LISTS
 from learnetcd_tui.app.commands import TABS, Commands
 from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.stage.session_player import SessionPlayer

@@ -2,14 +2,14 @@
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.core.kubernetes.keys import key_of
-from learnetcd.core.kubernetes.values import encode
-from learnetcd.core.kubernetes.writes import build_transaction
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.session.session import Session
-from learnetcd.simulator.decisions import Submit
-from learnetcd.stage import Stage
+from learnetcd.etcd.kubernetes.keys import key_of
+from learnetcd.etcd.kubernetes.values import encode
+from learnetcd.etcd.kubernetes.writes import build_transaction
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import Controller
 from tests.tui.tabs_host import page_text, subject_of
 
 KEY = key_of("Secret", "default", "db")

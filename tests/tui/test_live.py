@@ -13,12 +13,12 @@ import pytest
 from h2.connection import H2Connection
 
 from learnetcd.cli import main
-from learnetcd.controller.controller import Controller
-from learnetcd.server.local.temporary_folder import TemporaryFolder
-from learnetcd.session.session import Session
+from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from learnetcd_tui.stage.session_player import SessionPlayer
-from tests.session.live import Curl, choose_ports, ready_session, step_until
+from tests.stepping.session.live import Curl, choose_ports, ready_session, step_until
 from tests.tui.tabs_host import page_text, subject_of
 from tests.tui.terminal_user import use
 from tests.tui.test_terminal import COMMAND, PtyApplication, Tmux, is_alive

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 from terminal_user import screen_after, use
 
-from learnetcd.controller.controller import Controller
-from learnetcd.pages.places import PICTURES
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.pages.places import PICTURES
 from learnetcd_tui.app import Application
 from tests.tui.screen_helpers import new_app
 

@@ -4,9 +4,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import HIDDEN, KEYS
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import HIDDEN, KEYS
 from learnetcd_tui.narrate import narrate
 from tests.waiting import TIMEOUT_S
 

@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from tests.tui.screen_helpers import new_app
 from tests.tui.terminal_user import use

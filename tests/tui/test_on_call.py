@@ -4,8 +4,8 @@ from base64 import b64encode
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
 from tests.tui.terminal_user import screen_after, use
 

@@ -5,8 +5,8 @@ from string import ascii_uppercase
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.terminal import pages

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 from test_narrate import narration_output
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
-from learnetcd.widgets import Cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.widgets import Cluster
 from learnetcd_tui.saved_state import SavedScore
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.session_player import SessionPlayer

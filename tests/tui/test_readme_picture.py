@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 import pytest
 from readme_picture import ELECTION, PICTURE, first_election
 
-from tests.widgets.example_animation import REFRESH, words_in
+from tests.views.widgets.example_animation import REFRESH, words_in
 
 
 @pytest.fixture(scope="module")

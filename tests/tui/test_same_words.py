@@ -6,10 +6,10 @@ from collections.abc import Iterable
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.figures.stage.stage_still import draw_beat
-from learnetcd.session.session import Session
-from learnetcd.widgets.stage_bridge import StageBridge
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.figures.stage.stage_still import draw_beat
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.picture import draw_picture
 from learnetcd_tui.stage.session_player import SessionPlayer

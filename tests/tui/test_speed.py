@@ -4,9 +4,9 @@ import gc
 import math
 from unittest.mock import Mock
 
-from learnetcd.controller.keys import KEYS
-from learnetcd.garbage_collection import TUI_THRESHOLD
-from learnetcd.stage.captions import endings
+from learnetcd.stepping.stage.captions import endings
+from learnetcd.util.garbage_collection import TUI_THRESHOLD
+from learnetcd.views.controller.keys import KEYS
 from learnetcd_tui.app import stage_app
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
 from learnetcd_tui.stage.diagram.row import draw_row

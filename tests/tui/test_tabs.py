@@ -5,14 +5,14 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.target import Target
-from learnetcd.pages import Subject, catalog
-from learnetcd.pages.page import Listing, Page
-from learnetcd.prompt import Prompt
-from learnetcd.session.session import Session
-from learnetcd.stage.model import to_json
-from learnetcd.stage.run import Film
+from learnetcd.stepping.prompt import Prompt
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.model import to_json
+from learnetcd.stepping.stage.run import Film
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.target import Target
+from learnetcd.views.pages import Subject, catalog
+from learnetcd.views.pages.page import Listing, Page
 from learnetcd_tui.app import Application
 from learnetcd_tui.tabs import pane
 from learnetcd_tui.tabs.layout import lay_out
@@ -218,7 +218,7 @@ def test_prose_fits_the_width_that_it_asks_for(scene):
         (Target("member", 3), "S3", "ran "),
         (Target("entry", 1, 1), "S1", "ran put in"),
         (Target("entry", 2, 1), "S2", "replication.py"),
-        (Target("client", index=1), "S1", "core/member"),
+        (Target("client", index=1), "S1", "etcd/member"),
     ],
 )
 def test_every_tab_shows_the_selection(target, name, function):

@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui import app
 from learnetcd_tui.recovery import save_recovery_file
 from tests.tui.terminal_user import use
@@ -349,7 +349,7 @@ def test_recovery_falls_back_to_the_temporary_folder(
 
 def test_an_internal_error_saves_the_run_and_exits_with_70(tmp_path: Path):
     script = (
-        "from learnetcd.session.session import Session\n"
+        "from learnetcd.stepping.session.session import Session\n"
         "from learnetcd_tui.app import Application\n"
         "from learnetcd_tui.main import run_on_screen\n"
         "Application.toggle_theme = lambda self: 1 / 0\n"

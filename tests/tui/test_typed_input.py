@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import entry_point
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.glossary import ALIASES, GLOSSARY, SEE_ALSO
-from learnetcd.controller.lists import LISTS
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.library import scene_names
-from learnetcd.simulator.language.scene_index import TERMS
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.library import scene_names
+from learnetcd.stepping.simulator.language.scene_index import TERMS
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.glossary import ALIASES, GLOSSARY, SEE_ALSO
+from learnetcd.views.controller.lists import LISTS
 from learnetcd_tui.app import Application
 from learnetcd_tui.dialogs import ListDialog
 from learnetcd_tui.narrate import narrate

@@ -9,15 +9,15 @@ import sys
 from collections.abc import Iterable
 from dataclasses import replace
 
-from learnetcd.data_files.browser import Browser
-from learnetcd.data_files.contents import read_data_files
-from learnetcd.data_files.findings import ReadingProgress
-from learnetcd.data_files.paths import DataPaths
-from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
-from learnetcd.platforms import IS_WINDOWS
-from learnetcd.progress import show_elapsed
-from learnetcd.text import printable
+from learnetcd.util.platforms import IS_WINDOWS
+from learnetcd.util.progress import show_elapsed
+from learnetcd.util.text import printable
+from learnetcd.views.data_files.browser import Browser
+from learnetcd.views.data_files.contents import read_data_files
+from learnetcd.views.data_files.findings import ReadingProgress
+from learnetcd.views.data_files.paths import DataPaths
+from learnetcd.views.data_files.redaction import Redaction
 from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.canvas import preformatted

@@ -2,7 +2,7 @@
 
     learnetcd export run.recording --format svg --from 1 --to 40 -o election.svg
 
-`learnetcd/figures/exports.py` produces the static figures and the logs. The screencast
+`learnetcd/views/figures/exports.py` produces the static figures and the logs. The screencast
 (`cast`) requires the TUI, and `html` and `animation` show the stage.
 """
 
@@ -13,10 +13,10 @@ import sys
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.figures.exports import FORMATS, ExportRequest, export, export_step_range
-from learnetcd.figures.stage.stage_animation import animation
-from learnetcd.session.session import Session
-from learnetcd.widgets.stage_page import render_stage_page
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.figures.exports import FORMATS, ExportRequest, export, export_step_range
+from learnetcd.views.figures.stage.stage_animation import animation
+from learnetcd.views.widgets.stage_page import render_stage_page
 
 CAST = "cast"
 HTML = "html"

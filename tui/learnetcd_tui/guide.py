@@ -13,9 +13,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 
-from learnetcd.controller.keys import Key
-from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.views.controller.keys import Key
 
 OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
 """Matches the start of an answer option."""

@@ -11,7 +11,7 @@ import unicodedata
 
 from textual.events import Key
 
-from learnetcd.controller.keys import key_of_label
+from learnetcd.views.controller.keys import key_of_label
 
 MODIFIER = re.compile(r"(left|right|iso_level\d)_(shift|control|alt|super|hyper|meta)|\w+_lock")
 

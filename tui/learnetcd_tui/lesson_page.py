@@ -13,7 +13,7 @@ from textual.content import Content
 from textual.widgets import Markdown, Static
 from textual.widgets.markdown import MarkdownFence
 
-from learnetcd.text import printable, printable_lines
+from learnetcd.util.text import printable, printable_lines
 from learnetcd_tui.canvas import code_lines
 from learnetcd_tui.drawing import turn_page
 from learnetcd_tui.guide import OPTION, Guide, GuidePage

@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from time import monotonic
 
-from learnetcd import progress
 from learnetcd.errors import UserError
+from learnetcd.util import progress
 
 INTERVAL_S = 0.2
 """The time before the first report, and between two reports."""

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
-from learnetcd.controller.controller import Controller
-from learnetcd.data_files.paths import locate
 from learnetcd.errors import UserError
-from learnetcd.garbage_collection import import_at_startup
-from learnetcd.session.real.read_only import ReadableSession
-from learnetcd.text import normalize_newlines, printable
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.util.garbage_collection import import_at_startup
+from learnetcd.util.text import normalize_newlines, printable
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.data_files.paths import locate
 from learnetcd_tui import recovery
 from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 from learnetcd_tui.options import (
@@ -37,7 +37,7 @@ from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_on
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from learnetcd.stage.run import Run
+    from learnetcd.stepping.stage.run import Run
     from learnetcd_tui.app import Application
     from learnetcd_tui.app.run_application import RunApplication
 
@@ -80,8 +80,8 @@ def run(args: argparse.Namespace) -> int:
 
 def run_kubernetes(args: argparse.Namespace) -> int:
     """`learnetcd kubernetes`: start a control plane on stepped members, and show them."""
-    from learnetcd.server.local.control_plane import find_programs
-    from learnetcd.session.real.kubernetes import KubernetesSession
+    from learnetcd.etcd.server.local.control_plane import find_programs
+    from learnetcd.stepping.session.real.kubernetes import KubernetesSession
 
     find_programs()  # fails early if one is missing
     if not args.narrate and not has_screen():

@@ -30,12 +30,12 @@ from textual import events
 from textual.drivers.headless_driver import HeadlessDriver
 from textual.pilot import Pilot
 
-from learnetcd.bench.figure import Figure, at_most
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import key_of_label
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session, StepSize
-from learnetcd.simulator.timeline import FRAME_INTERVAL
+from learnetcd.checks.bench.figure import Figure, at_most
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session, StepSize
+from learnetcd.stepping.simulator.timeline import FRAME_INTERVAL
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import key_of_label
 from learnetcd_tui.app import Application
 from learnetcd_tui.long_work import LongWork
 

@@ -19,16 +19,16 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from string import ascii_uppercase
 
-from learnetcd.controller import display
-from learnetcd.controller.controller import ACTIONS, Controller
-from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label
-from learnetcd.controller.lists import LISTS
-from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
-from learnetcd.figures.symbols import proxy_text, with_citation
-from learnetcd.session.views import ClusterView
-from learnetcd.text import printable
+from learnetcd.stepping.session.views import ClusterView
+from learnetcd.util.text import printable
+from learnetcd.views.controller import display
+from learnetcd.views.controller.controller import ACTIONS, Controller
+from learnetcd.views.controller.keys import GROUPS, KEYS, Key, key_of_label
+from learnetcd.views.controller.lists import LISTS
+from learnetcd.views.controller.target import Target
+from learnetcd.views.controller.view_state import PredictionCard
+from learnetcd.views.figures.symbols import proxy_text, with_citation
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 QUIT_COMMANDS = ("q", "quit")
@@ -164,7 +164,7 @@ def print_keys(emit: Callable[[str], None]) -> None:
 
 def print_page(controller: Controller, key: Key, emit: Callable[[str], None]) -> None:
     """Print a key's page of the TUI's tabs, without its alignment and rules."""
-    from learnetcd.pages import Subject, catalog  # a slow import that is rarely needed
+    from learnetcd.views.pages import Subject, catalog  # a slow import that is rarely needed
     from learnetcd_tui.tabs.layout import lay_out
 
     name = next(name for name, section in catalog.SECTIONS.items() if section.key == key.label)

@@ -16,19 +16,19 @@ from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from learnetcd.core.raft.config import PROFILES
-from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.session.opening import SCENE_API, new_cluster
-from learnetcd.session.real.read_only import ReadableSession
-from learnetcd.session.session import Session
-from learnetcd.simulator.defaults import default_setup
-from learnetcd.simulator.language.library import SUFFIX
-from learnetcd.simulator.recording import HEADER
-from learnetcd.simulator.setup import V2, V3
-from learnetcd.simulator.share import is_share_code
-from learnetcd.stage.pictures.catalog import RAFT
-from learnetcd.text import printable, user_path
+from learnetcd.etcd.etcdctl import credentials
+from learnetcd.etcd.raft.config import PROFILES
+from learnetcd.stepping.session.opening import SCENE_API, new_cluster
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.simulator.language.library import SUFFIX
+from learnetcd.stepping.simulator.recording import HEADER
+from learnetcd.stepping.simulator.setup import V2, V3
+from learnetcd.stepping.simulator.share import is_share_code
+from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.util.text import printable, user_path
 
 if TYPE_CHECKING:
     from learnetcd.student_code.file import StudentCode
@@ -120,7 +120,7 @@ def _open_simulation(
     given = {name: value for name, value in options.items() if value is not None}
     is_plain_scene = args.scene and not (given or student_code or args.narrate)
     if is_plain_scene and hasattr(args, "view"):  # only the commands with a screen have one
-        from learnetcd.stage import Stage
+        from learnetcd.stepping.stage import Stage
 
         return Stage.open(args.scene, api=SCENE_API).session
     # Scripts for `--narrate` rely on exact step numbers, and student code needs the plain profile.
@@ -156,9 +156,11 @@ def parse_members(text: str | None) -> list[int]:
 
 def open_live_session(args: argparse.Namespace) -> Session:
     """Start real members in their data directory."""
-    from learnetcd.session.real.filtered import FilteredSession
-    from learnetcd.session.real.live import LiveSession  # the simulator needs no sockets or trio
-    from learnetcd.session.real.real_scene import real_scene
+    from learnetcd.stepping.session.real.filtered import FilteredSession
+    from learnetcd.stepping.session.real.live import (
+        LiveSession,  # the simulator needs no sockets or trio
+    )
+    from learnetcd.stepping.session.real.real_scene import real_scene
 
     wall_ms = time.time_ns() // 1_000_000
     scene = real_scene(args.scene) if args.scene else None
@@ -194,8 +196,10 @@ def open_live_session(args: argparse.Namespace) -> Session:
 
 def attach_to_servers(urls: list[str], overrides: dict[str, str]) -> ReadableSession:
     """Attach to running servers, with the given credentials or etcdctl's environment variables."""
-    from learnetcd.net.credentials import credentials_from_environment
-    from learnetcd.session.real.attached import AttachedSession  # the simulator needs no sockets
+    from learnetcd.etcd.net.credentials import credentials_from_environment
+    from learnetcd.stepping.session.real.attached import (
+        AttachedSession,  # the simulator needs no sockets
+    )
 
     for url in urls:
         if not is_server_url(url):

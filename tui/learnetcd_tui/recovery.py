@@ -22,8 +22,8 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
-from learnetcd.platforms import IS_WINDOWS, STOP_SIGNALS
-from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.util.platforms import IS_WINDOWS, STOP_SIGNALS
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer

@@ -13,11 +13,11 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.controller.score import Score
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.platforms import replace_file
-from learnetcd.text import read_text
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.platforms import replace_file
+from learnetcd.util.text import read_text
+from learnetcd.views.controller.score import Score
 
 
 class Preferences:

@@ -19,8 +19,8 @@ from itertools import groupby
 from rich.color import ColorSystem
 
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.stage import Stage, Stop
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Stage, Stop
 from learnetcd_tui.canvas import Line, fill
 from learnetcd_tui.stage.caption import draw_sentence
 from learnetcd_tui.stage.picture import draw_picture

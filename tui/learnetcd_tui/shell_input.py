@@ -11,8 +11,8 @@ from textual import events
 from textual.binding import Binding
 from textual.widgets import Input
 
-from learnetcd.graphemes import graphemes
-from learnetcd.text import is_displayable
+from learnetcd.util.graphemes import graphemes
+from learnetcd.util.text import is_displayable
 
 
 class ShellInput(Input):

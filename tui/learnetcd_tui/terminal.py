@@ -5,7 +5,7 @@ import os
 import select
 import sys
 
-from learnetcd.platforms import IS_WINDOWS
+from learnetcd.util.platforms import IS_WINDOWS
 
 TERMINAL = 2
 BROWSER = 1

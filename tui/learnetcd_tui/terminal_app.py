@@ -17,7 +17,7 @@ from textual.driver import Driver
 from textual.filter import LineFilter
 from textual.theme import Theme
 
-from learnetcd.platforms import IS_WINDOWS
+from learnetcd.util.platforms import IS_WINDOWS
 from learnetcd_tui import key_events
 from learnetcd_tui.canvas import fit
 from learnetcd_tui.long_work import LongWork

@@ -12,8 +12,8 @@ from functools import cache
 
 from rich.style import Style
 
-from learnetcd.figures.svg import COLOURS
-from learnetcd.stage.palette import PALETTE, Color, recede
+from learnetcd.stepping.stage.palette import PALETTE, Color, recede
+from learnetcd.views.figures.svg import COLOURS
 
 ASCII = str.maketrans(
     {

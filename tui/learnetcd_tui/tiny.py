@@ -6,13 +6,13 @@ import argparse
 from collections.abc import Callable
 from functools import partial
 
+from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
-from learnetcd.stage.run import Run
-from learnetcd.tiny_cluster.run import open_run
-from learnetcd.tiny_cluster.scenarios.catalog import find_scenario
-from learnetcd.tiny_cluster.scenarios.watcher import ScenarioWatcher
-from learnetcd.tiny_cluster.watcher import Watcher
-from learnetcd.verification.tiny.editions import FOLDER, find_copy
+from learnetcd.stepping.stage.run import Run
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.options import CLUSTER_OPTIONS, flag_for_attribute

@@ -6,10 +6,10 @@ by hand, and include lists that this module generates.
 
 from __future__ import annotations
 
-from learnetcd.figures.svg import Markup, element
-from learnetcd.simulator.language.library import INCIDENTS
-from learnetcd.stage import Stage
-from learnetcd.transcript_format import COMMAND
+from learnetcd.stepping.simulator.language.library import INCIDENTS
+from learnetcd.stepping.stage import Stage
+from learnetcd.util.transcript_format import COMMAND
+from learnetcd.views.figures.svg import Markup, element
 from learnetcd_book import frames
 from learnetcd_book.chapter_page import answer_html, raw_html, spoiler
 from learnetcd_book.evening.story import Block, Handover, Part, Question, Run, Task, parts

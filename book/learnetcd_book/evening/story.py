@@ -25,10 +25,10 @@ from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
 
-from learnetcd.simulator.language import scene_file
-from learnetcd.simulator.language.library import INCIDENTS, scene_text
-from learnetcd.transcript_format import parse_steps
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.stepping.simulator.language import scene_file
+from learnetcd.stepping.simulator.language.library import INCIDENTS, scene_text
+from learnetcd.util.transcript_format import parse_steps
+from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_lessons.content.course import EVENING
 from learnetcd_lessons.content.transcripts import id_lines
 

@@ -16,11 +16,11 @@ from textwrap import dedent
 from learnetcd.cli import tiny
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.cli.parser import build_parser
-from learnetcd.ctl import help as client_help
-from learnetcd.ctl.v3.line import format_help
-from learnetcd.ctl.v3.programs import PROGRAMS
-from learnetcd.ctl.verbs import VERBS, Verb
-from learnetcd.server.options.help import help_text
+from learnetcd.etcd.etcdctl import help as client_help
+from learnetcd.etcd.etcdctl.v3.line import format_help
+from learnetcd.etcd.etcdctl.v3.programs import PROGRAMS
+from learnetcd.etcd.etcdctl.verbs import VERBS, Verb
+from learnetcd.etcd.server.options.help import help_text
 from learnetcd_book.manual.pages import toctree
 from learnetcd_lessons.cli import parser as lesson
 

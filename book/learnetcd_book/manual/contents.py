@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.extras import REPOSITORY_ROOT
+from learnetcd.util.extras import REPOSITORY_ROOT
 
 INSTALLED_FOLDER = "learnetcd_manual"
 """Where a wheel has the files, next to the packages (`packaging/build_hook.py`)."""

@@ -1,7 +1,7 @@
 """Links from the manual to definitions in the source, whose line numbers `make tables` updates.
 
-    [`clients.submit`](../learnetcd/core/member/clients.py#L72)
-    [`Member.step`](../learnetcd/core/member/member.py#L180)
+    [`clients.submit`](../learnetcd/etcd/member/clients.py#L72)
+    [`Member.step`](../learnetcd/etcd/member/member.py#L180)
 
 A link's text names the definition, and may begin with the name of its module.
 """
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.source_lookup import source_of
+from learnetcd.util.source_lookup import source_of
 
 SOURCE_LINK = re.compile(r"\[`(?P<text>[\w.]+)`\]\(\.\./(?P<path>learnetcd/[\w/]+)\.py#L\d+\)")
 

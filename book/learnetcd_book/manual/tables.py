@@ -12,11 +12,11 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
 from learnetcd.cli import differences
-from learnetcd.controller import keys
-from learnetcd.core.raft.broken_rules import BROKEN_RULES
-from learnetcd.simulator.invariants.checker import catalogue
-from learnetcd.simulator.language import conditions, scene_commands
-from learnetcd.simulator.language.form import CommandForm
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.simulator.invariants.checker import catalogue
+from learnetcd.stepping.simulator.language import conditions, scene_commands
+from learnetcd.stepping.simulator.language.form import CommandForm
+from learnetcd.views.controller import keys
 from learnetcd_book.manual import contents
 from learnetcd_book.manual.source_links import update_links
 

@@ -15,11 +15,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 from typing import assert_never
 
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.stage import stage_still
-from learnetcd.simulator.world_queries import has_conflict
-from learnetcd.source_lookup import source_of
-from learnetcd.stage import Stage
+from learnetcd.stepping.simulator.world_queries import has_conflict
+from learnetcd.stepping.stage import Stage
+from learnetcd.util.source_lookup import source_of
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.stage import stage_still
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Round

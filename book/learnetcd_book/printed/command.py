@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.progress import show_elapsed
+from learnetcd.util.progress import show_elapsed
 from learnetcd_book.workspace import Job, digest_of, list_package_files, workspace
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from string import ascii_uppercase
 
 from learnetcd import __version__
-from learnetcd.figures.stage.stage_still import thumbnail
-from learnetcd.simulator.language.library import load_scene
-from learnetcd.stage import Stage
+from learnetcd.stepping.simulator.language.library import load_scene
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures.stage.stage_still import thumbnail
 from learnetcd_book.printed.chapter import IMPORT, image
 from learnetcd_book.printed.markup import blocks, call, inline, string
 from learnetcd_lessons.content import claims, lesson, unnumbered, v2_appendix

@@ -323,7 +323,7 @@ violates an invariant, minimizes and prints it, and writes a recording for the T
   learnetcd check model --scene fig8-on      search from a scene's initial state
   learnetcd check model --impl mine.py       check your own code
 """,
-        handler="learnetcd.verification.jobs.findings:run_search",
+        handler="learnetcd.checks.jobs.findings:run_search",
         cpu_intensive=True,
         add_options=add_model_options,
     ),

@@ -146,7 +146,7 @@ watching the others. Ctrl+C stops them all.
   learnetcd cluster --tls                    with TLS; prints the flags that clients need
   learnetcd cluster tutorial                 etcd-0-8, etcd-0-17 and etcd-0-14
 """,
-        handler="learnetcd.server.local.local_cluster:run",
+        handler="learnetcd.etcd.server.local.local_cluster:run",
         needs_unix=True,
         cpu_intensive=True,
         add_options=add_real_cluster_options,
@@ -164,7 +164,7 @@ command then prints the flags that members and clients need to use them.
   learnetcd certs pki --hosts infra0.example.com,10.0.0.1
   learnetcd certs pki --client alice         a certificate that authenticates the user alice
 """,
-        handler="learnetcd.server.secure.certificates:run",
+        handler="learnetcd.etcd.server.secure.certificates:run",
         add_options=add_certs_options,
     ),
     Command(

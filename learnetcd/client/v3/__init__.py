@@ -29,7 +29,7 @@ from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.client.v3.results import Change, KeyValueResult, LeaseNotFoundError, Pair, TxnResult
 from learnetcd.client.v3.watch import Watch
 from learnetcd.errors import NoSpaceError
-from learnetcd.net.credentials import Credentials
+from learnetcd.etcd.net.credentials import Credentials
 
 __all__ = [
     "Change",

@@ -28,9 +28,13 @@ from learnetcd.client.results import (
     RequestRejectedError,
 )
 from learnetcd.client.v3.results import error_for_status
-from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
-from learnetcd.core.wire.rpcpb.errors import (
+from learnetcd.etcd.api_v3.gateway_errors import parse_status
+from learnetcd.etcd.api_v3.message_json import read_message, to_json
+from learnetcd.etcd.net.credentials import Credentials
+from learnetcd.etcd.net.http_client import NoResponseError
+from learnetcd.etcd.wire.proto3 import Message
+from learnetcd.etcd.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
+from learnetcd.etcd.wire.rpcpb.errors import (
     AUTH_NOT_ENABLED,
     AUTH_OLD_REVISION,
     INVALID_TOKEN,
@@ -38,10 +42,6 @@ from learnetcd.core.wire.rpcpb.errors import (
     UNKNOWN_OUTCOME_CODES,
     USER_EMPTY,
 )
-from learnetcd.etcd.v3.gateway_errors import parse_status
-from learnetcd.etcd.v3.message_json import read_message, to_json
-from learnetcd.net.credentials import Credentials
-from learnetcd.net.http_client import NoResponseError
 
 MessageT = TypeVar("MessageT", bound=Message)
 

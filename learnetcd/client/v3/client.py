@@ -32,8 +32,10 @@ from learnetcd.client.v3.lease import Lease
 from learnetcd.client.v3.requests import Order, Request, Text
 from learnetcd.client.v3.results import KeyValueResult, Pair, TxnResult
 from learnetcd.client.v3.watch import Watch
-from learnetcd.core.mvcc.transaction import is_read_only
-from learnetcd.core.wire.rpcpb.kv import (
+from learnetcd.etcd.net.credentials import Credentials
+from learnetcd.etcd.net.http_client import NO_CREDENTIALS
+from learnetcd.etcd.store_v3.transaction import is_read_only
+from learnetcd.etcd.wire.rpcpb.kv import (
     CompactionRequest,
     CompactionResponse,
     Compare,
@@ -48,10 +50,8 @@ from learnetcd.core.wire.rpcpb.kv import (
     TxnRequest,
     TxnResponse,
 )
-from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
-from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.net.credentials import Credentials
-from learnetcd.net.http_client import NO_CREDENTIALS
+from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
 
 Response: TypeAlias = RangeResponse | PutResponse | DeleteRangeResponse
 

@@ -37,14 +37,14 @@ from learnetcd.client.v3.client import Client
 from learnetcd.client.v3.requests import Key, Request, delete, get, put
 from learnetcd.client.v3.results import KeyValueResult, LeaseNotFoundError, Pair
 from learnetcd.client.v3.watch import Watch
-from learnetcd.core.store.errors import (
+from learnetcd.etcd.store_v2.errors import (
     COMPARE_FAILED,
     KEY_EXISTS,
     KEY_NOT_FOUND,
     MESSAGES,
 )
-from learnetcd.core.store.path import clean
-from learnetcd.core.wire.rpcpb.kv import Compare
+from learnetcd.etcd.store_v2.path import clean
+from learnetcd.etcd.wire.rpcpb.kv import Compare
 
 
 class Files:

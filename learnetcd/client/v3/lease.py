@@ -22,8 +22,8 @@ from dataclasses import dataclass, field
 from learnetcd.client.renewal import Renewal, now
 from learnetcd.client.v3.calls import Caller
 from learnetcd.client.v3.results import LeaseNotFoundError, error_for_status
-from learnetcd.core.wire.rpcpb.errors import LEASE_NOT_FOUND
-from learnetcd.core.wire.rpcpb.lease import (
+from learnetcd.etcd.wire.rpcpb.errors import LEASE_NOT_FOUND
+from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseKeepAliveRequest,
     LeaseKeepAliveResponse,
     LeaseRevokeRequest,

@@ -20,8 +20,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Literal, NoReturn, SupportsIndex, TypeAlias
 
 from learnetcd.client.v3.results import to_bytes
-from learnetcd.core.mvcc.key_range import OPEN_END, end_of_prefix
-from learnetcd.core.wire.rpcpb.kv import (
+from learnetcd.errors import unknown_name_error
+from learnetcd.etcd.store_v3.key_range import OPEN_END, end_of_prefix
+from learnetcd.etcd.wire.rpcpb.kv import (
     Compare,
     CompareResult,
     CompareTarget,
@@ -31,7 +32,6 @@ from learnetcd.core.wire.rpcpb.kv import (
     SortOrder,
     SortTarget,
 )
-from learnetcd.errors import unknown_name_error
 
 if TYPE_CHECKING:
     from learnetcd.client.v3.lease import Lease

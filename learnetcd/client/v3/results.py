@@ -25,7 +25,8 @@ from learnetcd.client.results import (
     PermissionDeniedError,
     RequestRejectedError,
 )
-from learnetcd.core.wire.rpcpb.errors import (
+from learnetcd.errors import NoSpaceError
+from learnetcd.etcd.wire.rpcpb.errors import (
     AUTH_FAILED,
     COMPACTED,
     LEASE_NOT_FOUND,
@@ -34,10 +35,9 @@ from learnetcd.core.wire.rpcpb.errors import (
     USER_EMPTY,
     Status,
 )
-from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.errors import NoSpaceError
-from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.text import bytes_to_text, text_to_bytes
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.text import bytes_to_text, text_to_bytes
 
 
 def to_bytes(text: object) -> bytes:

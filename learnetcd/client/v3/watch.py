@@ -30,9 +30,9 @@ import trio
 from learnetcd.client.results import RequestRejectedError
 from learnetcd.client.v3.calls import Caller, Stream
 from learnetcd.client.v3.results import Change, Pair, RevisionCompactedError, error_for_status
-from learnetcd.core.wire.rpcpb.errors import COMPACTED, Code, Status
-from learnetcd.core.wire.rpcpb.values import Event, EventType
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
+from learnetcd.etcd.wire.rpcpb.errors import COMPACTED, Code, Status
+from learnetcd.etcd.wire.rpcpb.values import Event, EventType
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 
 IDLE_TIMEOUT_S = 10.0
 """How long a member may be silent before the watch probes it."""

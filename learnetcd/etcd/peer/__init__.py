@@ -12,7 +12,7 @@ Followers also forward requests that depend on information only the leader has: 
 a v3 lease, and whether a learner is ready to be promoted.
 
 These modules encode and decode the messages and decide which requests to reject. They do no I/O;
-the sockets are in `learnetcd.server.transport.peers`.
+the sockets are in `learnetcd.etcd.server.transport.peers`.
 
 Modules, in reading order: `messages`, `streams`, `delivery`, `handshake`, `leases`, `promotion`,
 `endpoints`.

@@ -2,7 +2,7 @@
 
     8 bytes   length
     n bytes   Message of type SNAP: the v2 store as JSON, index, term, members
-    the rest  the database with the v3 store (`learnetcd.etcd.disk.backend`)
+    the rest  the database with the v3 store (`learnetcd.etcd.storage.backend`)
 
 A snapshot is too large for a stream, where it would delay all the messages after it. It is sent in
 a separate request instead, whose response confirms that it arrived. Until then, the leader pauses
@@ -20,9 +20,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import cast
 
-from learnetcd.core.raft.messages import InstallSnapshot
 from learnetcd.etcd.peer import messages
 from learnetcd.etcd.peer.messages import NUMBER_BYTES
+from learnetcd.etcd.raft.messages import InstallSnapshot
 
 
 def encode_body(install: InstallSnapshot, database: bytes | Iterable[bytes]) -> bytes:

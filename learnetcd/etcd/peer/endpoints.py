@@ -27,15 +27,12 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from learnetcd.core.member import cluster
-from learnetcd.core.member.cluster import ClusterMember, member_to_dict
-from learnetcd.core.member.member import Member
-from learnetcd.core.raft.messages import Message
-from learnetcd.core.store import timestamp
-from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.etcd.api import responses
-from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Submission
-from learnetcd.etcd.api.version import version_response
+from learnetcd.etcd.api_v2 import responses
+from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse, Submission
+from learnetcd.etcd.api_v2.version import version_response
+from learnetcd.etcd.member import cluster
+from learnetcd.etcd.member.cluster import ClusterMember, member_to_dict
+from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.peer import delivery, leases, messages, promotion
 from learnetcd.etcd.peer.handshake import (
     REQUEST_CHECKS,
@@ -47,7 +44,10 @@ from learnetcd.etcd.peer.handshake import (
     parse_id,
 )
 from learnetcd.etcd.peer.streams import StreamKind
-from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.etcd.raft.messages import Message
+from learnetcd.etcd.store_v2 import timestamp
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 STREAM = "/raft/stream/"
 V3_PREFIXES = ("/members/promote/", "/members/hashkv")

@@ -23,9 +23,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Mapping
 
-from learnetcd.core.member.cluster import ClusterMember, format_id
-from learnetcd.core.member.version import SERVER_VERSION, parse_release
-from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.etcd.member.cluster import ClusterMember, format_id
+from learnetcd.etcd.member.version import SERVER_VERSION, parse_release
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 MIN_CLUSTER_VERSION = "3.0.0"
 DEFAULT_VERSION = "2.0.0"

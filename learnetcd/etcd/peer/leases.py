@@ -16,10 +16,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import MemberResponse, V3MemberResponse
-from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.core.wire.rpcpb.lease import (
+from learnetcd.etcd.api_v2 import responses
+from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse, Submission
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import MemberResponse, V3MemberResponse
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
+from learnetcd.etcd.wire.rpcpb.lease import (
     LeaseInternalRequest,
     LeaseInternalResponse,
     LeaseKeepAliveRequest,
@@ -27,9 +29,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseTimeToLiveRequest,
     LeaseTimeToLiveResponse,
 )
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
-from learnetcd.etcd.api import responses
-from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Submission
+from learnetcd.etcd.wire.rpcpb.values import ResponseHeader
 
 RENEW_PATH = "/leases"
 TIME_TO_LIVE_PATH = "/leases/internal"

@@ -1,6 +1,6 @@
 """Messages: conversions between our Raft messages and etcd's single `Message` type.
 
-    learnetcd.core.raft                    etcd's Message
+    learnetcd.etcd.raft                    etcd's Message
     RequestVote(3, 1, term=2, 7, 1)        VOTE       from 3 to 1, term 2, index 7, logTerm 1
     RequestVoteReply(..., granted=False)   VOTE_RESP  reject
     AppendEntries(...)                     APP        the previous index and logTerm, entries
@@ -23,9 +23,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import assert_never
 
-from learnetcd.core.raft.configuration import ConfigChange
-from learnetcd.core.raft.entry import Entry
-from learnetcd.core.raft.messages import (
+from learnetcd.etcd.raft.configuration import ConfigChange
+from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.messages import (
     AppendEntries,
     AppendEntriesReply,
     ForwardProposal,
@@ -42,11 +42,11 @@ from learnetcd.core.raft.messages import (
     RequestVoteReply,
     TimeoutNow,
 )
-from learnetcd.core.store.snapshot_json import InvalidStoreSnapshotError
-from learnetcd.core.wire import raftpb
-from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.core.wire.raftpb import MessageType
-from learnetcd.etcd.disk.mapping import from_entry, from_snapshot, to_entry, to_snapshot
+from learnetcd.etcd.storage.mapping import from_entry, from_snapshot, to_entry, to_snapshot
+from learnetcd.etcd.store_v2.snapshot_json import InvalidStoreSnapshotError
+from learnetcd.etcd.wire import raftpb
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
+from learnetcd.etcd.wire.raftpb import MessageType
 
 CAMPAIGN_TRANSFER = b"CampaignTransfer"
 """The context of a vote request that is part of a leadership transfer."""

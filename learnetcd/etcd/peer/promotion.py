@@ -15,21 +15,21 @@ import re
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.core.member.cluster import ClusterMember
-from learnetcd.core.member.member import Member
-from learnetcd.core.member.request import MemberResponse, MembershipRequest, Outcome
-from learnetcd.core.raft.configuration import ChangeKind
-from learnetcd.core.wire.rpcpb import errors
-from learnetcd.core.wire.rpcpb.errors import Status
-from learnetcd.etcd.api import responses
-from learnetcd.etcd.api.http import HttpResponse, Submission
-from learnetcd.etcd.api.member_changes import (
+from learnetcd.etcd.api_v2 import responses
+from learnetcd.etcd.api_v2.http import HttpResponse, Submission
+from learnetcd.etcd.api_v2.member_changes import (
     ID_NOT_FOUND,
     ID_REMOVED,
     NOT_A_LEARNER,
     build_change_request,
     check_promote,
 )
+from learnetcd.etcd.member.cluster import ClusterMember
+from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.member.request import MemberResponse, MembershipRequest, Outcome
+from learnetcd.etcd.raft.configuration import ChangeKind
+from learnetcd.etcd.wire.rpcpb import errors
+from learnetcd.etcd.wire.rpcpb.errors import Status
 
 PREFIX = "/members/promote/"
 

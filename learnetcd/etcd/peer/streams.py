@@ -31,13 +31,13 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from enum import Enum, IntEnum
 
-from learnetcd.core.raft.messages import AppendEntries, Message
-from learnetcd.core.wire import raftpb
-from learnetcd.core.wire.raftpb import MessageType
-from learnetcd.etcd.disk.mapping import from_entry, to_entry
 from learnetcd.etcd.peer import messages
 from learnetcd.etcd.peer.messages import NUMBER_BYTES, encode_uint64
-from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.etcd.raft.messages import AppendEntries, Message
+from learnetcd.etcd.storage.mapping import from_entry, to_entry
+from learnetcd.etcd.wire import raftpb
+from learnetcd.etcd.wire.raftpb import MessageType
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 MAX_FRAME_BYTES = 512 * 1024 * 1024
 """The maximum frame length, as in etcd. Longer frames are rejected."""

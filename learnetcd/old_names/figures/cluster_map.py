@@ -5,8 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from learnetcd.figures.cluster_picture import draw_frame
-from learnetcd.figures.cluster_text import (
+from learnetcd.old_names.figures import ring, timeline
+from learnetcd.stepping.session.views import BranchView, ClusterView, LandmarkView
+from learnetcd.stepping.stage.frames import frame_from_view
+from learnetcd.views.figures.cluster_picture import draw_frame
+from learnetcd.views.figures.cluster_text import (
     MAX_ENTRIES,
     describe_cluster,
     describe_log,
@@ -17,15 +20,12 @@ from learnetcd.figures.cluster_text import (
     safety_status,
     title_of,
 )
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.stage.entry_sprites import entry_sprites
-from learnetcd.figures.stage.stage_layout import NAME_WIDTH, PixelBox, lay_out
-from learnetcd.figures.stage.stage_still import assemble, image
-from learnetcd.figures.svg import Markup, draw_text, picture, shift_down
-from learnetcd.figures.symbols import LANDMARKS, for_screen_reader, format_ms
-from learnetcd.old_names.figures import ring, timeline
-from learnetcd.session.views import BranchView, ClusterView, LandmarkView
-from learnetcd.stage.frames import frame_from_view
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.stage.entry_sprites import entry_sprites
+from learnetcd.views.figures.stage.stage_layout import NAME_WIDTH, PixelBox, lay_out
+from learnetcd.views.figures.stage.stage_still import assemble, image
+from learnetcd.views.figures.svg import Markup, draw_text, picture, shift_down
+from learnetcd.views.figures.symbols import LANDMARKS, for_screen_reader, format_ms
 
 __all__ = [
     "MAX_ENTRIES",

@@ -19,8 +19,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import (
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import ClusterView
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.svg import (
     Markup,
     draw_backed_text,
     draw_text,
@@ -28,9 +31,6 @@ from learnetcd.figures.svg import (
     line,
     picture,
 )
-from learnetcd.labels import Label
-from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView
 
 LEFT = 80
 COLUMN = 96

@@ -11,7 +11,7 @@
 A leader can only guess how far the logs match, and each rejection lowers its next index for that
 follower. The figure compares the guesses in several runs that start with the same two logs.
 
-Source: Raft §5.3 and Figure 7; the next index is defined in `learnetcd/core/raft/progress.py`.
+Source: Raft §5.3 and Figure 7; the next index is defined in `learnetcd/etcd/raft/progress.py`.
 """
 
 from __future__ import annotations
@@ -19,10 +19,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 
-from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import (
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.svg import (
     Markup,
     draw_text,
     group,
@@ -30,7 +31,6 @@ from learnetcd.figures.svg import (
     outlined,
     picture,
 )
-from learnetcd.session.session import Session
 
 LEFT = 60
 CELL = 38

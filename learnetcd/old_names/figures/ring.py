@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from learnetcd.figures.stage import stage_still
-from learnetcd.figures.stage.stage_layout import lay_out
-from learnetcd.figures.svg import Markup, element
-from learnetcd.session.views import ClusterView, PacketView
-from learnetcd.stage import Frame, Message
-from learnetcd.stage.frames import frame_from_view, message_id
+from learnetcd.stepping.session.views import ClusterView, PacketView
+from learnetcd.stepping.stage import Frame, Message
+from learnetcd.stepping.stage.frames import frame_from_view, message_id
+from learnetcd.views.figures.stage import stage_still
+from learnetcd.views.figures.stage.stage_layout import lay_out
+from learnetcd.views.figures.svg import Markup, element
 
 __all__ = ["HEIGHT", "WIDTH", "ring"]
 

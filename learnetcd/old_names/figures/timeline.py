@@ -12,7 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.figures.svg import (
+from learnetcd.stepping.session.views import BranchView, ClusterView, LandmarkView
+from learnetcd.views.figures.svg import (
     Markup,
     draw_text,
     element,
@@ -20,8 +21,7 @@ from learnetcd.figures.svg import (
     group,
     line,
 )
-from learnetcd.figures.symbols import LANDMARKS
-from learnetcd.session.views import BranchView, ClusterView, LandmarkView
+from learnetcd.views.figures.symbols import LANDMARKS
 
 WIDTH = 560
 LEFT, RIGHT = 14, 546

@@ -13,8 +13,8 @@ from learnetcd.client import AnyClient, Client, v3
 from learnetcd.client.client import RESPONSE_TIMEOUT_S, TIMEOUT_S
 from learnetcd.client.failover import Transport
 from learnetcd.client.http_transport import HttpTransport
-from learnetcd.net.credentials import Credentials
-from learnetcd.net.http_client import NO_CREDENTIALS
+from learnetcd.etcd.net.credentials import Credentials
+from learnetcd.etcd.net.http_client import NO_CREDENTIALS
 
 
 @dataclass(frozen=True, slots=True)

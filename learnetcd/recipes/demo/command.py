@@ -30,26 +30,26 @@ from pathlib import Path
 import trio
 
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
-from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.net.credentials import Credentials, credentials_from_environment
-from learnetcd.net.http_client import NO_CREDENTIALS, HttpClient, NoResponseError
-from learnetcd.platforms import STOP_SIGNALS, shell_command
+from learnetcd.etcd.etcdctl import credentials
+from learnetcd.etcd.net.credentials import Credentials, credentials_from_environment
+from learnetcd.etcd.net.http_client import NO_CREDENTIALS, HttpClient, NoResponseError
+from learnetcd.etcd.server.local.local_cluster import Terminal, wait_until_responding
+from learnetcd.etcd.server.local.local_member import (
+    LocalMember,
+    environment,
+    free_addresses,
+    local_members,
+)
+from learnetcd.etcd.server.options.flag_values import InvalidValueError, read_url
+from learnetcd.etcd.server.shutdown import exit_with_signal
 from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, Demo, DemoResult
 from learnetcd.recipes.demo.external_cluster import run_on_external_cluster
 from learnetcd.recipes.demo.link import Link
 from learnetcd.recipes.demo.simulated_demo import simulate_demo
-from learnetcd.server.local.local_cluster import Terminal, wait_until_responding
-from learnetcd.server.local.local_member import (
-    LocalMember,
-    environment,
-    free_addresses,
-    local_members,
-)
-from learnetcd.server.options.flag_values import InvalidValueError, read_url
-from learnetcd.server.shutdown import exit_with_signal
+from learnetcd.util.platforms import STOP_SIGNALS, shell_command
 
 SIZE = 3
 POLL_INTERVAL_S = RESPONSE_TIMEOUT_S / 100

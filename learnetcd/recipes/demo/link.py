@@ -9,8 +9,8 @@ from dataclasses import dataclass
 import trio
 
 from learnetcd.client.failover import Body
-from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.net.http_client import NoResponseError, NotConnectedError
+from learnetcd.etcd.api_v2.http import HttpResponse
+from learnetcd.etcd.net.http_client import NoResponseError, NotConnectedError
 from learnetcd.recipes.demo.access import Access
 
 

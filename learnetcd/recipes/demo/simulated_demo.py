@@ -20,11 +20,11 @@ from functools import partial
 import trio
 
 from learnetcd.client import AnyClient, v3
-from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import unknown_name_error
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.demos import DEMOS, DemoResult
-from learnetcd.simulator.decisions import Note
+from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.stepping.simulator.decisions import Note
 
 DELAY_S = 0.001
 """How long a message travels between a program and a member."""

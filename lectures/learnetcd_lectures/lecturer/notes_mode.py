@@ -6,7 +6,7 @@ connected. Without one, the class may be looking at the terminal.
 
 from __future__ import annotations
 
-from learnetcd.controller.controller import Controller
+from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow, State
 
 OPENING_NOTICE = "Opening the projector page. Once it is open, v shows your notes here."

@@ -11,12 +11,12 @@ from __future__ import annotations
 
 from typing import get_args
 
-from learnetcd.controller.controller import NEW_BRANCH
 from learnetcd.errors import UserError
-from learnetcd.session.explain.subjects import Explanation
-from learnetcd.simulator.decisions import Note
-from learnetcd.text import count
-from learnetcd.widgets.stage_bridge import StageBridge
+from learnetcd.stepping.session.explain.subjects import Explanation
+from learnetcd.stepping.simulator.decisions import Note
+from learnetcd.util.text import count
+from learnetcd.views.controller.controller import NEW_BRANCH
+from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lectures.lecturer.projector import (
     Cover,
     Overlays,

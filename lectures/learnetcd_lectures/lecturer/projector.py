@@ -13,14 +13,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
-from learnetcd.controller.controller import Controller
-from learnetcd.session.demonstrations import uses_pre_vote
-from learnetcd.session.explain.subjects import Explanation
-from learnetcd.session.session import Session
-from learnetcd.simulator.log_tables.impossibility import offending_entries
-from learnetcd.simulator.log_tables.table import parse_table
-from learnetcd.stage import Beat
-from learnetcd.widgets.stage_script import build_recorded_script
+from learnetcd.stepping.session.demonstrations import uses_pre_vote
+from learnetcd.stepping.session.explain.subjects import Explanation
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.log_tables.impossibility import offending_entries
+from learnetcd.stepping.simulator.log_tables.table import parse_table
+from learnetcd.stepping.stage import Beat
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.widgets.stage_script import build_recorded_script
 from learnetcd_lectures.lecturer.cues import (
     NO_PHONES_ADVICE,
     NO_PHONES_TITLE,

@@ -13,7 +13,7 @@ import sys
 import time
 
 from learnetcd.errors import UserError
-from learnetcd.text import count, printable
+from learnetcd.util.text import count, printable
 from learnetcd_lectures.class_record import ClassRecord, read_records, record_paths
 
 RESUME_WITHIN_S = 2 * 60 * 60

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from textual.binding import Binding
 from textual.widget import Widget
 
-from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
+from learnetcd.views.controller.keys import Key
 from learnetcd_lectures.lecturer import keys
 from learnetcd_lectures.lecturer.cues import hands_example
 from learnetcd_lectures.lecturer.notes_mode import NotesMode

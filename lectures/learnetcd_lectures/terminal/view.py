@@ -6,8 +6,8 @@ import time
 from dataclasses import replace
 from functools import partial
 
-from learnetcd.stage.diagram.history import History
-from learnetcd.text import count
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.util.text import count
 from learnetcd_lectures.lecturer.cues import NO_PHONES_ADVICE, NO_PHONES_TITLE, hands_example
 from learnetcd_lectures.lecturer.keys import Shown
 from learnetcd_lectures.lecturer.notes_mode import NotesMode

@@ -23,9 +23,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.input_limits import parse_nested
-from learnetcd.platforms import shell_command
-from learnetcd.text import read_text
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.roster import Roster, is_valid_name, read_roster
 from learnetcd_lessons.content.chapter import ids_by_label, label_of, title_of

@@ -6,8 +6,8 @@ A note changes no points, because a student could edit the version in a handout.
 from __future__ import annotations
 
 from learnetcd import __version__
-from learnetcd.text import printable
-from learnetcd.versions import release_numbers, upgrade_advice
+from learnetcd.util.text import printable
+from learnetcd.util.versions import release_numbers, upgrade_advice
 from learnetcd_lessons.checks.verdict import ExerciseResult, headline
 
 ADDED_LAB_TESTS = {

@@ -22,9 +22,9 @@ from tempfile import TemporaryDirectory
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.text import read_text
-from learnetcd.versions import upgrade_advice
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.text import read_text
+from learnetcd.util.versions import upgrade_advice
 from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_heading, parse_points
 from learnetcd_lessons.assignments.predictions import TOPICS

@@ -35,13 +35,13 @@ from learnetcd_lessons.grading.folder import stub
 
 OFFERED_MODULES = (
     "learnetcd.student_code.values",
-    "learnetcd.core.wire.crc32c",
-    "learnetcd.core.wire.protobuf",
-    "learnetcd.core.wire.walpb",
+    "learnetcd.etcd.wire.crc32c",
+    "learnetcd.etcd.wire.protobuf",
+    "learnetcd.etcd.wire.walpb",
     "learnetcd.client.v3.requests",
     "learnetcd.client.v3.results",
-    "learnetcd.cluster.entry",
-    "learnetcd.cluster.request",
+    "learnetcd.stepping.cluster.entry",
+    "learnetcd.stepping.cluster.request",
     "learnetcd_lessons.checks.etcd_client",
     "learnetcd_lessons.checks.clients",
     "learnetcd_lessons.checks.clients_v2",

@@ -19,12 +19,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
-from learnetcd.core.raft.seeded_random import draw
 from learnetcd.errors import UserError
-from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
-from learnetcd.session.views import MemberView
-from learnetcd.simulator.world import World
-from learnetcd.text import read_text
+from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
+from learnetcd.stepping.session.views import MemberView
+from learnetcd.stepping.simulator.world import World
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import Option, Round
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
 from learnetcd_lessons.grading import answer_sheet

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.text import is_utf_16, normalize_newlines, read_bytes
+from learnetcd.util.text import is_utf_16, normalize_newlines, read_bytes
 
 HEADINGS = {
     "email": r"(student|school|campus|university|primary)?e?mail(ad+res+e?)?",

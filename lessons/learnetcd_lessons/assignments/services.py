@@ -13,7 +13,7 @@ from importlib.metadata import requires
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.assignment import Assignment
 from learnetcd_lessons.assignments.packages import package_folders
 

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.assignment import exercise_heading, exercise_label
 from learnetcd_lessons.assignments.changed_tests import handout_note
 from learnetcd_lessons.assignments.handout import file_of, is_sheet, read_handout

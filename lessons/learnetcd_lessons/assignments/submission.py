@@ -22,7 +22,7 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from learnetcd.text import is_utf_16, normalize_newlines
+from learnetcd.util.text import is_utf_16, normalize_newlines
 from learnetcd_lessons.assignments import handout
 from learnetcd_lessons.assignments.predictions import TOPICS, sheet_path
 from learnetcd_lessons.assignments.sender import split_platform_name

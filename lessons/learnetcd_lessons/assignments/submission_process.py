@@ -30,7 +30,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Never
 
-from learnetcd.raft_lab.report import test_names
+from learnetcd.checks.raft_lab.report import test_names
 from learnetcd.student_code.subprocess_run import MAX_FILE_BYTES
 from learnetcd_lessons.assignments.originality import Review, review_program
 from learnetcd_lessons.checks import fault_seeds

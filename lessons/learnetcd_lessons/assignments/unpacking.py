@@ -25,8 +25,8 @@ from io import SEEK_SET, BytesIO, RawIOBase
 from pathlib import Path, PurePosixPath
 from typing import IO, cast
 
-from learnetcd import input_limits
 from learnetcd.errors import UserError
+from learnetcd.util import input_limits
 from learnetcd_lessons.assignments.sender import split_platform_name
 
 Files = dict[PurePosixPath, bytes | None]

@@ -12,10 +12,10 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.language.scene_file import Scene, parse
-from learnetcd.simulator.language.scene_runner import start_scene, with_broken_rule
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.language.scene_file import Scene, parse
+from learnetcd.stepping.simulator.language.scene_runner import start_scene, with_broken_rule
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import Chapter

@@ -24,10 +24,10 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.core.raft.rules import Rules
-from learnetcd.core.tracing import Rule
 from learnetcd.errors import UserError
-from learnetcd.simulator.language import library, scene_runner
+from learnetcd.etcd.raft.rules import Rules
+from learnetcd.etcd.tracing import Rule
+from learnetcd.stepping.simulator.language import library, scene_runner
 from learnetcd_lessons.authoring import house_rules
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.configurations import FORMS

@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.text import read_text
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.text import read_text
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm
 from learnetcd_lessons.belief_test.question import BeliefOption
 from learnetcd_lessons.content.first_edition import option_texts

@@ -15,14 +15,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from learnetcd.core.member.request import MemberResponse, Outcome
-from learnetcd.core.store.errors import KEY_NOT_FOUND
-from learnetcd.core.store.event import Event
-from learnetcd.core.store.node import Node
 from learnetcd.errors import RequestRejectedError
-from learnetcd.simulator.decisions import Submit
-from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.step_sizes import StepSize
+from learnetcd.etcd.member.request import MemberResponse, Outcome
+from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.store_v2.node import Node
+from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.step_sizes import StepSize
 from learnetcd_lessons.checks.clients_v3 import V3Client, successful_response
 from learnetcd_lessons.checks.connection import Refused
 

@@ -15,22 +15,22 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from learnetcd.cluster.arguments import no_attribute_error
-from learnetcd.core.member.request import MemberResponse, Outcome, Request, V3MemberResponse
-from learnetcd.core.wire.rpcpb.errors import Code
-from learnetcd.core.wire.rpcpb.kv import (
+from learnetcd.errors import RequestError, UserError
+from learnetcd.etcd.member.request import MemberResponse, Outcome, Request, V3MemberResponse
+from learnetcd.etcd.wire.rpcpb.errors import Code
+from learnetcd.etcd.wire.rpcpb.kv import (
     DeleteRangeRequest,
     PutRequest,
     RangeRequest,
     RangeResponse,
     RequestOp,
 )
-from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.core.wire.rpcpb.watch import WatchResponse
-from learnetcd.errors import RequestError, UserError
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import request_text
-from learnetcd.simulator.language import v3_commands
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
+from learnetcd.etcd.wire.rpcpb.watch import WatchResponse
+from learnetcd.stepping.cluster.arguments import no_attribute_error
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.formatting import request_text
+from learnetcd.stepping.simulator.language import v3_commands
 from learnetcd_lessons.checks.connection import Connection, NoAnswer, Refused
 from learnetcd_lessons.checks.etcd_client import Etcd
 

@@ -23,11 +23,11 @@ from itertools import product
 from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError
-from learnetcd.server.bootstrap import first_start, preflight
-from learnetcd.server.options.configuration import is_ip_address, is_loopback, read_settings
-from learnetcd.server.options.environment_file import from_environment_file
-from learnetcd.server.options.settings import Settings
-from learnetcd.text import join_with_and
+from learnetcd.etcd.server.bootstrap import first_start, preflight
+from learnetcd.etcd.server.options.configuration import is_ip_address, is_loopback, read_settings
+from learnetcd.etcd.server.options.environment_file import from_environment_file
+from learnetcd.etcd.server.options.settings import Settings
+from learnetcd.util.text import join_with_and
 
 WILDCARD_ADDRESSES = {"0.0.0.0", "::"}  # compared, not listened on
 

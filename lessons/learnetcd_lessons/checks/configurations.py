@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from learnetcd.server.options.environment_file import from_environment_file
+from learnetcd.etcd.server.options.environment_file import from_environment_file
 from learnetcd_lessons.checks.cluster_formation import form_clusters
 
 HOSTS = {"etcd-0-8": "172.16.0.8", "etcd-0-17": "172.16.0.17", "etcd-0-14": "172.16.0.14"}

@@ -11,20 +11,20 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from learnetcd.cluster import leaders
-from learnetcd.cluster.request import status_of
-from learnetcd.cluster.runner import Runner
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import Request
-from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.errors import UserError
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.simulator import calls
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import StartClient
-from learnetcd.simulator.language.scene_file import parse
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import Request
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.stepping.cluster import leaders
+from learnetcd.stepping.cluster.request import status_of
+from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator import calls
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.decisions import StartClient
+from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 from learnetcd_lessons.checks.client_programs.faults import Fault, Timeout, late_commit
 from learnetcd_lessons.checks.client_programs.requests import PROGRAM, describe_last, is_write

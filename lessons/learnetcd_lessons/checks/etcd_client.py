@@ -17,11 +17,11 @@ from math import isfinite
 from numbers import Real
 from typing import TYPE_CHECKING, Any
 
-from learnetcd.cluster import arguments
-from learnetcd.cluster.client import ClientMethods
-from learnetcd.cluster.request import Request
-from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.errors import UserError
+from learnetcd.etcd.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.stepping.cluster import arguments
+from learnetcd.stepping.cluster.client import ClientMethods
+from learnetcd.stepping.cluster.request import Request
 from learnetcd_lessons.checks.client_programs.direct_connection import DirectConnection
 
 EARLIER_CLIENT = "belongs to the earlier client."

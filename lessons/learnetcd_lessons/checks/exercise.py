@@ -34,7 +34,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, ClassVar
 
-from learnetcd import platforms
+from learnetcd.util import platforms
 
 if TYPE_CHECKING:
     from learnetcd.student_code import StudentCode
@@ -202,7 +202,7 @@ class Extension(Code):
 
 @dataclass(frozen=True, slots=True)
 class LabStage(Code):
-    """A stage of the Raft lab. Its name selects the tests (`learnetcd.raft_lab`).
+    """A stage of the Raft lab. Its name selects the tests (`learnetcd.checks.raft_lab`).
 
     The stages that edit Raft share `mine/raft.py`, in a copy of the tiny edition. It starts as the
     chapter's `lab/stub.py`, and its reference solution is the tiny edition's own `raft.py`.

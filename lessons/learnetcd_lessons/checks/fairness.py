@@ -10,11 +10,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import SetRule
-from learnetcd.simulator.invariants import InvariantChecker
-from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.simulator.language.scene_runner import SceneRunner
-from learnetcd.simulator.world import World
+from learnetcd.stepping.simulator.decisions import SetRule
+from learnetcd.stepping.simulator.invariants import InvariantChecker
+from learnetcd.stepping.simulator.language.scene_file import Scene
+from learnetcd.stepping.simulator.language.scene_runner import SceneRunner
+from learnetcd.stepping.simulator.world import World
 from learnetcd_lessons.checks.run import Run, is_learner_action, run_failed_command_partially
 
 

@@ -15,15 +15,15 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, Method, Outcome, V3MemberResponse
-from learnetcd.core.store.event import Event
-from learnetcd.core.tracing import member_name
-from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
-from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Crash, Pause, StartMember
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import KeyRequest, Method, Outcome, V3MemberResponse
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
+from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.decisions import Crash, Pause, StartMember
 from learnetcd_lessons.checks.run import Run
 
 Goal = Callable[[Run], str]

@@ -17,16 +17,27 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator
 
-from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
-from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.errors import UserError
-from learnetcd.simulator.kubernetes.apiserver import PAGE_SIZE, ApiServer, ObjectList, WatchEvent
-from learnetcd.simulator.kubernetes.connection import Connection
-from learnetcd.simulator.kubernetes.errors import ApiError, Conflict, Gone, NotFound, Timeout
-from learnetcd.simulator.kubernetes.objects import ApiObject
-from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.world import World
+from learnetcd.etcd.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
+from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
+from learnetcd.stepping.simulator.kubernetes.apiserver import (
+    PAGE_SIZE,
+    ApiServer,
+    ObjectList,
+    WatchEvent,
+)
+from learnetcd.stepping.simulator.kubernetes.connection import Connection
+from learnetcd.stepping.simulator.kubernetes.errors import (
+    ApiError,
+    Conflict,
+    Gone,
+    NotFound,
+    Timeout,
+)
+from learnetcd.stepping.simulator.kubernetes.objects import ApiObject
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.world import World
 from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run

@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from contextlib import redirect_stdout, suppress
 from pathlib import Path
 
-from learnetcd.raft_lab import film, report
-from learnetcd.raft_lab.guard import NAMES, Program
-from learnetcd.raft_lab.retries import runner as retries
-from learnetcd.raft_lab.retries.film import record as record_retries
-from learnetcd.raft_lab.runner import Failure, first_failure, run_test
-from learnetcd.raft_lab.stages import STAGES
-from learnetcd.widgets.stage_page import render_beats_page
+from learnetcd.checks.raft_lab import film, report
+from learnetcd.checks.raft_lab.guard import NAMES, Program
+from learnetcd.checks.raft_lab.retries import runner as retries
+from learnetcd.checks.raft_lab.retries.film import record as record_retries
+from learnetcd.checks.raft_lab.runner import Failure, first_failure, run_test
+from learnetcd.checks.raft_lab.stages import STAGES
+from learnetcd.views.widgets.stage_page import render_beats_page
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.verdict import ExerciseResult

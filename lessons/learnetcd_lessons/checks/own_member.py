@@ -18,24 +18,24 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice
 
+from learnetcd.checks.model.model_checker import Search
+from learnetcd.checks.model.moves import Bounds
+from learnetcd.checks.model.start_states import start_states
+from learnetcd.checks.random_runs import swarm
+from learnetcd.checks.random_runs.swarm_plans import draw_plan
 from learnetcd.errors import UserError
-from learnetcd.simulator.invariants import catalogue
-from learnetcd.simulator.invariants.invariant import Violation
-from learnetcd.simulator.language.library import load_scene, scene_names
-from learnetcd.simulator.language.scene_commands import parse
-from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.simulator.language.scene_runner import SceneRunner, play
-from learnetcd.simulator.recording import Recording, make_recording
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.step_sizes import StepSize
+from learnetcd.stepping.simulator.invariants import catalogue
+from learnetcd.stepping.simulator.invariants.invariant import Violation
+from learnetcd.stepping.simulator.language.library import load_scene, scene_names
+from learnetcd.stepping.simulator.language.scene_commands import parse
+from learnetcd.stepping.simulator.language.scene_file import Scene
+from learnetcd.stepping.simulator.language.scene_runner import SceneRunner, play
+from learnetcd.stepping.simulator.recording import Recording, make_recording
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.step_sizes import StepSize
 from learnetcd.student_code import StudentCode, first_divergence
 from learnetcd.student_code.adapters import with_student_code
-from learnetcd.text import join_with_and
-from learnetcd.verification.model.model_checker import Search
-from learnetcd.verification.model.moves import Bounds
-from learnetcd.verification.model.start_states import start_states
-from learnetcd.verification.random_runs import swarm
-from learnetcd.verification.random_runs.swarm_plans import draw_plan
+from learnetcd.util.text import join_with_and
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
 

@@ -22,7 +22,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from learnetcd.server.local.local_member import (
+from learnetcd.etcd.server.local.local_member import (
     ETCD,
     LEARNETCD_SERVE,
     LocalMember,
@@ -30,8 +30,8 @@ from learnetcd.server.local.local_member import (
     free_addresses,
     local_members,
 )
-from learnetcd.source_lookup import defined_names
 from learnetcd.student_code import FUNCTIONS
+from learnetcd.util.source_lookup import defined_names
 from learnetcd_lessons.checks.own_member import describe_share
 from learnetcd_lessons.checks.server_requests import fetch
 from learnetcd_lessons.checks.server_state import last_log_line

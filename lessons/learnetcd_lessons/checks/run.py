@@ -18,23 +18,30 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Generic, TypeVar
 
-from learnetcd.core.member.command import Expiry, decode_command
-from learnetcd.core.tracing import TraceEvent
-from learnetcd.core.tracing.elections import CandidateIgnored, VoteRefused
-from learnetcd.core.tracing.replication import CommitHeldBack, EntryCommitted, ProposalDropped
 from learnetcd.errors import UserError
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Campaign, Cancel, Decision, Note, PassTime, TypeLine
-from learnetcd.simulator.invariants import InvariantChecker
-from learnetcd.simulator.language import conditions
-from learnetcd.simulator.language.scene_commands import SceneCommand
-from learnetcd.simulator.language.scene_file import Scene, parse
-from learnetcd.simulator.language.scene_runner import SceneRunner, with_broken_rule
-from learnetcd.simulator.recording import HEADER, Recording, make_recording
-from learnetcd.simulator.sentences import event_sentence
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.world import World
-from learnetcd.text import read_text
+from learnetcd.etcd.member.command import Expiry, decode_command
+from learnetcd.etcd.tracing import TraceEvent
+from learnetcd.etcd.tracing.elections import CandidateIgnored, VoteRefused
+from learnetcd.etcd.tracing.replication import CommitHeldBack, EntryCommitted, ProposalDropped
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.decisions import (
+    Campaign,
+    Cancel,
+    Decision,
+    Note,
+    PassTime,
+    TypeLine,
+)
+from learnetcd.stepping.simulator.invariants import InvariantChecker
+from learnetcd.stepping.simulator.language import conditions
+from learnetcd.stepping.simulator.language.scene_commands import SceneCommand
+from learnetcd.stepping.simulator.language.scene_file import Scene, parse
+from learnetcd.stepping.simulator.language.scene_runner import SceneRunner, with_broken_rule
+from learnetcd.stepping.simulator.recording import HEADER, Recording, make_recording
+from learnetcd.stepping.simulator.sentences import event_sentence
+from learnetcd.stepping.simulator.setup import Setup
+from learnetcd.stepping.simulator.world import World
+from learnetcd.util.text import read_text
 
 Kind = TypeVar("Kind", bound=TraceEvent)
 DecisionType = TypeVar("DecisionType", bound=Decision)

@@ -13,7 +13,7 @@ import socket
 from collections.abc import Mapping, Sequence
 
 from learnetcd.errors import UserError
-from learnetcd.server.options.setting_sources import from_command_line
+from learnetcd.etcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.checks import shell_text
 
 LOCALHOST = r"(?:127\.0\.0\.1|localhost)"

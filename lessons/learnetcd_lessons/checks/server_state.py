@@ -14,16 +14,16 @@ from dataclasses import dataclass, field
 from itertools import combinations
 from pathlib import Path
 
-from learnetcd.core.member import cluster
-from learnetcd.core.raft.configuration import ConfigChange, Configuration, apply_config_change
-from learnetcd.core.raft.entry import StoredState
-from learnetcd.core.store.store import Store
 from learnetcd.errors import UserError
-from learnetcd.etcd.disk.directory import Directory
-from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.recovery import RecoveredState, recover
-from learnetcd.server.options.setting_sources import GivenSetting
-from learnetcd.text import count, join_with_and
+from learnetcd.etcd.member import cluster
+from learnetcd.etcd.raft.configuration import ConfigChange, Configuration, apply_config_change
+from learnetcd.etcd.raft.entry import StoredState
+from learnetcd.etcd.server.options.setting_sources import GivenSetting
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import RecoveredState, recover
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.util.text import count, join_with_and
 
 
 @dataclass(frozen=True, slots=True)

@@ -39,11 +39,11 @@ from tempfile import NamedTemporaryFile, TemporaryDirectory
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.etcd.disk.directory import Directory
-from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.recovery import RecoveredState, recover
-from learnetcd.platforms import require_unix
-from learnetcd.server.options.setting_sources import from_command_line
+from learnetcd.etcd.server.options.setting_sources import from_command_line
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import RecoveredState, recover
+from learnetcd.util.platforms import require_unix
 from learnetcd_lessons.checks import server_commands
 from learnetcd_lessons.checks.server_requests import DIRECT_OPENER, fetch, post_v3
 from learnetcd_lessons.checks.server_state import (

@@ -14,13 +14,13 @@ import re
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.prompt import Prompt, can_run, is_scene_command
-from learnetcd.session.run_tree import Origin, start_history
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.free_text import without_markup
-from learnetcd.simulator.language.scene_file import LINE_SYMBOLS, Scene, parse
-from learnetcd.simulator.language.scene_runner import with_broken_rule
-from learnetcd.text import normalize_newlines, read_text
+from learnetcd.stepping.prompt import Prompt, can_run, is_scene_command
+from learnetcd.stepping.session.run_tree import Origin, start_history
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.free_text import without_markup
+from learnetcd.stepping.simulator.language.scene_file import LINE_SYMBOLS, Scene, parse
+from learnetcd.stepping.simulator.language.scene_runner import with_broken_rule
+from learnetcd.util.text import normalize_newlines, read_text
 from learnetcd_lessons.checks.run import CommandFailedError, Run
 
 TERMINAL = re.compile(r"[A-Z][\w -]*\$ |\^[CDZ]$")

@@ -14,9 +14,9 @@ from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import shell_command
-from learnetcd.progress import draw, with_progress
-from learnetcd.text import count, printable
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.progress import draw, with_progress
+from learnetcd.util.text import count, printable
 from learnetcd_lessons.assignments import handout, results, scoring, services
 from learnetcd_lessons.assignments.assignment import (
     Assignment,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import argparse
 
-from learnetcd.progress import with_progress
-from learnetcd.text import count
+from learnetcd.util.progress import with_progress
+from learnetcd.util.text import count
 from learnetcd_lessons.authoring.lint import lint, rules_missing_from_chapters
 from learnetcd_lessons.authoring.skeleton import create_chapter
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters

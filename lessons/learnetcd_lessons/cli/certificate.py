@@ -6,8 +6,8 @@ import argparse
 import sys
 from pathlib import Path
 
-from learnetcd.platforms import shell_command
-from learnetcd.text import count, printable_lines
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import count, printable_lines
 from learnetcd_lessons import certificate
 from learnetcd_lessons.grading import folder
 

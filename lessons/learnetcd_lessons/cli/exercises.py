@@ -6,8 +6,8 @@ import argparse
 from pathlib import Path
 
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.platforms import shell_command
-from learnetcd.text import count
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import count
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.student_check import (
     assigned_ids,

@@ -23,8 +23,8 @@ from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 if TYPE_CHECKING:
-    from learnetcd.raft_lab.film import Film
-    from learnetcd.stage import Beat
+    from learnetcd.checks.raft_lab.film import Film
+    from learnetcd.stepping.stage import Beat
     from learnetcd_lessons.grading.methods.mistake import Mistake
 
 
@@ -103,7 +103,7 @@ def play_walk(*, light: bool) -> int:
 
 
 def _show_beats(title: str, beats: Sequence[Beat], *, light: bool) -> int:
-    from learnetcd.stage import run
+    from learnetcd.stepping.stage import run
     from learnetcd_tui.main import show_run  # the TUI takes a while to import
 
     return show_run(run.Film(title, beats), light=light)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from learnetcd.cli.parser import HintingParser, OverviewParser, help_options
-from learnetcd.platforms import require_unix
+from learnetcd.util.platforms import require_unix
 from learnetcd_lessons.belief_test.paper import FORMS
 from learnetcd_lessons.cli import (
     authoring,

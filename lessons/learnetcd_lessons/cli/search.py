@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from textwrap import fill
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import shell_command
+from learnetcd.util.platforms import shell_command
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.unnumbered import PAGES, V2
 from learnetcd_lessons.search.entries import course_index

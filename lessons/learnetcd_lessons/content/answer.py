@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 
 from learnetcd.errors import UserError
-from learnetcd.text import normalize_newlines
+from learnetcd.util.text import normalize_newlines
 from learnetcd_lessons.content.adaptation import adapt
 from learnetcd_lessons.content.source_file import Line, SourceFile, shares_a_line, span_of
 from learnetcd_lessons.content.syntax import (

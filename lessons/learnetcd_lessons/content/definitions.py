@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from textwrap import dedent
 
 from learnetcd.errors import UserError
-from learnetcd.source_lookup import find_module_file, source_of
+from learnetcd.util.source_lookup import find_module_file, source_of
 
 DIRECTIVE = re.compile(r"^# \{source\} (\w+) (.+)$", re.M)
 """The groups are a module of the tiny edition, and the names to take from it."""

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from learnetcd.controller.glossary import GLOSSARY
+from learnetcd.views.controller.glossary import GLOSSARY
 
 __all__ = ["GLOSSARY"]

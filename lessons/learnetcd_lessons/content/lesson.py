@@ -6,7 +6,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{code-cell} python            a cell; it can include the tiny edition's code (`definitions`)
     ```{try} slow_leader             a suggestion: a question, a cell, and an answer to reveal
     ```{fold} Answer                 paragraphs, and lines `{tiny} ...`, that the reader can unfold
-    ```{source} learnetcd.core.raft.rules:GRANT_VOTE
+    ```{source} learnetcd.etcd.raft.rules:GRANT_VOTE
     ```{tiny} raft Raft.tick         the tiny edition's code; the body can select some of its lines
     ```{answer} raft Raft.follow     the same, folded with the paragraphs that explain it
     ```{scene} vote-memory           the scene, played when the page is made
@@ -36,9 +36,9 @@ from functools import partial
 from itertools import pairwise, takewhile
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.language.stage_lines import Goal, parse_goal
-from learnetcd.source_lookup import source_of
-from learnetcd.transcript_format import COMMAND
+from learnetcd.stepping.simulator.language.stage_lines import Goal, parse_goal
+from learnetcd.util.source_lookup import source_of
+from learnetcd.util.transcript_format import COMMAND
 from learnetcd_lessons.content import definitions
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
@@ -217,7 +217,7 @@ class TerminalPart:
     """What runs in the first terminal: `alone` is one member, `three` is a cluster, and
     `article` is a cluster whose members all advertise the first one's client URL."""
     text: str
-    """The commands and their output, as `learnetcd.transcript_format` describes them."""
+    """The commands and their output, as `learnetcd.util.transcript_format` describes them."""
     apis: tuple[str, ...] = ()
     """The APIs that the commands use: `v2`, `v3`, both or neither."""
     goals: tuple[Goal, ...] = ()

@@ -17,8 +17,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError
-from learnetcd.source_lookup import defined_names
 from learnetcd.student_code.parts import PARTS
+from learnetcd.util.source_lookup import defined_names
 
 WIDTH = 100
 MODULE_HEADER = '''\

@@ -12,10 +12,10 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from learnetcd.prompt import can_run
-from learnetcd.prompt.terminals import INTERRUPT, RESUME, SUSPEND
-from learnetcd.transcript_format import COMMAND, ID, Step, parse_steps
-from learnetcd.widgets.transcript import Transcript
+from learnetcd.stepping.prompt import can_run
+from learnetcd.stepping.prompt.terminals import INTERRUPT, RESUME, SUSPEND
+from learnetcd.util.transcript_format import COMMAND, ID, Step, parse_steps
+from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_lessons.checks.exercise import OwnMember
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles

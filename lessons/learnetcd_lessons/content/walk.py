@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from learnetcd_lessons.content.chapter import chapter_by_number
 
 if TYPE_CHECKING:
-    from learnetcd.stage import Beat
+    from learnetcd.stepping.stage import Beat
 
 CHAPTER = 18
 TITLE = "An election, a write, a crash and a snapshot"
@@ -28,14 +28,14 @@ def beats() -> list[Beat]:
 
     This needs trio, so it is impossible in a browser.
     """
-    from learnetcd.tiny_cluster.walk import record
+    from learnetcd.stepping.tiny_cluster.walk import record
 
     return record(storyboard()["steps"], storyboard()["seed"])
 
 
 def script() -> dict[str, Any]:
     """Return what the browser's stage needs to play the walk."""
-    from learnetcd.widgets.stage_script import build_film_script
+    from learnetcd.views.widgets.stage_script import build_film_script
 
     layers = ["timers", "logs", "disks", "client"]
     return build_film_script(TITLE, beats()) | {"layers": layers, "is_guided": True}

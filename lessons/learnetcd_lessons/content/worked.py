@@ -118,11 +118,11 @@ def final_methods(class_name: str, *names: str) -> str:
 def run_test(source: str, name: str) -> str:
     """Run one test of the lab on a program, and describe the result."""
     # Only a reader who opens the worked version waits for the lab to load.
-    from learnetcd.raft_lab.film import record
-    from learnetcd.raft_lab.guard import Program
-    from learnetcd.raft_lab.report import describe_failure
-    from learnetcd.raft_lab.runner import first_failure
-    from learnetcd.raft_lab.stages import STAGES
+    from learnetcd.checks.raft_lab.film import record
+    from learnetcd.checks.raft_lab.guard import Program
+    from learnetcd.checks.raft_lab.report import describe_failure
+    from learnetcd.checks.raft_lab.runner import first_failure
+    from learnetcd.checks.raft_lab.stages import STAGES
 
     tests = {test.name: test for stage in STAGES.values() for test in stage}
     with TemporaryDirectory(prefix="learnetcd-worked-") as directory:

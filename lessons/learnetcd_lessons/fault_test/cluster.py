@@ -27,7 +27,7 @@ from urllib.parse import urlencode
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.server.local.local_member import free_ports
+from learnetcd.etcd.server.local.local_member import free_ports
 from learnetcd_lessons.fault_test.history import MEMBERS, Change, History, Kind, Operation
 from learnetcd_lessons.fault_test.network import HOST, Network
 

@@ -9,7 +9,7 @@ from tempfile import mkdtemp
 from textwrap import dedent
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.content.source_file import SourceFile
 from learnetcd_lessons.content.splice import splice
 from learnetcd_lessons.fault_test.cluster import program_folder

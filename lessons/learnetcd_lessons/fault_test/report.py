@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from learnetcd.figures.figure import Figure
-from learnetcd.text import count
+from learnetcd.util.text import count
+from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.fault_test.history import History
 from learnetcd_lessons.jupyter.plot_output import Plot
 

@@ -28,12 +28,12 @@ from string import ascii_uppercase
 from typing import TypeVar
 from zlib import crc32
 
-from learnetcd.core.raft.seeded_random import draw
 from learnetcd.errors import UserError
-from learnetcd.simulator.language import conditions
-from learnetcd.simulator.language.scene_file import Scene, parse
-from learnetcd.simulator.language.scene_runner import SceneRunner, start_scene
-from learnetcd.simulator.world import World
+from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.stepping.simulator.language import conditions
+from learnetcd.stepping.simulator.language.scene_file import Scene, parse
+from learnetcd.stepping.simulator.language.scene_runner import SceneRunner, start_scene
+from learnetcd.stepping.simulator.world import World
 from learnetcd_lessons.checks.exercise import Option, Predict, Quiz, Right, Round, Wrong
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.grading.command_summary import summarize_commands

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.simulator.language.reader_text import reader_text
-from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.stepping.simulator.language.reader_text import reader_text
+from learnetcd.stepping.simulator.language.scene_file import Scene
 
 PHRASES = {
     r"settle|run until .*|deliver .*|(?:next|step|turn|effect)(?: \d+)?": "",

@@ -5,7 +5,8 @@
     {"raft": "save", "text": "..."}              keep the reader's text
     {"raft": "run", "text": "...", "round": 0}   run one round of the lab's tests on it
 
-`learnetcd/widgets/stage/raft_editor.js` sends these requests, from the site and from a notebook.
+`learnetcd/views/widgets/stage/raft_editor.js` sends these requests, from the site and from a
+notebook.
 """
 
 from __future__ import annotations
@@ -17,15 +18,15 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+from learnetcd.checks.raft_lab.cluster import Cluster, Event, Packet, Setup
+from learnetcd.checks.raft_lab.film import Film, record, verdict
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.runner import Failure, first_failure, replay
+from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.errors import UserError
-from learnetcd.raft_lab.cluster import Cluster, Event, Packet, Setup
-from learnetcd.raft_lab.film import Film, record, verdict
-from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.runner import Failure, first_failure, replay
-from learnetcd.raft_lab.stages import STAGES
-from learnetcd.source_lookup import find_module_file
 from learnetcd.tiny.raft import MAX_ENTRIES
-from learnetcd.widgets.stage_script import build_film_script
+from learnetcd.util.source_lookup import find_module_file
+from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.editor import EDITS

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.session.session import Session
-from learnetcd.session.views.run import GoalStatus
-from learnetcd.simulator.decisions import Decision
-from learnetcd.stage.frames import frame_from_world
-from learnetcd.text import count
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views.run import GoalStatus
+from learnetcd.stepping.simulator.decisions import Decision
+from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.util.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult

@@ -26,9 +26,9 @@ from pathlib import Path
 from zlib import crc32
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import replace_file, shell_command
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.stub import stub as stub_of
+from learnetcd.util.platforms import replace_file, shell_command
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,

@@ -13,8 +13,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import shell_command
-from learnetcd.text import read_text
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -95,7 +95,7 @@ def grade_exercise(
         case LabStage(starts_servers=True) if sys.platform == "emscripten":
             return ExerciseResult(False, "This exercise starts processes, which a browser cannot.")
         case LabStage(starts_servers=True):
-            from learnetcd.raft_lab.servers import check_servers  # it needs trio
+            from learnetcd.checks.raft_lab.servers import check_servers  # it needs trio
 
             return ExerciseResult(*check_servers(path))
         case Code():

@@ -25,14 +25,14 @@ from types import ModuleType
 
 from learnetcd import student_code
 from learnetcd.errors import UserError
-from learnetcd.platforms import CPU_LIMIT_EXIT_CODE, shell_command
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
 from learnetcd.student_code.divergence import first_divergence
 from learnetcd.student_code.subprocess_run import (
     exit_immediately,
     run_isolated,
     set_resource_limits,
 )
+from learnetcd.util.platforms import CPU_LIMIT_EXIT_CODE, shell_command
 from learnetcd_lessons.checks.client_programs.check import (
     describe_success,
     first_mistake,

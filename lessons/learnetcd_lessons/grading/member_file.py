@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.content.chapter import MEMBER_FILE, exercises_by_part, label_of
 from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
 from learnetcd_lessons.grading.folder import checksum, path_of, strip_task_comment, write

@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import Literal
 
 from learnetcd.errors import UserError
-from learnetcd.platforms import lock_folder
-from learnetcd.text import join_with_and, read_text
-from learnetcd.tiny_cluster.folds import FOLDS_FILE
+from learnetcd.stepping.tiny_cluster.folds import FOLDS_FILE
+from learnetcd.util.platforms import lock_folder
+from learnetcd.util.text import join_with_and, read_text
 from learnetcd_lessons.checks.exercise import Method, can_run_here
 from learnetcd_lessons.content.answer import Answer
 from learnetcd_lessons.content.chapter import label_of, tiny_edition_files

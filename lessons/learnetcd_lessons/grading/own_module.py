@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.text import read_bytes
+from learnetcd.util.text import read_bytes
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.answer import Answer, read_answer
 from learnetcd_lessons.content.chapter import tiny_edition_files

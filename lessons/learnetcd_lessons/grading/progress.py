@@ -16,9 +16,9 @@ from pathlib import Path
 from types import NoneType
 
 from learnetcd.errors import UserError
-from learnetcd.input_limits import parse_nested
-from learnetcd.platforms import lock_folder, shell_command
-from learnetcd.text import read_text
+from learnetcd.util.input_limits import parse_nested
+from learnetcd.util.platforms import lock_folder, shell_command
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import can_run_here
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (

@@ -11,14 +11,14 @@ from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
 
-from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import ChangeSettings, Decision, Note, SetRule
-from learnetcd.simulator.invariants import catalogue, name_of, title_of
-from learnetcd.simulator.language.scene_file import parse
-from learnetcd.simulator.log_tables.history import FIRST_NOTE
-from learnetcd.simulator.setup import SettingValue, Setup
-from learnetcd.text import count
+from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.stepping.simulator.decisions import ChangeSettings, Decision, Note, SetRule
+from learnetcd.stepping.simulator.invariants import catalogue, name_of, title_of
+from learnetcd.stepping.simulator.language.scene_file import parse
+from learnetcd.stepping.simulator.log_tables.history import FIRST_NOTE
+from learnetcd.stepping.simulator.setup import SettingValue, Setup
+from learnetcd.util.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import Predict, Right
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import QUIZ, Chapter

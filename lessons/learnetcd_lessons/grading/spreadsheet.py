@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable
 from typing import TextIO
 
-from learnetcd.text import strictly_printable
+from learnetcd.util.text import strictly_printable
 
 
 def write_csv(columns: Iterable[str], rows: Iterable[Iterable[object]], out: TextIO) -> None:

@@ -12,16 +12,16 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.core.raft.entry import NO_MEMBER
-from learnetcd.core.raft.messages import AppendEntries, Message
-from learnetcd.core.tracing import member_name
-from learnetcd.figures.symbols import role_label
-from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
-from learnetcd.session.views import Mark, MemberView, PacketView
-from learnetcd.simulator.formatting import log_text as entries_text
-from learnetcd.simulator.formatting import message_name, message_text
-from learnetcd.simulator.network import describe_cut
-from learnetcd.simulator.world import World
+from learnetcd.etcd.raft.entry import NO_MEMBER
+from learnetcd.etcd.raft.messages import AppendEntries, Message
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
+from learnetcd.stepping.session.views import Mark, MemberView, PacketView
+from learnetcd.stepping.simulator.formatting import log_text as entries_text
+from learnetcd.stepping.simulator.formatting import message_name, message_text
+from learnetcd.stepping.simulator.network import describe_cut
+from learnetcd.stepping.simulator.world import World
+from learnetcd.views.figures.symbols import role_label
 
 WIDTH = 80
 HEADER = "    role      term  vote  committed  timer     log (x=1@2: x=1, from term 2)"

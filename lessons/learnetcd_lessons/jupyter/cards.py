@@ -3,7 +3,7 @@
     cards.QuestionCard("Who leads?", ("S1", "S2", "S3"), on_answer, right="B")
 
 Clicking a button calls, for example, `on_answer("B")` and displays the result below the buttons,
-replacing any previous result. `learnetcd/widgets/stage/quiz.js` draws the question.
+replacing any previous result. `learnetcd/views/widgets/stage/quiz.js` draws the question.
 
 This module requires ipywidgets, from the `lab` extra.
 """
@@ -17,12 +17,12 @@ from typing import Any
 import ipywidgets as widgets  # type: ignore[import-untyped]
 import traitlets
 
-from learnetcd.figures.svg import Markup, element
-from learnetcd.widgets.base import Widget
-from learnetcd.widgets.cluster import Cluster
-from learnetcd.widgets.scripts import module
-from learnetcd.widgets.still import HasStill, sentence
-from learnetcd.widgets.styles import stage_style_sheet
+from learnetcd.views.figures.svg import Markup, element
+from learnetcd.views.widgets.base import Widget
+from learnetcd.views.widgets.cluster import Cluster
+from learnetcd.views.widgets.scripts import module
+from learnetcd.views.widgets.still import HasStill, sentence
+from learnetcd.views.widgets.styles import stage_style_sheet
 from learnetcd_lessons.jupyter.cell_output import FailureOutput
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import html
 from dataclasses import dataclass, field
 
-from learnetcd.figures.figure import Figure
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.markup import VERBATIM, hints_html, inline_html

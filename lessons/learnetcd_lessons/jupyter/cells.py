@@ -4,7 +4,7 @@
     lesson.scene("split")                       the scene, to step through
     lesson.transcript(1)                        the commands of a transcript, ready at a prompt
     lesson.terminal("etcdctl put x 1")          commands for real members
-    lesson.source("learnetcd.core.raft.rules:GRANT_VOTE")
+    lesson.source("learnetcd.etcd.raft.rules:GRANT_VOTE")
     lesson.quiz("split")                        a question with a button for each answer
     lesson.predict("next_leader")               questions on the stage; an answer plays the run
     lesson.form("hosts")                        a form for configurations
@@ -32,10 +32,10 @@ from types import ModuleType
 from typing import TYPE_CHECKING
 
 import learnetcd
-from learnetcd import platforms
-from learnetcd.cluster.cluster import Cluster
 from learnetcd.errors import UserError
-from learnetcd.widgets.stage_page import render_page
+from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.util import platforms
+from learnetcd.views.widgets.stage_page import render_page
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -120,7 +120,7 @@ class Lesson(Checker):
             return CellOutput(f"There is no transcript {number}: this chapter has {len(runnable)}.")
         part, transcript = runnable[number - 1]
         try:
-            widget = import_module("learnetcd.widgets").Cluster
+            widget = import_module("learnetcd.views.widgets").Cluster
         except ImportError:
             return CellOutput(part.text)
         cluster = widget(session=transcript.open_session())
@@ -229,7 +229,7 @@ class Lesson(Checker):
     def editor(self) -> object:
         """The tiny edition's Raft, to edit and run again; without the extra `lab`, some edits."""
         try:
-            from learnetcd.widgets.raft_editor import RaftEditor
+            from learnetcd.views.widgets.raft_editor import RaftEditor
         except ImportError:
             return CellOutput(lesson.format_for_terminal(editor.edits_list()))
         return RaftEditor(partial(edited_raft.handle_request, self.lessons_dir))
@@ -276,7 +276,7 @@ class Lesson(Checker):
 
     def _ask_predictions(self, exercise: Predict, number: int) -> object:
         try:
-            widget = import_module("learnetcd.widgets.prediction").Predictions
+            widget = import_module("learnetcd.views.widgets.prediction").Predictions
         except ImportError:
             round_ = exercise.rounds[number - 1]
             situation = answer_sheet.describe_situation(round_)

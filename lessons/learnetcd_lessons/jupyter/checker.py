@@ -11,11 +11,11 @@ from functools import cached_property
 from pathlib import Path
 from tempfile import TemporaryDirectory, mkdtemp
 
-from learnetcd.cluster.base import BaseCluster
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.text import read_text
-from learnetcd.widgets.stage_page import render_page
+from learnetcd.stepping.cluster.base import BaseCluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.util.text import read_text
+from learnetcd.views.widgets.stage_page import render_page
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from learnetcd.text import count
+from learnetcd.util.text import count
 from learnetcd_lessons.checks.exercise import LabStage, Predict, can_run_here
 from learnetcd_lessons.content import course, lesson, unnumbered
 from learnetcd_lessons.content.chapter import (

@@ -12,8 +12,8 @@ from contextlib import suppress
 from pathlib import Path
 from shutil import which
 
-from learnetcd.figures.layout import find_graphviz
-from learnetcd.platforms import link_program
+from learnetcd.util.platforms import link_program
+from learnetcd.views.figures.layout import find_graphviz
 
 
 def provide_dot() -> None:

@@ -14,8 +14,8 @@ from collections.abc import Iterable
 
 import ipywidgets as widgets  # type: ignore[import-untyped]
 
-from learnetcd.figures.svg import Markup
-from learnetcd.widgets.still import HasStill, sentence
+from learnetcd.views.figures.svg import Markup
+from learnetcd.views.widgets.still import HasStill, sentence
 from learnetcd_lessons.checks.cluster_formation import form_clusters
 from learnetcd_lessons.checks.configurations import example_files
 

@@ -21,9 +21,9 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.extras import install_command
-from learnetcd.platforms import hand_over, shell_command
-from learnetcd.text import count
+from learnetcd.util.extras import install_command
+from learnetcd.util.platforms import hand_over, shell_command
+from learnetcd.util.text import count
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress

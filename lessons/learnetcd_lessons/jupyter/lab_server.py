@@ -15,7 +15,7 @@ from importlib import import_module
 from pathlib import Path
 from shutil import which
 
-from learnetcd import platforms
+from learnetcd.util import platforms
 from learnetcd_lessons.jupyter.programs import search_path
 
 KERNEL_SPECS = f"{__package__}.kernel_specs.CourseKernelSpecs"

@@ -17,10 +17,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from learnetcd import platforms
-from learnetcd.cluster import drawing
-from learnetcd.figures.figure import Figure
 from learnetcd.student_code import PARTS
+from learnetcd.util import platforms
+from learnetcd.views.figures import drawing
+from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,

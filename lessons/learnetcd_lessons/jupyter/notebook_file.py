@@ -23,7 +23,7 @@ from typing import Any
 
 from learnetcd import __version__
 from learnetcd.errors import UserError
-from learnetcd.text import read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.content.chapter import (
     Chapter,

@@ -5,10 +5,10 @@ from __future__ import annotations
 from importlib import import_module
 from textwrap import wrap
 
-from learnetcd.figures.cluster_picture import draw_cluster
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.space_time import space_time
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.figures.cluster_picture import draw_cluster
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.space_time import space_time
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.jupyter.rule_comparison import strip
@@ -34,7 +34,7 @@ def show_cluster(
     on a preview of the run.
     """
     try:
-        widget = import_module("learnetcd.widgets").Cluster
+        widget = import_module("learnetcd.views.widgets").Cluster
     except ImportError:
         return picture_of(session)
     cluster = widget(session=session)

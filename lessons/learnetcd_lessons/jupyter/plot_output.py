@@ -6,7 +6,7 @@ from base64 import b64encode
 from dataclasses import dataclass
 from html import escape
 
-from learnetcd.figures.figure import Figure
+from learnetcd.views.figures.figure import Figure
 
 
 @dataclass(frozen=True)

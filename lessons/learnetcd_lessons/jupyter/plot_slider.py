@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 import ipywidgets as widgets  # type: ignore[import-untyped]
 
-from learnetcd.figures.svg import Markup
-from learnetcd.widgets.still import HasStill, sentence
+from learnetcd.views.figures.svg import Markup
+from learnetcd.views.widgets.still import HasStill, sentence
 from learnetcd_lessons.jupyter.plot_output import Plot
 
 

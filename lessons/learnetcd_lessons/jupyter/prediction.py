@@ -1,6 +1,6 @@
 """Predictions on the stage: a question of a `Predict` exercise, with the run that answers it.
 
-    question_data(exercise, 2)  JSON values for `learnetcd/widgets/stage/prediction.js`
+    question_data(exercise, 2)  JSON values for `learnetcd/views/widgets/stage/prediction.js`
 
 Notebooks and the book show the same data. The picture replaces the state lines of an answer sheet.
 """
@@ -10,10 +10,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from learnetcd.figures.stage import stage_still
-from learnetcd.stage import Stage
-from learnetcd.stage.frames import frame_from_world
-from learnetcd.widgets.stage_script import build_recorded_script
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.views.figures.stage import stage_still
+from learnetcd.views.widgets.stage_script import build_recorded_script
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.grading import answer_sheet, explanations
 from learnetcd_lessons.grading.command_summary import summarize_commands

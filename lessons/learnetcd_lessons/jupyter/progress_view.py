@@ -13,9 +13,9 @@ from pathlib import Path
 from threading import Thread
 from uuid import uuid4
 
-from learnetcd.cluster.notebook import running_shell
 from learnetcd.errors import UserError
-from learnetcd.widgets.still import publish
+from learnetcd.stepping.cluster.notebook import running_shell
+from learnetcd.views.widgets.still import publish
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 from learnetcd_lessons.grading.progress import Progress
 

@@ -13,10 +13,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import draw_text, element, picture
-from learnetcd.session.views import ClusterView, MemberView
-from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.stepping.session.views import ClusterView, MemberView
+from learnetcd.stepping.simulator.language.scene_file import Scene
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.svg import draw_text, element, picture
 from learnetcd_lessons.terminal.pages import open_scene_session
 
 PANEL = 148

@@ -19,7 +19,7 @@ from string import ascii_uppercase
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.text import read_text, user_path
+from learnetcd.util.text import read_text, user_path
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import answer_sheet, folder

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
-from learnetcd.controller import glossary
-from learnetcd.progress import checkpoint
-from learnetcd.simulator.language import library
-from learnetcd.simulator.language.scene_file import parse_header
+from learnetcd.stepping.simulator.language import library
+from learnetcd.stepping.simulator.language.scene_file import parse_header
+from learnetcd.util.progress import checkpoint
+from learnetcd.views.controller import glossary
 from learnetcd_lessons.content import lesson, unnumbered, v2_appendix
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.search.index import Entry, Index

@@ -16,8 +16,8 @@ from io import StringIO
 from typing import Any
 
 from learnetcd import Cluster
-from learnetcd.figures.figure import Figure
-from learnetcd.figures.stage.stage_still import WIDE, captioned_frame
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_lessons.content.lesson import Cell
 from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.jupyter.dot_program import provide_dot

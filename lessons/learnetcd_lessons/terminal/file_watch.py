@@ -17,7 +17,7 @@ import os
 import sys
 from pathlib import Path
 
-from learnetcd.platforms import wait_for_input
+from learnetcd.util.platforms import wait_for_input
 
 POLL_INTERVAL_S = 0.2
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import partial
 from pathlib import Path
 
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.programs import LAB_FOLDER, OWN_FOLDER

@@ -9,10 +9,10 @@ from pathlib import Path
 from string import ascii_uppercase
 from textwrap import wrap
 
-from learnetcd.simulator.language import conditions, scene_commands
-from learnetcd.simulator.language.library import load_scene
-from learnetcd.simulator.language.reader_text import reader_text
-from learnetcd.text import count, read_text, shorten
+from learnetcd.stepping.simulator.language import conditions, scene_commands
+from learnetcd.stepping.simulator.language.library import load_scene
+from learnetcd.stepping.simulator.language.reader_text import reader_text
+from learnetcd.util.text import count, read_text, shorten
 from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from learnetcd import platforms
+from learnetcd.util import platforms
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 
 

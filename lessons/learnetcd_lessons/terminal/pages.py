@@ -19,11 +19,11 @@ from pathlib import Path
 from string import ascii_uppercase
 
 from learnetcd.errors import UserError
-from learnetcd.session.run_tree import Origin, start_history
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.scene_file import Scene, parse
-from learnetcd.simulator.language.scene_runner import with_broken_rule
-from learnetcd.text import read_text
+from learnetcd.stepping.session.run_tree import Origin, start_history
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.scene_file import Scene, parse
+from learnetcd.stepping.simulator.language.scene_runner import with_broken_rule
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,

@@ -9,8 +9,8 @@ from itertools import dropwhile, takewhile
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.library import load_scene
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.unnumbered import ERRORS, V2, UnnumberedPage
 from learnetcd_lessons.search.entries import plain, split_sections

@@ -7,13 +7,13 @@ The recording program played member c and sent what a leader or a candidate woul
 import json
 from dataclasses import replace
 
-from learnetcd.core.raft.config import Config
-from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
-from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
-from learnetcd.core.raft.messages import ForwardProposal, Message
-from learnetcd.core.raft.raft import Raft
-from learnetcd.etcd.disk.mapping import from_entry
 from learnetcd.etcd.peer import messages
+from learnetcd.etcd.raft.config import Config
+from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
+from learnetcd.etcd.raft.messages import ForwardProposal, Message
+from learnetcd.etcd.raft.raft import Raft
+from learnetcd.etcd.storage.mapping import from_entry
 from tests.paths import VECTORS
 
 RECORDING = json.loads((VECTORS / "conversation.json").read_text(encoding="utf-8"))

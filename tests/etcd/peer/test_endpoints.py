@@ -4,17 +4,11 @@ import json
 
 import pytest
 
-from learnetcd.core.member import bootstrap, cluster
-from learnetcd.core.member.cluster import ClusterMember
-from learnetcd.core.member.inputs import ApplyDue
-from learnetcd.core.member.member import Member
-from learnetcd.core.raft.config import Config
-from learnetcd.core.raft.configuration import Configuration
-from learnetcd.core.raft.entry import Snapshot
-from learnetcd.core.raft.messages import Heartbeat, InstallSnapshot
-from learnetcd.core.store.store import Store
-from learnetcd.core.wire import raftpb
-from learnetcd.etcd.api.http import HttpRequest, HttpResponse
+from learnetcd.etcd.api_v2.http import HttpRequest, HttpResponse
+from learnetcd.etcd.member import bootstrap, cluster
+from learnetcd.etcd.member.cluster import ClusterMember
+from learnetcd.etcd.member.inputs import ApplyDue
+from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.peer import delivery, messages
 from learnetcd.etcd.peer.endpoints import (
     Delivery,
@@ -25,6 +19,12 @@ from learnetcd.etcd.peer.endpoints import (
 )
 from learnetcd.etcd.peer.handshake import LocalIdentity
 from learnetcd.etcd.peer.streams import StreamKind
+from learnetcd.etcd.raft.config import Config
+from learnetcd.etcd.raft.configuration import Configuration
+from learnetcd.etcd.raft.entry import Snapshot
+from learnetcd.etcd.raft.messages import Heartbeat, InstallSnapshot
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.etcd.wire import raftpb
 from tests.paths import VECTORS
 
 STREAMS = VECTORS / "streams"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.etcd.member.cluster import ClusterMember
 from learnetcd.etcd.peer.handshake import (
     REQUEST_CHECKS,
     STREAM_CHECKS,

@@ -7,9 +7,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
-from learnetcd.core.raft.entry import Entry, Snapshot
-from learnetcd.core.raft.messages import (
+from learnetcd.etcd.peer import messages
+from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
+from learnetcd.etcd.raft.entry import Entry, Snapshot
+from learnetcd.etcd.raft.messages import (
     AppendEntries,
     AppendEntriesReply,
     ForwardProposal,
@@ -26,10 +27,9 @@ from learnetcd.core.raft.messages import (
     RequestVoteReply,
     TimeoutNow,
 )
-from learnetcd.core.store.store import Store
-from learnetcd.core.wire import raftpb
-from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.etcd.peer import messages
+from learnetcd.etcd.store_v2.store import Store
+from learnetcd.etcd.wire import raftpb
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
 from tests.paths import VECTORS
 
 RECORDED = json.loads((VECTORS / "messages.json").read_text(encoding="utf-8"))

@@ -6,9 +6,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from learnetcd.core.raft.entry import Entry
-from learnetcd.core.raft.messages import AppendEntries, Heartbeat
-from learnetcd.core.wire.protobuf import MalformedMessageError
 from learnetcd.etcd.peer import delivery, messages
 from learnetcd.etcd.peer.messages import encode_uint64
 from learnetcd.etcd.peer.streams import (
@@ -18,6 +15,9 @@ from learnetcd.etcd.peer.streams import (
     MessageDecoder,
     MessageEncoder,
 )
+from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.messages import AppendEntries, Heartbeat
+from learnetcd.etcd.wire.protobuf import MalformedMessageError
 from tests.paths import VECTORS
 
 STREAMS = VECTORS / "streams"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.bench.site import serve_folder
+from learnetcd.checks.bench.site import serve_folder
 from tests.lab.site import pages
 
 

@@ -19,7 +19,7 @@ INCIDENT, NODE_INCIDENT = "on-call-slow-writes", "on-call-kubeadm-restore"
 CLUSTER_NOTEBOOK = file_name(chapter_by_number(1))
 COURSE_NOTEBOOK = file_name(chapter_by_number(3))
 
-GRANT_VOTE = "learnetcd.core.raft.rules:GRANT_VOTE"
+GRANT_VOTE = "learnetcd.etcd.raft.rules:GRANT_VOTE"
 GET_TEXT = "node => ace.edit(node).getValue()"
 SET_TEXT = "(node, text) => { ace.edit(node).setValue(text) }"
 

@@ -146,7 +146,7 @@ def test_the_search_page_finds_the_manual_the_commands_and_the_api(published: Pa
     assert [address.partition("#")[0] for address in found] == [
         "manual/server.html",
         "manual/commands/etcdctl.html",
-        "learnetcd.session.session.html",
+        "learnetcd.stepping.session.session.html",
     ]
 
 

@@ -2,7 +2,7 @@
 
 from playwright.sync_api import Page, expect
 
-from learnetcd.playground.sandbox import Sandbox
+from learnetcd.stepping.playground.sandbox import Sandbox
 from learnetcd_lessons.content.chapter import exercise_by_id
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.site.pages import PYTHON_MS, UNTIL_STORED

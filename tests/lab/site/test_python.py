@@ -8,7 +8,7 @@ from zipfile import ZipFile
 
 from playwright.sync_api import Browser, Page, expect
 
-from learnetcd.bench import site as bench
+from learnetcd.checks.bench import site as bench
 from learnetcd_book import python_runtime
 from tests.lab import play_everything
 from tests.lab.conftest import PAGE_ERRORS
@@ -71,7 +71,7 @@ def test_a_step_while_python_opens_the_run_is_kept(site: str, page: Page):
 
 def test_the_modules_of_a_page_come_with_their_bytecode(folder: Path):
     for archive, name in (
-        ("learnetcd.zip", "learnetcd/core/raft/__pycache__/log.cpython-314.pyc"),
+        ("learnetcd.zip", "learnetcd/etcd/raft/__pycache__/log.cpython-314.pyc"),
         ("python_stdlib.zip", "dataclasses.pyc"),
     ):
         with ZipFile(folder / "_static" / "python" / archive) as packed:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page, expect
 
-from learnetcd.bench import site as bench
+from learnetcd.checks.bench import site as bench
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.site.pages import PYTHON_MS
 

@@ -9,7 +9,7 @@ from zipfile import ZipFile
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from learnetcd.bench import site as bench
+from learnetcd.checks.bench import site as bench
 from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.content.editor import EDITS

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 from textual.widget import Widget
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import SAVE_PROMPT
-from learnetcd.session.session import Session
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import SAVE_PROMPT
 from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.footer import footer_keys
 from learnetcd_tui.app.screen import Parts
@@ -26,8 +26,8 @@ from learnetcd_tui.stage.session_player import SessionPlayer
 from learnetcd_tui.stage.state import StageState
 
 if TYPE_CHECKING:
-    from learnetcd.pages import Subject
-    from learnetcd.session.explain.subjects import Explanation
+    from learnetcd.stepping.session.explain.subjects import Explanation
+    from learnetcd.views.pages import Subject
     from learnetcd_tui.app.incident import Incident
     from learnetcd_tui.console import Console
     from learnetcd_tui.lesson_page import LessonPage
@@ -176,7 +176,7 @@ class Application(StageApp[SessionPlayer]):
 
     def pane_subject(self, state: StageState) -> Subject:
         """The current beat and the selection."""
-        from learnetcd.pages import Subject  # lazy: the first frame has no pane
+        from learnetcd.views.pages import Subject  # lazy: the first frame has no pane
 
         controller = self.controller
         subject = Subject.of(controller, None if self.incident else state.view)
@@ -245,7 +245,7 @@ class Application(StageApp[SessionPlayer]):
 
     def paste(self, text: str) -> None:
         """A table of logs opens its editor."""
-        from learnetcd.simulator.log_tables.table import is_table
+        from learnetcd.stepping.simulator.log_tables.table import is_table
 
         if is_table(text):
             self.commands.dialogs.table(text)

@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING
 
 from textual.app import SuspendNotSupported
 
-from learnetcd.controller.keys import KEYS_BY_NAME, Key
-from learnetcd.controller.lists import LISTS
-from learnetcd.controller.menu import FILTERS
-from learnetcd.session.opening import new_cluster
-from learnetcd.session.session import Session
-from learnetcd.stage.frames import message_id
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage.frames import message_id
+from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.views.controller.lists import LISTS
+from learnetcd.views.controller.menu import FILTERS
 from learnetcd_tui.app.stage_app import COMMON_KEYS
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import ANSWER, GUIDE_KEYS, NEXT_PAGE, CourseSearch, Lesson

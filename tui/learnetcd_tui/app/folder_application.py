@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from time import monotonic
 
-from learnetcd.stage.run import Run
-from learnetcd.tiny_cluster.watcher import Watcher
+from learnetcd.stepping.stage.run import Run
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.stage.state import KeyHint, StageState
 

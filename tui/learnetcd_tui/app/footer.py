@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.acts import what_if
-from learnetcd.controller.keys import KEYS_BY_NAME
-from learnetcd.session.session import Session
-from learnetcd.stage import StageView
-from learnetcd.stage.occurrences import Transit
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import StageView
+from learnetcd.stepping.stage.occurrences import Transit
+from learnetcd.views.controller.acts import what_if
+from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.stage import keys
 from learnetcd_tui.stage.state import KeyHint, StageState
 

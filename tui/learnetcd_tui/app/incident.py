@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.on_call import OnCall, OnCallView
-from learnetcd.stage.diagram.history import History
-from learnetcd.stage.run import Film
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.stepping.stage.run import Film
+from learnetcd.views.controller.on_call import OnCall, OnCallView
 from learnetcd_tui.app.screen import Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.console import Console

@@ -7,11 +7,11 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.keys import KEYS_BY_NAME, Key
-from learnetcd.controller.menu.item import MenuItem
-from learnetcd.controller.run_controller import RunController
-from learnetcd.controller.run_menu import RunMenu
-from learnetcd.stage.run import Action, Run
+from learnetcd.stepping.stage.run import Action, Run
+from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.run_controller import RunController
+from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd_tui.app.footer import run_footer_keys
 from learnetcd_tui.app.stage_app import COMMON_KEYS, StageApp
 from learnetcd_tui.stage import keys
@@ -19,7 +19,7 @@ from learnetcd_tui.stage.run_player import RunPlayer
 from learnetcd_tui.stage.state import StageState
 
 if TYPE_CHECKING:
-    from learnetcd.pages import Subject
+    from learnetcd.views.pages import Subject
 
 
 class RunApplication(StageApp[RunPlayer]):
@@ -50,7 +50,7 @@ class RunApplication(StageApp[RunPlayer]):
 
     def pane_subject(self, state: StageState) -> Subject:
         """The current beat, and the member that is selected or else the one that it is about."""
-        from learnetcd.pages import Subject  # lazy: a film may never open the pane
+        from learnetcd.views.pages import Subject  # lazy: a film may never open the pane
 
         run = self.controller.run
         selected = self.controller.selected

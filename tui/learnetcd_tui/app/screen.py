@@ -23,7 +23,7 @@ from textual.screen import Screen
 from textual.widget import AwaitMount, Widget
 from textual.widgets import Static
 
-from learnetcd.controller.keys import KEYS_BY_NAME
+from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.key_footer import KeyFooter
 from learnetcd_tui.canvas import Line, prose, wrap
 from learnetcd_tui.drawing import Drawing, to_text

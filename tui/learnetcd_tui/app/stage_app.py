@@ -19,9 +19,9 @@ from textual.message import Message
 from textual.timer import Timer
 from textual.widget import Widget
 
-from learnetcd import garbage_collection
-from learnetcd.controller.keys import KEYS_BY_NAME
-from learnetcd.stage.captions.deferred_endings import defer_endings
+from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
+from learnetcd.util import garbage_collection
+from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.screen import STEP_KEYS, WIDE_WIDTH, MainScreen, Parts
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import Drawing
@@ -33,7 +33,7 @@ from learnetcd_tui.terminal import is_output_blocked
 from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
-    from learnetcd.pages import Subject
+    from learnetcd.views.pages import Subject
     from learnetcd_tui.app.question import Question
     from learnetcd_tui.tabs.pane import DetailsPane
 

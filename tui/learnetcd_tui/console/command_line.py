@@ -7,8 +7,8 @@ from os.path import commonprefix
 from textual import events
 from textual.suggester import Suggester
 
-from learnetcd.controller.controller import Controller
-from learnetcd.text import printable
+from learnetcd.util.text import printable
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.shell_input import ShellInput
 
 

@@ -18,12 +18,12 @@ from textual.containers import HorizontalGroup, VerticalScroll
 from textual.message import Message
 from textual.widgets import Input, Label, Static
 
-from learnetcd.controller.controller import Controller
-from learnetcd.progress import checkpoint
-from learnetcd.prompt import PromptLine
-from learnetcd.prompt.shell.shell import PS1
-from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
-from learnetcd.text import printable
+from learnetcd.stepping.prompt import PromptLine
+from learnetcd.stepping.prompt.shell.shell import PS1
+from learnetcd.stepping.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
+from learnetcd.util.progress import checkpoint
+from learnetcd.util.text import printable
+from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.console.command_line import CommandLine
 from learnetcd_tui.console.transcript import TranscriptView
 from learnetcd_tui.drawing import turn_page
@@ -31,7 +31,7 @@ from learnetcd_tui.long_work import LongWork
 from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.kubeadm.editing import OpenFile
+    from learnetcd.stepping.prompt.kubeadm.editing import OpenFile
     from learnetcd_tui.console.editor import Editor
 
 WELCOME = "Type an etcdctl command, such as `put x 1`, or `help`."

@@ -17,8 +17,8 @@ from textual.screen import Screen
 from textual.widgets import Input, Label, TextArea
 from textual.widgets.text_area import Document
 
-from learnetcd.prompt.kubeadm.editing import OpenFile
-from learnetcd.text import printable, printable_lines
+from learnetcd.stepping.prompt.kubeadm.editing import OpenFile
+from learnetcd.util.text import printable, printable_lines
 from learnetcd_tui.shell_input import ShellInput, mask_controls
 
 KEYS = "^O Save and exit   ^X Exit   ^W Search   ^K Cut line   ^U Paste   (^ is Ctrl)"

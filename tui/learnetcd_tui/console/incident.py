@@ -15,8 +15,8 @@ from math import log10
 
 from textual import events, on
 
-from learnetcd.controller.on_call import OnCallView
-from learnetcd.playground.graph import ClientGraph
+from learnetcd.stepping.playground.graph import ClientGraph
+from learnetcd.views.controller.on_call import OnCallView
 from learnetcd_tui.canvas import Line, format_ms, side_by_side, wrap
 from learnetcd_tui.drawing import TextView, turn_page
 

@@ -8,10 +8,10 @@ from rich.text import Text
 from textual.content import Content
 from textual.widgets import Static
 
-from learnetcd.prompt import PromptLine
-from learnetcd.prompt.shell.shell import PS1
-from learnetcd.prompt.tables import fit_tables
-from learnetcd.text import printable, shorten
+from learnetcd.stepping.prompt import PromptLine
+from learnetcd.stepping.prompt.shell.shell import PS1
+from learnetcd.stepping.prompt.tables import fit_tables
+from learnetcd.util.text import printable, shorten
 from learnetcd_tui.theme import span_style
 
 STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}

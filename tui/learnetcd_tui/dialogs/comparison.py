@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd.pages.branches import BranchOutcome, Difference
-from learnetcd.stage import Client
-from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.text import count
+from learnetcd.stepping.stage import Client
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.util.text import count
+from learnetcd.views.pages.branches import BranchOutcome, Difference
 from learnetcd_tui.canvas import Line, prose, side_by_side
 from learnetcd_tui.stage.caption import draw_sentence
 from learnetcd_tui.stage.diagram.cards import CLIENT_STYLES

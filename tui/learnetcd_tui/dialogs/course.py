@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.lists import ListRow, scene_rows
-from learnetcd.controller.start_here import START_HERE
-from learnetcd.search import normalize, search
-from learnetcd.simulator.language.library import INCIDENTS, load_scene
-from learnetcd.simulator.language.scene_index import USES
+from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene
+from learnetcd.stepping.simulator.language.scene_index import USES
+from learnetcd.util.search import normalize, search
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.lists import ListRow, scene_rows
+from learnetcd.views.controller.start_here import START_HERE
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.guide import CourseSearch, SearchResult
 from learnetcd_tui.terminal_app import TerminalApp

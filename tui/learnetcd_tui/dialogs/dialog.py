@@ -10,7 +10,7 @@ from textual.containers import Vertical
 from textual.content import Content
 from textual.screen import ModalScreen
 
-from learnetcd.text import printable
+from learnetcd.util.text import printable
 
 Result = TypeVar("Result")
 

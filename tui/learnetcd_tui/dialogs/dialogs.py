@@ -7,22 +7,22 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from learnetcd.controller.acts import file_export, membership
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.glossary import GLOSSARY
-from learnetcd.controller.lists import LISTS, ListRow
-from learnetcd.controller.menu.cluster import QUOTA_ITEM
-from learnetcd.controller.menu.item import MenuItem
-from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import ViewState
 from learnetcd.errors import UserError
-from learnetcd.pages.branches import compare_branches
-from learnetcd.pages.menu import Menu
-from learnetcd.pages.places import Place
-from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
-from learnetcd.simulator.language.library import INCIDENTS
-from learnetcd.simulator.log_tables.table import parse_table
-from learnetcd.stage.pictures.log_table import table_grid
+from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.stepping.simulator.language.library import INCIDENTS
+from learnetcd.stepping.simulator.log_tables.table import parse_table
+from learnetcd.stepping.stage.pictures.log_table import table_grid
+from learnetcd.views.controller.acts import file_export, membership
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.glossary import GLOSSARY
+from learnetcd.views.controller.lists import LISTS, ListRow
+from learnetcd.views.controller.menu.cluster import QUOTA_ITEM
+from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.target import Target
+from learnetcd.views.controller.view_state import ViewState
+from learnetcd.views.pages.branches import compare_branches
+from learnetcd.views.pages.menu import Menu
+from learnetcd.views.pages.places import Place
 from learnetcd_tui.canvas import preformatted, prose
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text

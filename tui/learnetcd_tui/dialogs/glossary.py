@@ -13,11 +13,11 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
-from learnetcd.controller.glossary import ALIASES, ENTRIES
-from learnetcd.controller.lists import ListRow
-from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import ViewState
-from learnetcd.session.views import MemberView
+from learnetcd.stepping.session.views import MemberView
+from learnetcd.views.controller.glossary import ALIASES, ENTRIES
+from learnetcd.views.controller.lists import ListRow
+from learnetcd.views.controller.target import Target
+from learnetcd.views.controller.view_state import ViewState
 
 
 class Example(NamedTuple):

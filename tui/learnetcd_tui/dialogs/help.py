@@ -7,7 +7,7 @@ from typing import Any
 
 from textual.app import App
 
-from learnetcd.controller.keys import Key, key_of_label
+from learnetcd.views.controller.keys import Key, key_of_label
 from learnetcd_tui.canvas import Line, fit, item, width_of
 from learnetcd_tui.dialogs.text_dialog import TextDialog
 

@@ -16,11 +16,11 @@ from textual.binding import Binding
 from textual.content import Content
 from textual.widgets import OptionList, Static
 
-from learnetcd.controller.menu.item import MenuItem
-from learnetcd.controller.run_menu import RunMenu
-from learnetcd.pages.menu import Menu
-from learnetcd.pages.places import Place
-from learnetcd.text import printable
+from learnetcd.util.text import printable
+from learnetcd.views.controller.menu.item import MenuItem
+from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd.views.pages.menu import Menu
+from learnetcd.views.pages.places import Place
 from learnetcd_tui.canvas import fit, width_of
 from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 

@@ -11,9 +11,9 @@ from textual.binding import Binding
 from textual.content import Content
 from textual.widgets import Static, TextArea
 
-from learnetcd.simulator.log_tables.table import is_table
-from learnetcd.stage.log_grid import LogGrid
-from learnetcd.text import printable
+from learnetcd.stepping.simulator.log_tables.table import is_table
+from learnetcd.stepping.stage.log_grid import LogGrid
+from learnetcd.util.text import printable
 from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.drawing import Drawing
 from learnetcd_tui.shell_input import mask_controls

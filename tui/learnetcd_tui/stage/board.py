@@ -7,7 +7,7 @@
 │ stale        │──── put web=a,c ──╯
 ╰──────────────╯
 
-`learnetcd.stage.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
+`learnetcd.stepping.stage.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ from dataclasses import replace
 from itertools import groupby
 from math import ceil
 
-from learnetcd.stage import Frame
-from learnetcd.stage.board import (
+from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage.board import (
     Board,
     BoardArrow,
     BoardRow,

@@ -12,8 +12,8 @@ from functools import lru_cache
 from itertools import accumulate
 from typing import NamedTuple
 
-from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.stage.board import Board, BoardRow, Text, Tile
+from learnetcd.stepping.stage.board import Board, BoardRow, Text, Tile
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.grid import Box, clip_text
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from string import ascii_uppercase
 
-from learnetcd.controller.view_state import PredictionCard
-from learnetcd.stage import Frame
-from learnetcd.stage.sentence import Noun, Sentence
+from learnetcd.stepping.stage import Frame
+from learnetcd.stepping.stage.sentence import Noun, Sentence
+from learnetcd.views.controller.view_state import PredictionCard
 from learnetcd_tui.canvas import Line, Target, wrap
 from learnetcd_tui.stage.state import StageState
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Literal
 
-from learnetcd.data_files.browser import Browser
-from learnetcd.data_files.report import report_lines
 from learnetcd.errors import UserError
-from learnetcd.stage import Beat, Frame
-from learnetcd.stage.run import Film
-from learnetcd.text import printable, shorten
+from learnetcd.stepping.stage import Beat, Frame
+from learnetcd.stepping.stage.run import Film
+from learnetcd.util.text import printable, shorten
+from learnetcd.views.data_files.browser import Browser
+from learnetcd.views.data_files.report import report_lines
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
 

@@ -9,9 +9,9 @@ from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
-from learnetcd.graphemes import graphemes
-from learnetcd.labels import fit_label
-from learnetcd.text import printable
+from learnetcd.stepping.labels import fit_label
+from learnetcd.util.graphemes import graphemes
+from learnetcd.util.text import printable
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.theme import emphasis
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd.session import table_runs
-from learnetcd.session.real.read_only import ReadableSession
-from learnetcd.session.session import Session
-from learnetcd.stage import Beat, StageView
+from learnetcd.stepping.session import table_runs
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat, StageView
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.state import StageState
 
@@ -96,9 +96,9 @@ def _live_hint(session: Session, beat: Beat, *, is_playing: bool) -> str:
     elif session.abandoned_request:
         advice = MORE_TIME if is_playing else PLAY_FIRST
         return f"{session.abandoned_request}\n{advice}"
-    if session.invitation and not frame.clients:
+    if session.example_commands and not frame.clients:
         gap = "\n" if session.background else " "  # so that the command can be copied whole
-        return f"In another terminal:{gap}{session.invitation[0]}"
+        return f"In another terminal:{gap}{session.example_commands[0]}"
     return ""
 
 

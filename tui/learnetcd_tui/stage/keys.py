@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from learnetcd.stage import Frame
+from learnetcd.stepping.stage import Frame
 from learnetcd_tui.stage.grid import clip_text
 from learnetcd_tui.stage.state import KeyHint, StageState
 

@@ -5,7 +5,8 @@
  S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
 A tag shows where the term changes. Where room is short, old entries have only their term and their
-mark, and committed ones share both, as in `t1·  ·  ✓` (see `learnetcd.stage.frames.log_columns`).
+mark, and committed ones share both, as in `t1·  ·  ✓` (see
+`learnetcd.stepping.stage.frames.log_columns`).
 """
 
 from __future__ import annotations
@@ -13,10 +14,10 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from learnetcd.labels import Label
-from learnetcd.stage import Frame, Member, Tile
-from learnetcd.stage.diagram.order import lane_of
-from learnetcd.stage.frames.log_columns import (
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.stage import Frame, Member, Tile
+from learnetcd.stepping.stage.diagram.order import lane_of
+from learnetcd.stepping.stage.frames.log_columns import (
     committed_stretches,
     compacted_indexes,
     fit_columns,

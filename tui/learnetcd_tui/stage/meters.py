@@ -5,7 +5,7 @@ S2 counts copies of x=1   S2   S1   S3 (ack on the way)   2 of 3: committed
 
 from __future__ import annotations
 
-from learnetcd.stage import Beat, Frame, Meter
+from learnetcd.stepping.stage import Beat, Frame, Meter
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.grid import clip_text
 

@@ -10,10 +10,10 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.stage import Beat, StageView
-from learnetcd.stage.diagram.history import History
-from learnetcd.stage.diagram.rows import pending_messages
-from learnetcd.stage.run import Beats
+from learnetcd.stepping.stage import Beat, StageView
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.stepping.stage.diagram.rows import pending_messages
+from learnetcd.stepping.stage.run import Beats
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.timing import duration_s

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from learnetcd.controller.run_controller import RunController
-from learnetcd.stage.run import Run
+from learnetcd.stepping.stage.run import Run
+from learnetcd.views.controller.run_controller import RunController
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState

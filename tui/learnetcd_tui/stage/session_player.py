@@ -9,15 +9,15 @@ from collections.abc import Callable
 from dataclasses import replace
 from time import monotonic
 
-from learnetcd.controller import idle_time, key_defaults
-from learnetcd.controller.acts import prediction
-from learnetcd.controller.controller import Controller
-from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
-from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView
-from learnetcd.stage import Beat, Member, Stage, StageView
-from learnetcd.stage.steps import MINOR_KINDS
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import ClusterView
+from learnetcd.stepping.stage import Beat, Member, Stage, StageView
+from learnetcd.stepping.stage.steps import MINOR_KINDS
+from learnetcd.views.controller import idle_time, key_defaults
+from learnetcd.views.controller.acts import prediction
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import Key
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import hints
 from learnetcd_tui.stage.player import Player

@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import NamedTuple
 
-from learnetcd.controller.view_state import PredictionCard
-from learnetcd.session.views.run import GoalStatus
-from learnetcd.stage import Frame, Member, StageView
-from learnetcd.stage.diagram.history import History
+from learnetcd.stepping.session.views.run import GoalStatus
+from learnetcd.stepping.stage import Frame, Member, StageView
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.views.controller.view_state import PredictionCard
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.timing import hop_seconds
 

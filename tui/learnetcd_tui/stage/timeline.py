@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from bisect import bisect_left
 
-from learnetcd.controller.idle_time import unfolded_beats
-from learnetcd.stage import StageView
+from learnetcd.stepping.stage import StageView
+from learnetcd.views.controller.idle_time import unfolded_beats
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.grid import Grid
 from learnetcd_tui.stage.state import StageState

@@ -5,9 +5,9 @@ A beat plays hop by hop. During a hop, timers drain and arrows grow; then the cl
 
 from __future__ import annotations
 
-from learnetcd.stage import Beat
-from learnetcd.stage.board import group_new_arrows
-from learnetcd.stage.model import Hop
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.board import group_new_arrows
+from learnetcd.stepping.stage.model import Hop
 
 DRAIN_S = 0.8
 """The longest time for which timers are seen draining."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board import draw_cluster_badge
 from learnetcd_tui.stage.grid import clip_text

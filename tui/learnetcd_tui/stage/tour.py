@@ -5,7 +5,7 @@ The tour has no state. Its next step follows from the frame, so keys can be pres
 
 from __future__ import annotations
 
-from learnetcd.stage import Frame, Member
+from learnetcd.stepping.stage import Frame, Member
 
 FINISHED = "Tour complete. Press / to search all actions, $ for etcdctl, s for lessons."
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."

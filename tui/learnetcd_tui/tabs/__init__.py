@@ -1,4 +1,4 @@
-"""The pane of tabs beside the picture, which shows the pages of `learnetcd.pages`.
+"""The pane of tabs beside the picture, which shows the pages of `learnetcd.views.pages`.
 
 Modules, in reading order: `layout`, `code`, `dump` (a page as lines, also for `--narrate`);
 `pane`, `rows` (the widgets).

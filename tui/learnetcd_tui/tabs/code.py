@@ -11,7 +11,7 @@ from functools import lru_cache
 
 from rich.syntax import Syntax
 
-from learnetcd.code_view import CodeLine, CodeView
+from learnetcd.stepping.code_view import CodeLine, CodeView
 from learnetcd_tui.canvas import Line, item, width_of
 
 TOKEN_STYLES = {

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from itertools import zip_longest
 
-from learnetcd.pages.page import Bytes
+from learnetcd.views.pages.page import Bytes
 from learnetcd_tui.canvas import Line, fit, wrap
 
 NAME_WIDTH = 18

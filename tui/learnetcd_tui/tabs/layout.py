@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import assert_never
 
-from learnetcd.pages.page import (
+from learnetcd.views.pages.page import (
     Block,
     Bytes,
     Clause,

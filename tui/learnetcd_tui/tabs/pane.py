@@ -13,10 +13,10 @@ from textual.message import Message
 from textual.widget import Widget
 from textual.widgets import OptionList, Static, Tab, Tabs
 
-from learnetcd.pages import catalog
-from learnetcd.pages.catalog import SECTIONS, TABS
-from learnetcd.pages.subject import Subject
-from learnetcd.text import printable
+from learnetcd.util.text import printable
+from learnetcd.views.pages import catalog
+from learnetcd.views.pages.catalog import SECTIONS, TABS
+from learnetcd.views.pages.subject import Subject
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.drawing import TextView
 from learnetcd_tui.tabs.layout import PageLayout, lay_out, target_of

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from types import ModuleType
 
-from learnetcd.core.member.identity import member_id
-from learnetcd.core.tracing import member_name
-from learnetcd.core.tracing.elections import BecameLeader
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Crash
+from learnetcd.etcd.member.identity import member_id
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.tracing.elections import BecameLeader
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.decisions import Crash
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
@@ -350,7 +350,7 @@ With the defaults, `["http://localhost:2380"]` and `"etcd-cluster"`, you get `"8
         near_solution="Use `hashlib.sha1` on the encoded string, `int.from_bytes` on a slice of "
         "the digest, and the format code `x`.",
     ),
-    reference_symbols=("learnetcd.core.member.identity:member_id",),
+    reference_symbols=("learnetcd.etcd.member.identity:member_id",),
     check=check_member_id,
 )
 

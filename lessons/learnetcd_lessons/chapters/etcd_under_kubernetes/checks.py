@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from learnetcd.simulator.kubernetes import watch_cache
-from learnetcd.simulator.kubernetes.apiserver import ApiServer
-from learnetcd.simulator.kubernetes.objects import ApiObject, key_of
-from learnetcd.simulator.world import World
+from learnetcd.stepping.simulator.kubernetes import watch_cache
+from learnetcd.stepping.simulator.kubernetes.apiserver import ApiServer
+from learnetcd.stepping.simulator.kubernetes.objects import ApiObject, key_of
+from learnetcd.stepping.simulator.world import World
 from learnetcd_lessons.checks.client_programs.watchdog import StopProgram
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.kubernetes import FaultyApiServer, run_scenario

@@ -154,7 +154,7 @@ The stub lists the methods of `api`.
         "or delete the difference, and update the status. Return after the update, and start over "
         "after any of the three errors.",
     ),
-    reference_symbols=("learnetcd.simulator.kubernetes.controllers:sync_replica_set",),
+    reference_symbols=("learnetcd.stepping.simulator.kubernetes.controllers:sync_replica_set",),
     play=run_controller,
     scenarios=(
         ClientScenario("Scaling up from 1 Pod to 3", replica_set_commands(3, pods=1)),

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from itertools import takewhile
 
-from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
-from learnetcd.core.member.command import decode_command
-from learnetcd.core.member.request import KeyRequest, Outcome, V3MemberResponse
-from learnetcd.core.store.errors import KEY_EXISTS
-from learnetcd.core.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.etcd.member.command import decode_command
+from learnetcd.etcd.member.request import KeyRequest, Outcome, V3MemberResponse
+from learnetcd.etcd.store_v2.errors import KEY_EXISTS
+from learnetcd.etcd.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME
 from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run

@@ -6,9 +6,9 @@ from functools import partial
 from itertools import pairwise
 
 from learnetcd.client.v3 import put
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import Compare, CompareResult, CompareTarget, TxnRequest
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.wire.rpcpb.kv import Compare, CompareResult, CompareTarget, TxnRequest
 from learnetcd_lessons.checks.client_programs.faults import (
     UNRELATED_WRITE,
     Fault,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from learnetcd.core.tracing import member_name
+from learnetcd.etcd.tracing import member_name
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -164,9 +164,9 @@ that breaks these rules.
     ),
     part="grant_vote",
     reference_symbols=(
-        "learnetcd.core.raft.rules:GRANT_VOTE",
-        "learnetcd.core.raft.rules:_can_vote",
-        "learnetcd.core.raft.rules:_candidate_is_up_to_date",
+        "learnetcd.etcd.raft.rules:GRANT_VOTE",
+        "learnetcd.etcd.raft.rules:_can_vote",
+        "learnetcd.etcd.raft.rules:_candidate_is_up_to_date",
     ),
 )
 

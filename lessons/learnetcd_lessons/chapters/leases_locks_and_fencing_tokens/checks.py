@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.namespace import is_client_key, to_client_event
-from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.core.store.event import Event
-from learnetcd.core.tracing.storage import KeysExpired
-from learnetcd.core.tracing.v3 import LeaseEnded
-from learnetcd.core.wire.rpcpb.kv import PutRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.namespace import is_client_key, to_client_event
+from learnetcd.etcd.member.request import KeyRequest, Method
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.tracing.storage import KeysExpired
+from learnetcd.etcd.tracing.v3 import LeaseEnded
+from learnetcd.etcd.wire.rpcpb.kv import PutRequest
+from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME, SAVED
 from learnetcd_lessons.checks.goals import value_at, writes
 from learnetcd_lessons.checks.run import Run

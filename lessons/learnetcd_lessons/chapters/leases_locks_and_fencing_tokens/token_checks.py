@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from itertools import pairwise
 
-from learnetcd.cluster.request import status_of
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, V3MemberResponse
-from learnetcd.core.tracing.v3 import LeaseEnded
-from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
-from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.simulator.decisions import PauseClient
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import KeyRequest, V3MemberResponse
+from learnetcd.etcd.tracing.v3 import LeaseEnded
+from learnetcd.etcd.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
+from learnetcd.stepping.cluster.request import status_of
+from learnetcd.stepping.simulator.decisions import PauseClient
 from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.checks import (
     NOT_SAVED,
     RELEASED,

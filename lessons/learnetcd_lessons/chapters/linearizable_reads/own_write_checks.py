@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from learnetcd.cluster.request import status_of
-from learnetcd.core.tracing import member_name
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.cluster.request import status_of
 from learnetcd_lessons.checks.client_programs.faults import UNRELATED_WRITE, Fault, RandomFaults
 from learnetcd_lessons.checks.client_programs.requests import (
     ME,

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import member_name
-from learnetcd.core.tracing.replication import EntriesAccepted, EntriesRemoved
-from learnetcd.simulator.world import World
-from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.tracing.replication import EntriesAccepted, EntriesRemoved
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -143,8 +143,8 @@ the reference implementation's.
     ),
     part="append_entries",
     reference_symbols=(
-        "learnetcd.core.raft.replication:append_entries",
-        "learnetcd.core.raft.replication:find_first_new_entry",
+        "learnetcd.etcd.raft.replication:append_entries",
+        "learnetcd.etcd.raft.replication:find_first_new_entry",
     ),
 )
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from learnetcd.cluster.request import status_of
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.simulator import world_queries
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.stepping.cluster.request import status_of
+from learnetcd.stepping.simulator import world_queries
 from learnetcd_lessons.checks.client_programs.faults import (
     FAILOVER,
     WRITE_TIMEOUTS,

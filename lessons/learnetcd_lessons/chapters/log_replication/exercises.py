@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.request import Outcome
-from learnetcd.core.tracing.replication import EntriesRemoved, LeaderAppended
-from learnetcd.session.build_views.request_outcomes import is_read, locate_entries
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.etcd.member.request import Outcome
+from learnetcd.etcd.tracing.replication import EntriesRemoved, LeaderAppended
+from learnetcd.stepping.session.build_views.request_outcomes import is_read, locate_entries
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.chapters.log_replication.claim_checks import (
     CLAIM_FAULTS,
     check_owner_reported,
@@ -272,7 +272,7 @@ the reference implementation's.
         "the commit index.",
     ),
     part="append_entries",
-    reference_symbols=("learnetcd.core.raft.replication:handle_append",),
+    reference_symbols=("learnetcd.etcd.raft.replication:handle_append",),
     deferred_cases=("conflicts",),
 )
 

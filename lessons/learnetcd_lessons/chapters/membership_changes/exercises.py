@@ -159,8 +159,8 @@ invalid.
     ),
     part="start_change",
     reference_symbols=(
-        "learnetcd.core.raft.feature_rules:START_CHANGE",
-        "learnetcd.core.raft.membership:check_change",
+        "learnetcd.etcd.raft.feature_rules:START_CHANGE",
+        "learnetcd.etcd.raft.membership:check_change",
     ),
 )
 

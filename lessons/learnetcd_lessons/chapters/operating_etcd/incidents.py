@@ -195,7 +195,7 @@ learnetcd serve --name m1 --listen-client-urls http://127.0.0.1:2379,https://127
 
 def expire_certificates(servers: Servers) -> None:
     """Let the first year end. Billing's certificate was issued later, and is still valid."""
-    from learnetcd.server.secure.renewal import renew  # its library is absent from a browser
+    from learnetcd.etcd.server.secure.renewal import renew  # its library is absent from a browser
 
     pki = servers.folder / "pki"
     shop = servers.folder / "shop"
@@ -233,7 +233,7 @@ def handshake_error(servers: Servers, context: ssl.SSLContext) -> str:
 
 def describe_expired(folder: Path) -> str:
     """Return a sentence to append if the shop's certificate has expired, or else ""."""
-    from learnetcd.server.secure.renewal import load_certificates  # absent from a browser
+    from learnetcd.etcd.server.secure.renewal import load_certificates  # absent from a browser
 
     for path, certificate in load_certificates(folder).items():
         if path.name == "shop.pem" and certificate.not_valid_after_utc < datetime.now(UTC):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.simulator.decisions import Campaign, SetTimer, Skew, Transfer
+from learnetcd.stepping.simulator.decisions import Campaign, SetTimer, Skew, Transfer
 from learnetcd_lessons.chapters.partial_failures.promotion_checks import (
     BUSY_SCENARIOS,
     LONG_PAUSE_SCENARIO,

@@ -6,14 +6,14 @@ from contextlib import suppress
 from itertools import pairwise
 
 from learnetcd.client.v3 import Key, put
-from learnetcd.cluster.request import status_of
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import Request, V3MemberResponse
-from learnetcd.core.tracing.v3 import LeaseEnded
-from learnetcd.core.wire.rpcpb.kv import TxnRequest, TxnResponse
 from learnetcd.errors import RequestRejectedError
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.text import bytes_to_text
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import Request, V3MemberResponse
+from learnetcd.etcd.tracing.v3 import LeaseEnded
+from learnetcd.etcd.wire.rpcpb.kv import TxnRequest, TxnResponse
+from learnetcd.stepping.cluster.request import status_of
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.util.text import bytes_to_text
 from learnetcd_lessons.checks.client_programs.faults import (
     FAILOVER,
     LOST_RESPONSE,

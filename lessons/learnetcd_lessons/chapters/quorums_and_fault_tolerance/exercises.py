@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import member_name
-from learnetcd.simulator import world_queries
-from learnetcd.text import join_with_and
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.util.text import join_with_and
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
@@ -251,9 +251,9 @@ from the reference implementation's.
     ),
     part="quorum",
     reference_symbols=(
-        "learnetcd.core.raft.quorum:majority",
-        "learnetcd.core.raft.quorum:tolerance",
-        "learnetcd.core.raft.quorum:committed_index",
+        "learnetcd.etcd.raft.quorum:majority",
+        "learnetcd.etcd.raft.quorum:tolerance",
+        "learnetcd.etcd.raft.quorum:committed_index",
     ),
 )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing.replication import CommitHeldBack, EntriesRemoved
+from learnetcd.etcd.tracing.replication import CommitHeldBack, EntriesRemoved
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -235,8 +235,8 @@ the reference implementation's.
     ),
     part="advance_commit",
     reference_symbols=(
-        "learnetcd.core.raft.rules:COMMIT",
-        "learnetcd.core.raft.replication:advance_commit",
+        "learnetcd.etcd.raft.rules:COMMIT",
+        "learnetcd.etcd.raft.replication:advance_commit",
     ),
 )
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from learnetcd.core.member import identity
+from learnetcd.etcd.member import identity
 from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
@@ -197,7 +197,7 @@ entry's index. If that entry has already been discarded, return the log unchange
         "it.",
     ),
     part="compact",
-    reference_symbols=("learnetcd.core.raft.log:RaftLog.compact",),
+    reference_symbols=("learnetcd.etcd.raft.log:RaftLog.compact",),
 )
 
 # --- your etcd ------------------------------------------------------------------------------------

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from types import ModuleType
 
-from learnetcd.figures.request_path import request_stages
-from learnetcd.session.session import Session
-from learnetcd.simulator.language.reader_text import reader_text
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language.reader_text import reader_text
+from learnetcd.views.figures.request_path import request_stages
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,

@@ -6,9 +6,9 @@ from unittest.mock import patch
 
 import trio
 
-from learnetcd.verification.tiny import editions, harness
-from learnetcd.verification.tiny.cluster import NAMES, Cluster, Step, simulate
-from learnetcd.verification.tiny.invariants import Invariants, ViolationError
+from learnetcd.checks.tiny import editions, harness
+from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step, simulate
+from learnetcd.checks.tiny.invariants import Invariants, ViolationError
 from learnetcd_lessons.chapters.the_tiny_edition import probes
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 

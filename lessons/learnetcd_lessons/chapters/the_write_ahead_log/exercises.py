@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import member_name
-from learnetcd.simulator import world_queries
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -226,10 +226,10 @@ on your WAL.
     ),
     part="wal",
     reference_symbols=(
-        "learnetcd.core.raft.send_after_sync:must_sync",
-        "learnetcd.etcd.disk.record:pack_record",
-        "learnetcd.etcd.disk.record:unpack_record",
-        "learnetcd.etcd.disk.record:verify_checksum",
+        "learnetcd.etcd.raft.send_after_sync:must_sync",
+        "learnetcd.etcd.storage.record:pack_record",
+        "learnetcd.etcd.storage.record:unpack_record",
+        "learnetcd.etcd.storage.record:verify_checksum",
     ),
 )
 

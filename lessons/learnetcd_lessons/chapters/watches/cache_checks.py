@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from learnetcd.cluster.request import changes_of, status_of
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import CompactionRequest
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Cut
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.stepping.cluster.request import changes_of, status_of
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.decisions import Cut
 from learnetcd_lessons.checks.client_programs.requests import (
     header_revision,
     own_requests,

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import WatchRequest
-from learnetcd.core.store.event import Event
-from learnetcd.core.store.node import Node
-from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import WatchRequest
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.store_v2.node import Node
+from learnetcd.etcd.tracing import member_name
+from learnetcd.etcd.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.goals import forbid_crash, successful_v2_requests, writes
 from learnetcd_lessons.checks.run import Run
 

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.cluster import leaders
-from learnetcd.cluster.client import submit
-from learnetcd.cluster.request import LIMIT_MS
-from learnetcd.cluster.runner import Runner
-from learnetcd.core.member.request import KeyRequest, Method, Request
 from learnetcd.errors import RequestRejectedError
-from learnetcd.simulator import calls, world_queries
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.language import scene_commands
-from learnetcd.simulator.step_sizes import StepSize, plan_local_work
+from learnetcd.etcd.member.request import KeyRequest, Method, Request
+from learnetcd.stepping.cluster import leaders
+from learnetcd.stepping.cluster.client import submit
+from learnetcd.stepping.cluster.request import LIMIT_MS
+from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.simulator import calls, world_queries
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.language import scene_commands
+from learnetcd.stepping.simulator.step_sizes import StepSize, plan_local_work
 
 SAVED = "saved"
 """The v2 key that represents the lock-protected storage in a run, with values like `7:elm`."""

@@ -15,9 +15,9 @@ from itertools import product
 from random import Random
 from typing import TYPE_CHECKING, TypeAlias
 
-from learnetcd.core.member.request import Request
-from learnetcd.core.tracing import member_name
-from learnetcd.simulator.decisions import CutClient, HealClient, PauseClient, ResumeClient
+from learnetcd.etcd.member.request import Request
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator.decisions import CutClient, HealClient, PauseClient, ResumeClient
 
 if TYPE_CHECKING:
     from learnetcd_lessons.checks.connection import Connection

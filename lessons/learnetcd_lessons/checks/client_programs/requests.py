@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from learnetcd.cluster.request import error_of
-from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import KeyRequest, Method, Request, V3MemberResponse
-from learnetcd.core.mvcc.transaction import is_read_only
-from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
-from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import request_text, response_text
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
+from learnetcd.etcd.member.request import KeyRequest, Method, Request, V3MemberResponse
+from learnetcd.etcd.store_v3.transaction import is_read_only
+from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
+from learnetcd.stepping.cluster.request import error_of
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.formatting import request_text, response_text
 from learnetcd_lessons.checks.run import Run
 
 ME = "me"

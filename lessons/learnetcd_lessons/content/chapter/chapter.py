@@ -14,9 +14,9 @@ from string import ascii_lowercase
 from learnetcd.errors import unknown_name_error
 from learnetcd.old_names.moved import old_chapter_name
 from learnetcd.old_names.scenes import current_scene_name
-from learnetcd.simulator.language import library
-from learnetcd.simulator.language.reader_text import reader_lines
-from learnetcd.simulator.language.scene_file import Scene, parse
+from learnetcd.stepping.simulator.language import library
+from learnetcd.stepping.simulator.language.reader_text import reader_lines
+from learnetcd.stepping.simulator.language.scene_file import Scene, parse
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 from unittest.mock import patch
 
-from learnetcd.raft_lab.cluster import Cluster
-from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.runner import Failure, replay
+from learnetcd.checks.raft_lab.cluster import Cluster
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.runner import Failure, replay
 
 
 class ArgumentError(Exception):

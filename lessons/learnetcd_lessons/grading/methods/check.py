@@ -11,12 +11,12 @@ from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from learnetcd.checks.raft_lab.film import MISTAKE
 from learnetcd.errors import UserError
-from learnetcd.raft_lab.film import MISTAKE
-from learnetcd.stage import Beat
-from learnetcd.text import join_with_and, read_text
-from learnetcd.tiny_cluster.folds import apply_folds, folds_in
-from learnetcd.widgets.stage_script import build_film_script
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.tiny_cluster.folds import apply_folds, folds_in
+from learnetcd.util.text import join_with_and, read_text
+from learnetcd.views.widgets.stage_script import build_film_script
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.answer import read_answer

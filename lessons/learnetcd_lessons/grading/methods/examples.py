@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from learnetcd.raft_lab.cluster import Cluster
-from learnetcd.raft_lab.driver import Driver
-from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.rules import PropertyError
-from learnetcd.raft_lab.runner import Failure, Shrinker
-from learnetcd.raft_lab.stages.lab_test import Stage
+from learnetcd.checks.raft_lab.cluster import Cluster
+from learnetcd.checks.raft_lab.driver import Driver
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.rules import PropertyError
+from learnetcd.checks.raft_lab.runner import Failure, Shrinker
+from learnetcd.checks.raft_lab.stages.lab_test import Stage
 
 FOLLOWER = Stage(has_log=True)
 FULL_HEARTBEAT = """\

@@ -13,13 +13,13 @@ from unittest.mock import Mock, patch
 
 import trio
 
+from learnetcd.checks.tiny import editions, harness
+from learnetcd.checks.tiny.cluster import Cluster, simulate
 from learnetcd.errors import OutcomeUnknownError, TimeLimitError
-from learnetcd.tiny_cluster import failover
-from learnetcd.tiny_cluster.api.cluster import TinyCluster
-from learnetcd.tiny_cluster.run import TinyRun
-from learnetcd.tiny_cluster.sources import read_sources
-from learnetcd.verification.tiny import editions, harness
-from learnetcd.verification.tiny.cluster import Cluster, simulate
+from learnetcd.stepping.tiny_cluster import failover
+from learnetcd.stepping.tiny_cluster.api.cluster import TinyCluster
+from learnetcd.stepping.tiny_cluster.run import TinyRun
+from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.grading.methods.mistake import Mistake

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from learnetcd.stage import Beat
-from learnetcd.stage.model import Waypoint
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.model import Waypoint
 
 SAFETY_CHAPTER = 8
 """The chapter that names Raft's safety properties."""

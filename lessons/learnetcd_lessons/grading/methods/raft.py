@@ -8,13 +8,13 @@ from dataclasses import replace
 from itertools import count
 from pathlib import Path
 
-from learnetcd.raft_lab.film import MISTAKE, record, verdict
-from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.progress import PROGRESS
-from learnetcd.raft_lab.rules import EMPTY_LOG, PropertyError
-from learnetcd.raft_lab.runner import Failure, first_failure
-from learnetcd.raft_lab.stages import STAGES
-from learnetcd.raft_lab.stages.lab_test import LabTest
+from learnetcd.checks.raft_lab.film import MISTAKE, record, verdict
+from learnetcd.checks.raft_lab.guard import Program
+from learnetcd.checks.raft_lab.progress import PROGRESS
+from learnetcd.checks.raft_lab.rules import EMPTY_LOG, PropertyError
+from learnetcd.checks.raft_lab.runner import Failure, first_failure
+from learnetcd.checks.raft_lab.stages import STAGES
+from learnetcd.checks.raft_lab.stages.lab_test import LabTest
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.grading.edited_raft import TESTS, with_walk_names

@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from learnetcd import code_view
-from learnetcd.stage import Beat
-from learnetcd.stage.animation.journal import Journal, Status
-from learnetcd.stage.drawing import Animation
-from learnetcd.text import count
+from learnetcd.checks.tiny import editions
+from learnetcd.stepping import code_view
+from learnetcd.stepping.stage import Beat
+from learnetcd.stepping.stage.animation.journal import Journal, Status
+from learnetcd.stepping.stage.drawing import Animation
 from learnetcd.tiny.raft import Log
-from learnetcd.verification.tiny import editions
+from learnetcd.util.text import count
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods.mistake import Mistake
 

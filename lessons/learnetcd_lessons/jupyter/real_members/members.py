@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.server.local.local_member import LEARNETCD_SERVE, free_ports, localhost_url
-from learnetcd.server.local.temporary_folder import TemporaryFolder
+from learnetcd.etcd.server.local.local_member import LEARNETCD_SERVE, free_ports, localhost_url
+from learnetcd.etcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd_lessons.checks.server_requests import fetch, post_v3
 from learnetcd_lessons.checks.server_state import last_log_line
 from learnetcd_lessons.checks.servers import environment, stop_process

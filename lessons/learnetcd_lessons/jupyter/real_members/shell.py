@@ -18,7 +18,7 @@ from itertools import takewhile
 
 from learnetcd.errors import UserError
 from learnetcd.student_code.subprocess_run import run_isolated
-from learnetcd.transcript_format import (
+from learnetcd.util.transcript_format import (
     COMMAND,
     MEMBER_TERMINAL,
     OWN_TERMINAL,

@@ -9,6 +9,6 @@
     ╌╌ sent, not yet delivered ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
        │               ●╌╌╌╌╌ ack ╌╌╌╌▷     ┃
 
-What the rows say comes from `learnetcd.stage.diagram`. Modules, in reading order: `lanes`, `cards`,
-`arrows`, `row`, `drawing`.
+What the rows say comes from `learnetcd.stepping.stage.diagram`. Modules, in reading order: `lanes`,
+`cards`, `arrows`, `row`, `drawing`.
 """

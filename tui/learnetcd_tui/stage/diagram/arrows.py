@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from learnetcd.labels import Label
-from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.model import UNDER_WAY, Arrow
-from learnetcd.stage.occurrences import Party
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow
+from learnetcd.stepping.stage.occurrences import Party
 from learnetcd_tui.canvas import Target, width_of
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.grid import Grid, clip_text

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from math import ceil
 
-from learnetcd.labels import wrap_label
-from learnetcd.stage import Client, Frame, Member
-from learnetcd.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.labels import wrap_label
+from learnetcd.stepping.stage import Client, Frame, Member
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_walls, tint_cut_off_members
 from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text

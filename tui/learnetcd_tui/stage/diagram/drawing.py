@@ -8,8 +8,8 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 
-from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Note
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Note
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
 from learnetcd_tui.stage.diagram.row import Emphasis, draw_row

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd.stage.diagram.backdrop import Backdrop
-from learnetcd.stage.diagram.model import Track
-from learnetcd.stage.diagram.order import walls
-from learnetcd.stage.occurrences import Party
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.model import Track
+from learnetcd.stepping.stage.diagram.order import walls
+from learnetcd.stepping.stage.occurrences import Party
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.grid import Grid
 

@@ -6,10 +6,10 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
-from learnetcd.labels import Label
-from learnetcd.stage.diagram.model import Arrow, DiagramRow, Divider, Note, Track
-from learnetcd.stage.occurrences import Party
-from learnetcd.stage.sentence import Look
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Note, Track
+from learnetcd.stepping.stage.occurrences import Party
+from learnetcd.stepping.stage.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.diagram.arrows import COLORS, FILLS, PlacedArrow, Styles
 from learnetcd_tui.stage.diagram.lanes import (

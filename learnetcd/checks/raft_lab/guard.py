@@ -1,0 +1,315 @@
+"""Load a student's `raft.py`, and turn its exceptions, loops and deadlocks into line numbers.
+
+A CPU timer notices a call that never returns. That takes a second, which is too slow for the many
+replays of shrinking, so those count the executed lines instead. A call that waits uses no CPU, so a
+thread interrupts it, and does so sooner at a line that is already known to wait. A browser
+has neither timers nor threads, so code that may run there counts the iterations of its loops.
+"""
+
+import ast
+import gc
+import re
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from itertools import count
+from pathlib import Path
+from types import CodeType, FrameType, ModuleType
+from typing import Any, NamedTuple, TypeVar
+
+from learnetcd.checks.raft_lab.rules import PropertyError
+from learnetcd.errors import UserError
+from learnetcd.util.platforms import cpu_alarms, wall_clock_alarms
+from learnetcd.util.text import read_text
+from learnetcd.util.trace_function import set_trace
+
+ENDLESS_LOOP = "Endless loop"
+DEADLOCK = "Deadlock"
+TIMER_S = 0.5
+WAITING_ALARMS = 5
+"""How many alarms in a row must find the code waiting at one line."""
+REPLAY_TIMER_S = 0.002
+BUSY_S = 0.01
+"""More CPU time than this between two alarms is work, not waiting."""
+DEBUGGERS = ("bdb", "pydevd", "_pydevd_bundle.pydevd_frame")
+CLOCK_CALL = re.compile(r"(\w+\.)*(time|monotonic|perf_counter|process_time)(_ns)?|.*datetime\.now")
+OUTPUT_CALL = re.compile(r"print|.*\.(debug|info|warning|write)")
+MAX_LINES = 5_000
+"""The lines that one call may execute while they are counted."""
+MAX_ITERATIONS = 100_000
+"""The loop iterations that one call may execute, if they are limited."""
+MAX_CALLERS = 3
+"""How many callers the report of an exception lists."""
+NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
+
+Result = TypeVar("Result")
+_module_numbers = count()
+
+
+class Interrupt(BaseException):
+    """Ends an endless loop. It is not an `Exception`, which the loop might catch."""
+
+
+class Blocked(BaseException):
+    """Ends a call that waits, for example for a lock."""
+
+
+class _Wait(NamedTuple):
+    """Where an alarm found the student's code waiting."""
+
+    call: int
+    line: int
+
+
+class _Location(NamedTuple):
+    """A place in the student's file."""
+
+    line: int
+    function: str
+
+
+class Program:
+    """A student's module. Every call into it goes through `call`."""
+
+    def __init__(self, module: ModuleType) -> None:
+        self.module: Any = module
+        self.path = Path(str(module.__file__))
+        self.source = read_text(self.path, "Python file")
+        self.counts_lines = False
+        """Whether to detect an endless loop by counting lines, as replays do."""
+        self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext
+        """Entered around each call. A film uses it to record which lines run."""
+        self._calls = 0
+        self._calls_at_alarm = 0
+        self._lines = 0
+        self._iterations = 0
+        self._is_running = False
+        self._waits: list[_Wait] = []
+        """One item for each consecutive alarm that found the same wait."""
+        self._blocking_lines: set[int] = set()
+        """The lines that have already been reported as blocked."""
+        self._cpu_s = 0.0
+        self._code: CodeType | None = None
+
+    @staticmethod
+    def load(
+        path: Path, *, limits_loops: bool = False, names: tuple[str, ...] = NAMES
+    ) -> "Program":
+        """Import a file; raise `UserError` if that fails."""
+        module = ModuleType(f"lab_raft_{next(_module_numbers)}")
+        module.__file__ = str(path)
+        sys.modules[module.__name__] = module  # `dataclass` looks it up
+        program = Program(module)
+        try:
+            tree = ast.parse(program.source, str(path))
+            if limits_loops:
+                program._limit_loops(tree)
+            program._code = compile(tree, str(path), "exec")
+            with program.watchdog():
+                program.reset()
+        except SyntaxError as error:
+            raise UserError(f"{path.name}, line {error.lineno}: {error.msg}.") from None
+        except PropertyError as error:
+            raise UserError(error.detail) from None
+        for name in names:
+            if not hasattr(module, name):
+                raise UserError(f"{path.name} has no class {name}. Keep the classes of the stub.")
+        return program
+
+    def reset(self) -> None:
+        """Run a loaded file from the top, which resets its globals and class attributes."""
+        assert self._code
+        self.call(exec, self._code, vars(self.module))
+
+    def call(self, function: Callable[..., Result], *arguments: object) -> Result:
+        """Call a function that runs the student's code."""
+        was_collecting = gc.isenabled()
+        gc.disable()  # the timer would take a long collection for an endless loop
+        self._calls += 1
+        self._is_running = True
+        self._iterations = 0
+        if self.counts_lines:
+            self._lines = 0
+            tracer = sys.gettrace()
+            set_trace(self._count_line)
+        try:
+            with self.around_call():
+                return function(*arguments)
+        except PropertyError:
+            raise
+        except Interrupt as error:
+            raise PropertyError(ENDLESS_LOOP, self._describe_loop(error)) from None
+        except Blocked as error:
+            raise PropertyError(DEADLOCK, self._describe_wait(error)) from None
+        except (Exception, SystemExit) as error:  # a student's code may raise anything
+            raise PropertyError(type(error).__name__, self._describe_exception(error)) from None
+        finally:
+            self._is_running = False
+            if self.counts_lines:
+                set_trace(tracer)
+            if was_collecting:
+                gc.enable()
+
+    @contextmanager
+    def watchdog(self) -> Iterator[None]:
+        """Interrupt any call that computes or waits without end."""
+        is_main = threading.current_thread() is threading.main_thread()
+        if sys.platform == "emscripten" or not is_main:  # no signals
+            yield
+            return
+        with (
+            cpu_alarms(self._on_cpu_alarm, TIMER_S),
+            wall_clock_alarms(self._on_wall_clock_alarm, self._alarm_interval_s),
+        ):
+            yield
+
+    def find_clock(self) -> str:
+        """Quote the first line that reads a clock, other than to print it, if there is one."""
+        for function in ast.walk(ast.parse(self.source)):
+            if not isinstance(function, ast.FunctionDef):
+                continue
+            if lines := list(_clock_lines(function)):
+                return self._quote(lines[0], function.name, "this reads the real clock.")
+        return ""
+
+    # -- detecting a call that waits -----------------------------------------------------------
+
+    def _alarm_interval_s(self) -> float:
+        return REPLAY_TIMER_S if self._blocking_lines else TIMER_S
+
+    def _on_wall_clock_alarm(self, _: int, frame: FrameType | None) -> None:
+        """Raise `Blocked` once enough alarms in a row have found the code idle at one line."""
+        line = self._current_line(frame)
+        cpu_s = time.thread_time()
+        is_busy = cpu_s - self._cpu_s > BUSY_S
+        self._cpu_s = cpu_s
+        if not line or is_busy or _is_in_debugger(frame):
+            self._waits = []
+            return
+        text = self._source_line(line)
+        call = 0 if "sleep(" in text else self._calls  # many short sleeps are one wait
+        wait = _Wait(call, line)
+        if wait not in self._waits:
+            self._waits = []
+        self._waits.append(wait)
+        if "print(" in text:  # a pager may hold the output
+            return
+        if len(self._waits) >= self._alarm_limit(line):
+            self._blocking_lines.add(line)
+            self._waits = []
+            raise Blocked
+
+    def _current_line(self, innermost: FrameType | None) -> int:
+        """Return the line of the student's file that is running, or 0."""
+        if innermost and self._is_running:
+            for frame, line in traceback.walk_stack(innermost):
+                if frame.f_code.co_filename == str(self.path):
+                    return line
+        return 0
+
+    def _alarm_limit(self, line: int) -> float:
+        """Return the number of alarms after which a line counts as blocked."""
+        if self._blocking_lines and line not in self._blocking_lines:
+            # Alarms come faster in a replay, but a new line still gets the full time.
+            return WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
+        return WAITING_ALARMS
+
+    # -- detecting an endless loop -------------------------------------------------------------
+
+    def _on_cpu_alarm(self, *_: object) -> None:
+        """Interrupt a call that was already running at the previous alarm."""
+        if self._is_running and self._calls == self._calls_at_alarm:
+            raise Interrupt
+        self._calls_at_alarm = self._calls
+
+    def _count_line(self, frame: FrameType, *_: object) -> Any:  # noqa: ANN401 (itself, or None)
+        if frame.f_globals is not vars(self.module):
+            return None
+        self._lines += 1
+        if self._lines > MAX_LINES:
+            raise Interrupt
+        return self._count_line
+
+    def _limit_loops(self, tree: ast.Module) -> None:
+        """Begin the body of each loop with a call of `_count_iteration`."""
+        self.module.__iterate__ = self._count_iteration
+        for loop in ast.walk(tree):
+            if isinstance(loop, ast.While | ast.For):
+                call = ast.Expr(ast.Call(ast.Name("__iterate__", ast.Load()), [], []))
+                header = loop.test if isinstance(loop, ast.While) else loop.target
+                loop.body.insert(0, ast.fix_missing_locations(ast.copy_location(call, header)))
+
+    def _count_iteration(self) -> None:
+        self._iterations += 1
+        if self._iterations > MAX_ITERATIONS:
+            raise Interrupt
+
+    # -- describing a failure ------------------------------------------------------------------
+
+    def _own_frames(self, error: BaseException) -> list[_Location]:
+        """The line and the function of each of the student's frames, outermost first."""
+        return [
+            _Location(line, frame.f_code.co_name)
+            for frame, line in traceback.walk_tb(error.__traceback__)
+            if line and frame.f_code.co_filename == str(self.path)
+        ]
+
+    def _source_line(self, line: int) -> str:
+        return self.source.split("\n")[line - 1]
+
+    def _quote(self, line: int, function: str, problem: str) -> str:
+        text = self._source_line(line).strip()
+        return f"{self.path.name}, line {line}, in {function}: {problem}\n    {text}"
+
+    def _describe_exception(self, error: BaseException) -> str:
+        problem = f"{type(error).__name__}: {error}".removesuffix(": ")
+        frames = self._own_frames(error)
+        if not frames:
+            return f"{problem}. Keep the attributes and the signatures of the stub."
+        if isinstance(error, NotImplementedError):
+            problem = "this is not written yet."
+        line, function = frames.pop()
+        report = [self._quote(line, function, problem)]
+        for line, function in reversed(frames[-MAX_CALLERS:]):
+            report.append(f"called from line {line}, in {function}")
+        return "\n    ".join(report)
+
+    def _describe_wait(self, error: Blocked) -> str:
+        advice = "A member's methods are called one at a time, so it needs no lock and no sleep."
+        line, function = self._own_frames(error)[-1]
+        return self._quote(line, function, "this blocks.") + f"\n{advice}"
+
+    def _describe_loop(self, error: Interrupt) -> str:
+        """Blame the outermost running loop, preferring `while` to `for`."""
+        frames = self._own_frames(error)
+        if not frames:
+            return "a call never returns."
+        nodes = list(ast.walk(ast.parse(self.source)))
+        for kind in (ast.While, ast.For):
+            for line, function in frames:
+                for node in nodes:
+                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
+                        return self._quote(node.lineno, function, "this loop never ends.")
+        line, function = frames[-1]
+        return self._quote(line, function, "this never returns.")
+
+
+def _is_in_debugger(innermost: FrameType | None) -> bool:
+    stack = traceback.walk_stack(innermost)
+    return any(frame.f_globals.get("__name__") in DEBUGGERS for frame, _ in stack)
+
+
+def _clock_lines(node: ast.AST) -> Iterator[int]:
+    """Yield the lines that read a clock, except in the arguments of an output call."""
+    if isinstance(node, ast.Call):
+        called = ast.unparse(node.func)
+        if CLOCK_CALL.fullmatch(called) and "self." not in called:
+            yield node.lineno
+            return
+        if OUTPUT_CALL.fullmatch(called):
+            return
+    for child in ast.iter_child_nodes(node):
+        yield from _clock_lines(child)

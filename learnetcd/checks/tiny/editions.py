@@ -1,0 +1,112 @@
+"""The code under test: the tiny edition, a copy of its folder, or a copy with a planted bug."""
+
+import itertools
+import os
+import shutil
+import sys
+from dataclasses import dataclass
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from importlib.util import module_from_spec
+from pathlib import Path
+from pkgutil import resolve_name
+from tempfile import TemporaryDirectory
+from types import ModuleType
+
+from learnetcd import tiny
+from learnetcd.errors import UserError
+from learnetcd.util.text import user_path
+
+FOLDER = Path(tiny.__file__).parent
+_package_numbers = itertools.count()
+
+
+@dataclass(frozen=True)
+class Edition:
+    """The modules of one copy that the harness uses."""
+
+    raft: ModuleType
+    store: ModuleType
+    member: ModuleType
+
+
+@dataclass(frozen=True)
+class Bug:
+    """One edit that breaks a rule of Raft."""
+
+    file: str
+    old: str
+    new: str
+
+
+BUGS = {
+    "second-vote": Bug(
+        "raft.py", 'can_vote = self.voted_for in ("", candidate)', "can_vote = True"
+    ),
+    "old-term-commit": Bug("raft.py", " and self.log.term_at(index) == self.term:", ":"),
+    "respond-before-fsync": Bug(
+        "member.py",
+        "await self.save_records()\n                self.send_messages()",
+        "self.send_messages()\n                await self.save_records()",
+    ),
+}
+
+
+def find_copy(name: str, own_copies: str) -> Path:
+    """The folder that a command line means. `my_etcd` and `mine` work anywhere in a lesson folder.
+
+    The lessons are a higher layer, so `own_copies` is the import path of their function.
+    """
+    folder = user_path(name)
+    if os.path.exists(folder):
+        return folder
+    copies: dict[str, Path] = resolve_name(own_copies)()
+    return copies.get(name, folder)
+
+
+def installed() -> Edition:
+    """The package `learnetcd.tiny` itself."""
+    return _import(tiny.__name__)
+
+
+def load(folder: Path) -> Edition:
+    """Import a copy of the folder, under a package name of its own."""
+    for name in ("raft.py", "store.py", "member.py"):
+        if not (folder / name).is_file():
+            raise UserError(f"{folder} has no {name}. Expected a copy of {FOLDER}.")
+    # Register an empty package, whose modules Python then looks for in the folder.
+    number = next(_package_numbers)
+    spec = ModuleSpec(f"tiny_copy_{number}", loader=None, is_package=True)
+    spec.submodule_search_locations = [str(folder.resolve())]
+    sys.modules[spec.name] = module_from_spec(spec)
+    return _import(spec.name)
+
+
+def load_with_bug(name: str, folder: Path = FOLDER) -> Edition:
+    """Import a temporary copy of a folder with one of the `BUGS` in it."""
+    load(folder)  # report a folder that is broken already
+    source = plant(name, folder)
+    with TemporaryDirectory() as copy:
+        for file in folder.glob("*.py"):
+            shutil.copyfile(file, Path(copy, file.name))
+        Path(copy, BUGS[name].file).write_text(source, encoding="utf-8")
+        return load(Path(copy))
+
+
+def plant(name: str, folder: Path) -> str:
+    """Return the text that a bug's file has with the bug in it."""
+    bug = BUGS[name]
+    source = (folder / bug.file).read_text(encoding="utf-8")
+    if source.count(bug.old) != 1:
+        raise UserError(
+            f"Cannot plant {name}: the code to replace in {folder / bug.file} has changed."
+        )
+    return source.replace(bug.old, bug.new)
+
+
+def _import(package: str) -> Edition:
+    return Edition(
+        raft=import_module(f"{package}.raft"),
+        store=import_module(f"{package}.store"),
+        member=import_module(f"{package}.member"),
+    )

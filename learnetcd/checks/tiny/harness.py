@@ -1,0 +1,182 @@
+"""Seeded runs: clients write and read while messages are lost and members crash.
+
+A run fails if it violates an invariant, if the clients' history is not linearizable, or if the
+cluster doesn't recover and converge once the faults end.
+"""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+from unittest.mock import patch
+
+import trio
+
+from learnetcd.checks.jepsen_history import check_history
+from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step, simulate
+from learnetcd.checks.tiny.editions import Edition
+from learnetcd.checks.tiny.invariants import Invariants, ViolationError
+from learnetcd.stepping.simulator.histories.linearizability import Linearizable
+
+FAULTS = 12
+CLIENTS = 2
+KEYS = ("/x", "/y", "/z")
+KEY_NOT_FOUND = 100
+READ_ATTEMPTS = 10
+"""How often a key is read after the faults end before the cluster counts as stuck."""
+
+
+@dataclass
+class Run:
+    """What happened with one seed."""
+
+    seed: int
+    steps: list[Step] = field(default_factory=list)
+    history: list[tuple[int, str, str, tuple[str, str | None]]] = field(default_factory=list)
+    """The clients' operations, in the format of `jepsen_history`."""
+    violation: str = ""
+
+    def summary(self, last: int = 8) -> str:
+        """The violation, after the latest faults and role changes that led to it."""
+        routine = ("sends", "receives", "saves", "applies", "proposes")
+        landmarks = [str(step) for step in self.steps if step.verb not in routine]
+        return "\n".join([f"Seed {self.seed}:", *landmarks[-last:], self.violation])
+
+
+def first_failure(edition: Edition, seeds: Iterable[int]) -> Run | None:
+    """Run one seed after another until one fails."""
+    for seed in seeds:
+        result = run(edition, seed)
+        if result.violation:
+            return result
+    return None
+
+
+def run(edition: Edition, seed: int) -> Run:
+    """Run one seed. An exception in the code under test propagates."""
+    result = Run(seed)
+
+    async def scenario(cluster: Cluster) -> None:
+        cluster.observers += [result.steps.append, Invariants(cluster)]
+        await cluster.start()
+        async with trio.open_nursery() as clients:
+            for number in range(CLIENTS):
+                clients.start_soon(run_client, cluster, result, number)
+            await inject_faults(cluster)
+            clients.cancel_scope.cancel()
+        await check_recovery(cluster, result)
+
+    # Small limits make rare cases common: split votes, partly replicated logs, and snapshots.
+    with (
+        patch.multiple(edition.raft, create=True, ELECTION_TICKS=4, MAX_ENTRIES=1 + seed % 2),
+        patch.multiple(edition.member, create=True, SNAPSHOT_COUNT=10, TICK_SECONDS=0.1),
+    ):
+        try:
+            simulate(edition, seed, scenario)
+        except ViolationError as violation:
+            result.violation = str(violation)
+    return result
+
+
+async def inject_faults(cluster: Cluster) -> None:
+    """Crash and partition members, most often the leader, over a lossy network."""
+    random = cluster.random("faults")
+
+    def isolate_new_leader(step: Step) -> None:
+        """A leader that fails at once leaves conflicting entries."""
+        if (step.verb, step.subject) == ("becomes", "leader") and random.random() < 0.4:
+            cluster.isolate(step.name)
+
+    cluster.loss = 0.1
+    cluster.observers.append(isolate_new_leader)
+    for _ in range(FAULTS):
+        await trio.sleep(random.uniform(0.3, 1.5))
+        await cluster.start()  # restart the members that are down
+        leader = cluster.leader() or NAMES[0]
+        victim = random.choice([leader, random.choice(NAMES)])
+        match random.choice(["crash", "reboot", "power failure", "partition", "heal", "heal"]):
+            case "crash":
+                cluster.crash(victim)
+            case "reboot":
+                cluster.crash(victim)
+                await cluster.start()
+            case "power failure":
+                for name in NAMES:
+                    cluster.crash(name)
+                await cluster.start()
+            case "partition":
+                cluster.isolate(victim)
+            case "heal":
+                cluster.heal()
+    cluster.observers.remove(isolate_new_leader)
+    cluster.loss = 0
+    cluster.heal()
+    await cluster.start()
+
+
+async def run_client(cluster: Cluster, result: Run, number: int) -> None:
+    """Write unique values and read them back, through any member that knows a leader."""
+    random = cluster.random(f"client {number}")
+    while True:
+        await trio.sleep(random.uniform(0.05, 0.3))
+        name = random.choice(NAMES)
+        key = random.choice(KEYS)
+        unique_value = str(len(result.history))
+        value = random.choice([None, unique_value])  # None makes it a read
+        if name in cluster.members and cluster.members[name].raft.leader:
+            await call(cluster, result, name, key, value)
+
+
+async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | None) -> bool:
+    """Write a value, or read if there is none. Record it, and return whether it completed."""
+    # Each call is a new process of the history, because one that times out never completes.
+    process = len(result.history)
+    action = "read" if value is None else "write"
+    method = "GET" if value is None else "PUT"
+    result.history.append((process, "invoke", action, (key, value)))
+    response = await cluster.request(name, method, key, value or "")
+    if response is None:
+        return False
+    seen: str | None
+    if not isinstance(response, int):
+        seen = response.node.value
+    elif response == KEY_NOT_FOUND and action == "read":
+        seen = None
+    else:
+        raise ViolationError(f"A {action} of {key} failed with error {response}.")
+    result.history.append((process, "ok", action, (key, seen)))
+    return True
+
+
+async def check_recovery(cluster: Cluster, result: Run) -> None:
+    """Without faults, the cluster must serve every key and end up with equal stores."""
+    for key in KEYS:
+        await _read_with_retries(cluster, result, key)
+    if check_history(result.history, keyed=True) is Linearizable.NOT_LINEARIZABLE:
+        raise ViolationError("Linearizability: a client read a stale value, or a write was lost.")
+    stores = [member.store for member in cluster.members.values()]
+
+    def have_converged() -> bool:
+        first, *others = [_read_locally(cluster.edition, store) for store in stores]
+        return all(other == first for other in others)
+
+    if not await cluster.wait_until(have_converged):
+        raise ViolationError("Convergence: the stores still differ after the faults ended.")
+
+
+def _read_locally(edition: Edition, store: Any) -> dict[str, object]:  # noqa: ANN401 (a student's class)
+    """Read each key as the server does, so that a store may keep its keys in any way."""
+    nodes = {}
+    for key in KEYS:
+        with suppress(edition.store.EtcdError):
+            nodes[key] = store.get(key).node
+    return nodes
+
+
+async def _read_with_retries(cluster: Cluster, result: Run, key: str) -> None:
+    for _ in range(READ_ATTEMPTS):
+        if not await cluster.wait_until(cluster.leader):
+            raise ViolationError("Liveness: no leader was elected after the faults ended.")
+        if await call(cluster, result, cluster.leader(), key, value=None):
+            return
+    raise ViolationError("Liveness: reads still time out after the faults ended.")

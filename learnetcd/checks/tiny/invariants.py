@@ -1,0 +1,61 @@
+"""Raft's safety properties (Figure 3 of the paper), checked after every step of a tiny member."""
+
+from learnetcd.checks.tiny.cluster import NAMES, Cluster, Step
+from learnetcd.tiny.raft import Entry, Log
+
+QUORUM = len(NAMES) // 2 + 1
+
+
+class ViolationError(Exception):
+    """The cluster broke one of its guarantees."""
+
+
+class Invariants:
+    """An observer of a cluster that raises `ViolationError`."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster = cluster
+        self.leaders: dict[int, str] = {}
+        self.applied: dict[int, Entry] = {}
+
+    def __call__(self, step: Step) -> None:
+        """Check one step."""
+        if (step.verb, step.subject) == ("becomes", "leader"):
+            self.check_election(step.name)
+        elif step.verb == "applies" and isinstance(step.subject, self.cluster.edition.raft.Entry):
+            self.check_apply(step.name, step.subject)
+
+    def check_election(self, name: str) -> None:
+        """A term has at most one leader."""
+        term = self.cluster.members[name].raft.term
+        if (first := self.leaders.setdefault(term, name)) != name:
+            raise ViolationError(f"Election safety: {first} and {name} both won term {term}.")
+
+    def check_apply(self, name: str, entry: Entry) -> None:
+        """All members apply the same entry at an index, and no future leader can lack it."""
+        if self.applied.setdefault(entry.index, entry) != entry:
+            raise ViolationError(
+                f"State machine safety: {name} applied a different entry at index {entry.index} "
+                "than another member did."
+            )
+        # Waiting for the entry to be overwritten would take many more runs. It is enough to know
+        # that it could be: if all members crashed now, one that lacks it could win an election.
+        logs = {member: disk.log for member, disk in self.cluster.disks.items()}
+        for candidate, log in logs.items():
+            voters = [voter for voter in logs if _last_position(log) >= _last_position(logs[voter])]
+            if len(voters) >= QUORUM and not _contains(log, entry):
+                holders = " and ".join(member for member in logs if _contains(logs[member], entry))
+                raise ViolationError(
+                    f"Leader completeness: {name} applied entry {entry.index} of term "
+                    f"{entry.term}, which is on the disk of {holders or 'no member'}. "
+                    f"After a power failure, {candidate}, whose log ends in term {log.last.term}, "
+                    "could win an election without it."
+                )
+
+
+def _last_position(log: Log) -> tuple[int, int]:
+    return log.last.term, log.last.index
+
+
+def _contains(log: Log, entry: Entry) -> bool:
+    return entry.index <= log.snapshot.index or log.term_at(entry.index) == entry.term

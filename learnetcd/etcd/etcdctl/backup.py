@@ -1,0 +1,191 @@
+"""Backup: copy a member's data without its identity.
+
+    $ learnetcd ctl backup --data-dir /var/lib/etcd --backup-dir /home/backup
+
+    log of the member                          log of the backup
+    1  add member 8e9e05c52164694d             (left out)
+    2  (empty: a leader began its term)        1
+    3  PUT /0/members/8e9e.../attributes       (left out)
+    4  PUT /1/msg hello                        2
+
+A backup contains the latest snapshot, the entries after it and a hard state, under new random IDs.
+Two members with the same identity would violate Raft's guarantees, so a member started from a
+backup is a new member of a new cluster (see `restore`).
+
+The backup's database contains the v3 store as of the last committed entry, so v3 requests can be
+omitted from its log.
+
+A backup can be taken while the member is running, although it may miss a write in progress. A
+member responds to its client shortly before it persists the new commit index, so the backup waits
+for the commit index to catch up. Otherwise, `set` followed by `backup` could lose the key.
+
+Source: etcd 3.4 etcdctl/ctlv2/command/backup_command.go.
+
+Differs: a backup always has the v3 keys. `etcdctl` leaves them out, unless `--with-v3` is given.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+import sys
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+from time import sleep
+
+from learnetcd.errors import UserError
+from learnetcd.etcd.etcdctl.call import Call
+from learnetcd.etcd.etcdctl.failures import BAD_USAGE, CommandEnded
+from learnetcd.etcd.etcdctl.files.staging import staged
+from learnetcd.etcd.member.command import is_v2
+from learnetcd.etcd.member.standalone import commit_sole_voter_entries
+from learnetcd.etcd.raft.configuration import ConfigChange
+from learnetcd.etcd.raft.entry import Entry, StoredState
+from learnetcd.etcd.storage import v3_recovery
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.errors import V3DataLostError
+from learnetcd.etcd.storage.files import Files
+from learnetcd.etcd.storage.real_files import ReadOnlyFiles, RealFiles
+from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
+from learnetcd.etcd.storage.storage import create
+from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
+
+ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
+"""Where a member publishes its name and client URLs."""
+TRIES = 5
+"""How many times to reread the log while its commit index lags."""
+PAUSE_S = 0.3
+
+
+def backup(call: Call) -> None:
+    """Write a backup. On failure, print an etcd-style log line and exit with code 1."""
+    source = Directory(call.text("data-dir") or ".", call.text("wal-dir"))
+    target = Directory(call.text("backup-dir") or ".", call.text("backup-wal-dir"))
+    files = RealFiles()
+    try:
+        require_empty_target(files, target)
+        for folder in (source.snap, source.wal):
+            if not files.exists(folder):
+                raise UserError(f"open {folder}: no such file or directory")
+        stored, database = read(ReadOnlyFiles(), source)
+        with staged(target) as draft:
+            write(files, draft, stored, database)
+    except OSError as error:
+        raise backup_error(f"{error.filename or target.root}: {error.strerror}") from None
+    except UserError as error:
+        raise backup_error(str(error)) from None
+
+
+def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
+    """Read a member's data and database, keeping only the v2 keys if the v3 history has gaps."""
+    try:
+        # Read the log first, because the database is allowed to be ahead of it.
+        recovered = read_when_committed(files, source, with_v3=True)
+        return recovered.stored, v3_recovery.copy(files, source, recovered.v3)
+    except V3DataLostError:
+        log("saving only the v2 keys, because some v3 changes are missing")
+        return read_when_committed(files, source, with_v3=False).stored, b""
+
+
+def read_when_committed(files: Files, source: Directory, *, with_v3: bool) -> RecoveredState:
+    """Read the data once the entries now in the log are committed, or warn if they are not."""
+
+    def read_disk() -> RecoveredState:
+        recovered = recover(files, source, with_v3=with_v3)
+        stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
+        return replace(recovered, stored=stored)
+
+    recovered = read_disk()
+    last = recovered.stored.snapshot.index + len(recovered.stored.entries)
+    for _ in range(TRIES):
+        if recovered.stored.hard_state.commit_index < last:
+            sleep(PAUSE_S)
+            recovered = read_disk()
+    if (commit_index := recovered.stored.hard_state.commit_index) < last:
+        log(
+            f"the log ends at entry {last}, but is only known to be committed up to entry "
+            f"{commit_index}; a restored member will not have the later entries"
+        )
+    return recovered
+
+
+def require_empty_target(files: Files, target: Directory) -> None:
+    """Reject a target directory that already contains data."""
+    if files.exists(target.snap) and (names := files.names(target.snap)):
+        quoted_names = " ".join(map(json.dumps, sorted(names)))
+        raise UserError(
+            f"failed creating backup snapshot dir {target.snap}: "
+            f'expected "{target.snap}" to be empty, got [{quoted_names}]'
+        )
+    if not is_new(files, target):
+        raise UserError(f"{target.wal} already contains a WAL")
+
+
+def write(files: Files, target: Directory, stored: StoredState, database: bytes) -> None:
+    """Write the data of a member under new ids."""
+    # Setting the lowest bit rules out the ID 0, which means "none".
+    new_identity = Metadata(secrets.randbits(63) | 1, secrets.randbits(63) | 1)
+    storage = create(files, target.root, new_identity, wal_dir=target.wal_dir)
+    try:
+        if stored.snapshot.index:
+            storage.save_snapshot(replace(stored.snapshot, v3=None))
+            # A snapshot is valid only if the commit index reaches it; entries come after that.
+            storage.write([], replace(stored.hard_state, commit_index=stored.snapshot.index))
+        kept = list(entries_without_membership(stored.entries))
+        # Renumbering lowers the commit index by one for each committed entry that is left out.
+        commit = stored.hard_state.commit_index
+        committed = [entry for entry in stored.entries if entry.index <= commit]
+        kept_committed = [entry for entry in kept if entry.index <= commit]
+        left_out = len(committed) - len(kept_committed)
+        state = replace(stored.hard_state, commit_index=commit - left_out)
+        storage.write(renumber(kept, stored.snapshot.index + 1), state)
+        storage.sync()
+        if database:  # bring it up to date, because the new log has no v3 requests
+            v3 = storage.backend.hold_received_database(state.commit_index, database).fork()
+            v3_recovery.apply(v3, committed)
+            v3.consistent_index = state.commit_index
+            storage.save_v3(replace(stored.snapshot, index=state.commit_index, v3=v3))
+    finally:
+        storage.close()
+
+
+def entries_without_membership(entries: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield the entries to keep, omitting membership entries and v3 requests."""
+    for entry in entries:
+        if isinstance(entry.payload, ConfigChange):
+            log("ignoring EntryConfChange raft entry")
+        elif entry.payload and not is_v2(entry.payload):
+            pass  # its effect is already in the database
+        elif entry.payload and (path := attributes_path(entry.payload)):
+            log(f"ignoring member attribute update on {path}")
+        else:
+            yield entry
+
+
+def attributes_path(payload: bytes) -> str:
+    """Return the member attributes key that this entry writes, or "" if it writes none."""
+    request = Request.decode(payload)
+    is_about_a_member = request.method == "PUT" and ATTRIBUTES.fullmatch(request.path)
+    return request.path if is_about_a_member else ""
+
+
+def renumber(entries: Sequence[Entry], first: int) -> list[Entry]:
+    """Number the entries without gaps."""
+    return [replace(entry, index=index) for index, entry in enumerate(entries, first)]
+
+
+def log(text: str) -> None:
+    """Print a line in the form of etcd's log."""
+    print(format_log_line(text), end="", file=sys.stderr)
+
+
+def format_log_line(text: str) -> str:
+    """Return a log line: time, level and text."""
+    return f"{datetime.now():%Y-%m-%d %H:%M:%S.%f} I | {text}\n"
+
+
+def backup_error(text: str) -> CommandEnded:
+    """Return the error that ends the command with a log line."""
+    return CommandEnded(BAD_USAGE, format_log_line(text))

@@ -1,0 +1,119 @@
+"""Send after sync: votes and acknowledgments are sent only once their data is on disk.
+
+    vote for S2     -> batch 7: term 3, vote S2 -> fsync -> handle_saved(7) -> send "granted"
+    entries 4 and 5 -> batch 8: entries 4, 5    -> fsync -> handle_saved(8) -> send "stored 5"
+
+A vote or an acknowledgment is a *promise* that must still hold after a crash, so it waits for the
+batch of writes that contains its data. The same applies to a member's promises to itself: its own
+vote, and its own copy of an entry. Requests promise nothing, so a leader can replicate entries
+while its own disk is still writing them (Thesis §10.2.1).
+
+Batches are handed out and confirmed in order. A confirmation counts only in the term in which its
+batch was handed out, because a later leader may have overwritten the same entries.
+
+Source: Raft Figure 2 ("updated on stable storage before responding to RPCs"); etcd/raft's
+asynchronous storage writes.
+
+Read next: `etcd.member.persistence`.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.etcd.raft import membership, planted_bugs
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
+from learnetcd.etcd.raft.messages import Message
+from learnetcd.etcd.raft.overrides import State
+from learnetcd.etcd.raft.ready import Save
+from learnetcd.etcd.tracing.replication import EntriesDurable
+from learnetcd.util.fast_dataclass import fast_dataclass
+
+if TYPE_CHECKING:
+    from learnetcd.etcd.raft.raft import Raft
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Batch:
+    """A batch of writes that is being saved, and the promises that depend on it."""
+
+    number: int
+    term: int
+    """The member's term when the batch was handed out."""
+    last_index: int
+    last_term: int
+    """Once this batch is saved, the disk has the whole log up to this entry."""
+    snapshot: Snapshot | None
+    promises: tuple[Message, ...]
+
+
+def build_next_save(raft: Raft) -> Save | None:
+    """Assemble the next batch of writes, and attach the waiting promises to it."""
+    log = raft.log
+    hard_state = (raft.term, raft.vote, membership.commit_index_to_persist(raft))
+    changed = hard_state != raft.handed_out
+    entries = log.unsaved()
+    snapshot = log.pending_snapshot
+    if snapshot and any(batch.snapshot is snapshot for batch in raft.batches):
+        snapshot = None  # it is already being saved
+    if not (changed or entries or snapshot or raft.promises):
+        return None
+    if exercise := raft.config.parts.wal:
+        requires_sync = bool(snapshot) or exercise.must_sync(raft.handed_out, hard_state, entries)
+    else:
+        requires_sync = bool(snapshot) or must_sync(raft.handed_out, hard_state, entries)
+    raft.handed_out = hard_state
+    log.saving_index = log.last_index
+    raft.last_batch += 1
+    raft.batches.append(
+        Batch(
+            raft.last_batch,
+            raft.term,
+            log.last_index,
+            log.last_term,
+            snapshot,
+            tuple(raft.promises),
+        )
+    )
+    raft.promises.clear()
+    saved_state = HardState(*hard_state) if changed else None
+    return Save(raft.last_batch, saved_state, entries, snapshot, requires_sync)
+
+
+def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
+    """Whether a batch must be synced to disk before its promises can be sent.
+
+    The term, the vote and the log are persistent state (Raft Figure 2). The commit index is not,
+    because it can always be relearned (etcd/raft MustSync).
+    """
+    return bool(entries) or before[:2] != after[:2]
+
+
+def handle_saved(raft: Raft, batch: int) -> None:
+    """Record that this batch and all earlier ones are durable."""
+    log = raft.log
+    durable_index = log.durable_index
+    raft.saved_batch = max(raft.saved_batch, batch)
+    done = [waiting for waiting in raft.batches if waiting.number <= batch]
+    for finished in done:
+        if finished.snapshot is not None:
+            log.snapshot_saved(finished.snapshot)
+        # While the disk was busy, a later leader may have overwritten these entries, and a third
+        # may have restored them. Only a batch from the current term describes the current log.
+        if finished.term == raft.term:
+            log.mark_durable_to(finished.last_index, finished.last_term)
+    if log.durable_index > durable_index:
+        raft.trace(EntriesDurable(durable_index + 1, log.durable_index))
+    release_promises(raft)
+
+
+def release_promises(raft: Raft) -> None:
+    """Send the promises whose batches are durable, oldest first."""
+    while raft.batches and raft.batches[0].number <= raft.saved_batch:
+        for message in raft.batches.pop(0).promises:
+            if message.receiver == raft.id:
+                raft.step(message)  # its own vote, or its own copy
+            else:
+                raft.send(message)
+    if planted_bugs.sends_before_sync(raft):
+        planted_bugs.send_before_sync(raft)

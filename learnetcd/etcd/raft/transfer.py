@@ -1,0 +1,98 @@
+"""Leadership transfer: a leader deliberately hands over to another member.
+
+    S1 transfers to S2:   S1 stops accepting proposals and brings S2's log up to date.
+    S1 -- TimeoutNow -->  S2 starts an election at once. Its vote requests are marked as a
+                          transfer, so members that still hear from S1 do not ignore them.
+
+This avoids waiting for an election timeout, for example before maintenance or to move the leader
+closer to its clients. If the target does not win within an election timeout, S1 resumes as leader.
+
+Source: Thesis §3.10; etcd/raft for forgetting a leader.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.etcd.raft import election, replication
+from learnetcd.etcd.raft.config import ReadOption
+from learnetcd.etcd.raft.entry import NO_MEMBER
+from learnetcd.etcd.raft.messages import ForwardTransfer, TimeoutNow
+from learnetcd.etcd.raft.progress import Progress
+from learnetcd.etcd.raft.roles import Follower, Leader
+from learnetcd.etcd.tracing.elections import (
+    LeaderForgot,
+    TimeoutNowSent,
+    TransferEnded,
+    TransferStarted,
+)
+
+if TYPE_CHECKING:
+    from learnetcd.etcd.raft.raft import Raft
+
+
+def transfer(raft: Raft, target: int) -> None:
+    """Transfer leadership to `target`, or forward the request to the leader."""
+    match raft.role:
+        case Leader() as leader:
+            transfer_to(raft, leader, target)
+        case Follower(leader=leader_id) if leader_id != NO_MEMBER:
+            raft.send(ForwardTransfer(raft.id, leader_id, 0, target))
+        case _:
+            pass  # there is no leader: nothing to hand over
+
+
+def transfer_to(raft: Raft, leader: Leader, target: int) -> None:
+    """Start a transfer."""
+    if target not in leader.progress or not raft.configuration.is_voter(target):
+        return
+    if leader.transfer_target == target:
+        return
+    abort_transfer(raft)
+    if target == raft.id:
+        return
+    raft.election_started_at = raft.now  # the transfer has one election timeout to succeed
+    leader.transfer_target = target
+    raft.trace(TransferStarted(target))
+    progress = leader.progress[target]
+    if progress.match_index == raft.log.last_index:
+        send_timeout_now(raft, target)
+    else:
+        replication.send_append(raft, target)
+
+
+def continue_transfer(raft: Raft, member: int, progress: Progress) -> None:
+    """Tell the target to start an election once its log is up to date."""
+    if not isinstance(raft.role, Leader) or raft.role.transfer_target != member:
+        return
+    if progress.match_index == raft.log.last_index:
+        send_timeout_now(raft, member)
+
+
+def send_timeout_now(raft: Raft, target: int) -> None:
+    """Tell the target to start an election now."""
+    raft.send(TimeoutNow(raft.id, target, raft.term))
+    raft.trace(TimeoutNowSent(target))
+
+
+def abort_transfer(raft: Raft) -> None:
+    """Cancel any transfer and accept proposals again."""
+    if isinstance(raft.role, Leader) and raft.role.transfer_target != NO_MEMBER:
+        raft.trace(TransferEnded(raft.role.transfer_target))
+        raft.role.transfer_target = NO_MEMBER
+
+
+def handle_timeout_now(raft: Raft) -> None:
+    """Handle TimeoutNow: start an election immediately, skipping the pre-vote."""
+    if isinstance(raft.role, Follower):
+        election.start_election(raft, "it received TimeoutNow", transfer=True)
+
+
+def forget_leader(raft: Raft) -> None:
+    """Forget the leader, so that this follower can vote in the current term."""
+    if not isinstance(raft.role, Follower) or raft.role.leader == NO_MEMBER:
+        return
+    if raft.config.read_option is ReadOption.LEASE:
+        return  # the leader's lease depends on its followers remembering it
+    raft.trace(LeaderForgot(raft.role.leader))
+    raft.role.leader = NO_MEMBER

@@ -1,0 +1,90 @@
+"""The Auth service: users, roles, and exchanging a password for a token.
+
+    Authenticate                    verify the password, then get a token through the log
+    UserAdd, UserChangePassword     hash the password, then submit the request
+    all others                      submit the request
+
+Hashing or verifying a password takes about 50 ms, so it runs in a thread. If the accounts have
+changed by the time the token is issued, the password is verified again.
+
+Source: etcd 3.4 etcdserver/v3_server.go, Authenticate.
+"""
+
+from __future__ import annotations
+
+import secrets
+from base64 import b64encode
+from dataclasses import replace
+from string import ascii_letters
+
+import trio
+
+from learnetcd.etcd.api_v2.server_info import Passwords
+from learnetcd.etcd.server.member_driver import MemberDriver
+from learnetcd.etcd.server.v3.call import Call
+from learnetcd.etcd.server.v3.callers import Authenticator, catch_up
+from learnetcd.etcd.server.v3.member_requests import execute
+from learnetcd.etcd.wire.proto3 import Message
+from learnetcd.etcd.wire.rpcpb.auth import (
+    AuthenticateRequest,
+    AuthUserAddRequest,
+    AuthUserChangePasswordRequest,
+)
+from learnetcd.etcd.wire.rpcpb.errors import AUTH_FAILED, RpcError
+from learnetcd.etcd.wire.rpcpb.internal import InternalAuthenticateRequest
+
+TOKEN_LETTERS = 16
+
+
+class AccountService:
+    """Handles the RPCs that involve passwords."""
+
+    def __init__(
+        self,
+        driver: MemberDriver,
+        callers: Authenticator,
+        passwords: Passwords,
+        workers: trio.CapacityLimiter,
+    ) -> None:
+        """`workers` limits the threads used for passwords."""
+        self._driver = driver
+        self._callers = callers
+        self._passwords = passwords
+        self._workers = workers
+
+    async def set_password(self, call: Call) -> Message:
+        """Add a user or change a password, hashing the password first."""
+        request = await call.request()
+        assert isinstance(request, AuthUserAddRequest | AuthUserChangePasswordRequest), request
+        hashed = await trio.to_thread.run_sync(
+            self._passwords.hash_password, request.password, limiter=self._workers
+        )
+        request = replace(request, hashedPassword=b64encode(hashed.encode()).decode())
+        return await execute(self._driver, request, await self._callers.identify(call))
+
+    async def authenticate(self, call: Call) -> Message:
+        """Exchange a password for a token."""
+        request = await call.request_of(AuthenticateRequest)
+        while True:
+            revision = await self._verify_password(request)
+            token = "".join(secrets.choice(ascii_letters) for _ in range(TOKEN_LETTERS))
+            internal_request = InternalAuthenticateRequest(request.name, simple_token=token)
+            response = await execute(self._driver, internal_request)
+            if self._driver.member.v3.store.accounts.revision == revision:
+                return response
+
+    async def _verify_password(self, request: AuthenticateRequest) -> int:
+        """Verify a password, and return the auth revision that it was checked against."""
+        await catch_up(self._driver)
+        accounts = self._driver.member.v3.store.accounts
+        revision = accounts.revision
+        accounts.log_in(request.name)  # only checks that this user may log in with a password
+        is_valid = await trio.to_thread.run_sync(
+            self._passwords.matches,
+            request.password,
+            accounts.user(request.name).password.decode("latin-1"),
+            limiter=self._workers,
+        )
+        if not is_valid:
+            raise RpcError(AUTH_FAILED)
+        return revision

@@ -1,0 +1,287 @@
+"""Storage: a running member's data directory, and this package's main interface.
+
+    storage = create(files, "infra0.etcd", Metadata(node_id, cluster_id), stored=stored)
+    storage, stored = open_storage(files, "infra0.etcd")
+
+Use `create` if the directory `is_new`, and `open_storage` after a shutdown or a crash.
+
+    WriteWal(entries, hard_state)      storage.write(entries, hard_state)      buffers in memory
+    SyncWal                            storage.sync()                          waits for the disk
+    SaveSnapshot(snapshot)             storage.save_snapshot(snapshot)         waits for the disk
+    ten times a second                 storage.save_v3(snapshot)               waits for the disk
+    every 30 seconds                   storage.purge(max_wals, max_snapshots)  waits for the disk
+    at shutdown                        storage.sync(); storage.close()
+
+**Durability.** When `sync` returns, the data from every `write` or `save_snapshot` that returned
+before `sync` was called is durable. No other data is guaranteed to be, however old it is.
+
+**Threads.** `sync`, `save_snapshot` and `purge` may each run in a separate thread while another
+thread calls `write`, but none of them may run concurrently with itself. For this purpose, `save_v3`
+counts as `save_snapshot`. A driver can therefore write from its event loop, and sync in a worker
+thread (`server.group_commit`).
+
+A snapshot's state is a fork of the `Store`, taken on the event loop and never modified afterward,
+which the worker serializes. Before a member saves its own snapshot, it must have written a commit
+index that covers it. After a snapshot from the leader, the next `write` must wait until
+`save_snapshot` has returned, and must carry such a commit index.
+
+**Errors.** After an error, durability can no longer be guaranteed, so the failed call and all later
+calls raise `DiskFailedError`. The member must stop, and a restart reads what actually reached the
+disk. Only `purge` may be retried after it fails (with an `OSError`).
+
+**Opening** a directory reads everything before repairing anything, and repairs only what a crash
+can explain:
+
+1. Lock the WAL segments and `db`, so that no other process writes to them.
+2. Read everything. If the data cannot be trusted, fail without changing it.
+3. If the tail is torn, copy the segment to `*.wal.broken` and zero it after the last valid record.
+4. Rename unreadable snapshot files to `*.broken`.
+
+**A snapshot takes effect** once both its marker and a commit index that covers it are durable. Only
+then may the log before it be deleted (etcd #10219).
+
+Source: etcd 3.4 etcdserver/storage.go, wal/repair.go.
+
+Read next: `etcd.storage.recovery`.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+
+from learnetcd.etcd.raft.configuration import Configuration
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
+from learnetcd.etcd.raft.rules import DEFAULT_RULES, Rules
+from learnetcd.etcd.storage import directory as names
+from learnetcd.etcd.storage import mapping, snapshots
+from learnetcd.etcd.storage.backend import Backend
+from learnetcd.etcd.storage.directory import (
+    PRIVATE_FOLDER,
+    SNAPSHOT_FILE,
+    Directory,
+    SegmentName,
+    SnapshotName,
+)
+from learnetcd.etcd.storage.errors import DiskFailedError
+from learnetcd.etcd.storage.files import File, Files
+from learnetcd.etcd.storage.purge import MAX_SNAPSHOTS, MAX_WALS, purge_segments, purge_snapshots
+from learnetcd.etcd.storage.recovery import RecoveredState, is_new, recover
+from learnetcd.etcd.storage.scan import SEGMENT_BYTES
+from learnetcd.etcd.storage.wal import Wal
+from learnetcd.etcd.storage.window import Window
+from learnetcd.etcd.wire import etcdserverpb
+
+EMPTY_STATE = StoredState(Snapshot(0, 0, Configuration(())))
+
+
+class Storage:
+    """A running member's data directory."""
+
+    def __init__(
+        self,
+        files: Files,
+        directory: Directory,
+        metadata: etcdserverpb.Metadata,
+        wal: Wal,
+        backend: Backend,
+        repairs: tuple[str, ...] = (),
+    ) -> None:
+        """Use `create` or `open_storage`."""
+        self.directory = directory
+        self.metadata = metadata
+        """The member ID and cluster ID."""
+        self.wal = wal
+        self.repairs = repairs
+        """Descriptions of the repairs made when opening, to be reported to the operator."""
+        self.backend = backend
+        """The v3 database. Write to it only through this class, which remembers a failure."""
+        self._files = files
+
+    def write(self, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
+        """Append to the WAL. The data is not durable until the next `sync`."""
+        state = None if hard_state is None else mapping.to_hard_state(hard_state)
+        self.wal.append(list(map(mapping.to_entry, entries)), state)
+
+    def sync(self) -> None:
+        """Make everything written so far durable."""
+        self.wal.sync()
+
+    def save_snapshot(self, snapshot: Snapshot) -> None:
+        """Save a snapshot file. It takes effect at the next `sync`.
+
+        The file is written before its marker, and recovery ignores a file that has no marker.
+        """
+        with self.wal.fail_permanently():
+            self.backend.save(snapshot)
+            snapshots.write(self._files, self.directory, mapping.to_snapshot(snapshot))
+        self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
+
+    # -- the v3 store -------------------------------------------------------------------------
+
+    def save_v3(self, snapshot: Snapshot) -> None:
+        """Commit the v3 store in `snapshot` to the database, without writing a snapshot file."""
+        with self.wal.fail_permanently():
+            self.backend.save(snapshot)
+
+    def defragment(self) -> OSError | None:
+        """Rewrite the database to reclaim free space. Return the error if no copy could be made."""
+        with self.wal.fail_permanently():
+            return self.backend.defragment()
+
+    # -- old files ----------------------------------------------------------------------------
+
+    def purge(self, max_wals: int = MAX_WALS, max_snapshots: int = MAX_SNAPSHOTS) -> None:
+        """Delete the oldest files in excess of these limits. A limit of 0 keeps all files."""
+        oldest_held, _ = self.wal.held[0]
+        purge_segments(self._files, self.directory, oldest_held, max_wals)
+        purge_snapshots(self._files, self.directory, self.wal.snapshot, max_snapshots)
+
+    def close(self) -> None:
+        """Close the files and release their locks. Unsynced writes are lost."""
+        self.wal.close()
+        self.backend.close()
+
+
+# --- a new member -------------------------------------------------------------------------------
+
+
+def create(
+    files: Files,
+    root: str,
+    metadata: etcdserverpb.Metadata,
+    segment_bytes: int = SEGMENT_BYTES,
+    *,
+    stored: StoredState = EMPTY_STATE,
+    wal_dir: str = "",
+) -> Storage:
+    """Create a new member's data directory. Raises `CorruptDataError` if it was used before.
+
+    The initial `stored` state, which lists the first members, is created atomically with the WAL.
+    """
+    directory = Directory(root, wal_dir)
+    with _close_on_failure(f"cannot create {root}") as opened:
+        for folder in (directory.root, directory.member, directory.snap, directory.wal_parent):
+            _make_folder(files, folder)
+        backend = Backend(files, directory)
+        opened.callback(backend.close)
+        # Check only after locking, because another process might have started in the meantime.
+        assert is_new(files, directory), f"{directory.wal} already contains a WAL"
+        first = Window(entries=list(map(mapping.to_entry, stored.entries)))
+        if stored.entries:
+            first.hard_state = mapping.to_hard_state(stored.hard_state)
+        wal = Wal(files, directory, metadata.encode(), segment_bytes)
+        opened.callback(wal.close)
+        wal.begin(first)
+        # Last, because a non-empty `db` implies that a WAL existed.
+        backend.save(EMPTY_STATE.snapshot)
+    return Storage(files, directory, metadata, wal, backend)
+
+
+def _make_folder(files: Files, folder: str) -> None:
+    """Create a directory and any missing parents, and make their directory entries durable.
+
+    Even an existing directory needs the sync, because the process that created it may have been
+    killed before syncing.
+    """
+    parent = posixpath.dirname(folder) or "."
+    if not files.exists(parent):
+        _make_folder(files, parent)
+    files.make_folder(folder, PRIVATE_FOLDER)
+    files.sync_folder(parent)
+
+
+@contextmanager
+def _close_on_failure(context: str) -> Iterator[ExitStack]:
+    """Open several resources, closing all of them on failure.
+
+    An `OSError` becomes `DiskFailedError`.
+    """
+    with ExitStack() as opened:
+        try:
+            yield opened
+        except OSError as error:
+            raise DiskFailedError(f"{context}: {error}") from error
+        opened.pop_all()
+
+
+# --- a restart ----------------------------------------------------------------------------------
+
+
+def open_storage(
+    files: Files,
+    root: str,
+    segment_bytes: int = SEGMENT_BYTES,
+    *,
+    wal_dir: str = "",
+    rules: Rules = DEFAULT_RULES,
+) -> tuple[Storage, StoredState]:
+    """Open an existing data directory. Return the storage and the member's initial state."""
+    directory = Directory(root, wal_dir)
+    with _close_on_failure(f"cannot open {root}") as opened:
+        held = _lock_segments(files, directory, opened)
+        recovered = recover(files, directory, segment_bytes, rules)
+        files.make_folder(directory.snap, PRIVATE_FOLDER)  # may be missing from a backup
+        backend = Backend(files, directory, recovered.v3.saved)
+        opened.callback(backend.close)
+        if recovered.scan.torn:
+            _back_up_torn_segment(files, directory, recovered)
+        wal = Wal(files, directory, recovered.metadata.encode(), segment_bytes)
+        wal.resume(recovered, held)
+        snapshots.rename_broken(files, directory, list(recovered.broken))
+        _catch_up_database(files, backend, recovered)
+    repairs = tuple(_describe_repairs(directory, recovered))
+    return Storage(files, directory, recovered.metadata, wal, backend, repairs), recovered.stored
+
+
+def _catch_up_database(files: Files, backend: Backend, recovered: RecoveredState) -> None:
+    """Bring the database up to date with the snapshot, if it lags behind."""
+    snapshot = recovered.stored.snapshot
+    received_path = recovered.v3.received_path
+    if received_path:
+        backend.hold_received_database(snapshot.index, files.read(received_path))
+    is_empty = backend.size == 0
+    if is_empty or backend.index < snapshot.index:
+        backend.save(snapshot)
+    if received_path:
+        files.remove(received_path)
+
+
+def _lock_segments(
+    files: Files, directory: Directory, opened: ExitStack
+) -> list[tuple[SegmentName, File]]:
+    """Open and lock every WAL segment, so that no other process writes to them."""
+    held: list[tuple[SegmentName, File]] = []
+    for segment in names.segments(files, directory):
+        file = files.open(f"{directory.wal}/{segment}")
+        opened.callback(file.close)
+        file.lock()
+        held.append((segment, file))
+    return held
+
+
+def _describe_repairs(directory: Directory, recovered: RecoveredState) -> Iterator[str]:
+    """Describe the repairs that were made."""
+    path = f"{directory.wal}/{recovered.scan.segments[-1]}"
+    if recovered.scan.torn:
+        yield (
+            f"discarded a torn record at the end of the WAL ({recovered.scan.torn}); the original "
+            f"file is saved as {path}.broken"
+        )
+    elif recovered.scan.remains:
+        yield f"discarded data that a crash left after the last record of {path}"
+    for name in recovered.broken:
+        yield f"moved an unreadable snapshot to {directory.snap}/{name}.broken"
+
+
+def _back_up_torn_segment(files: Files, directory: Directory, recovered: RecoveredState) -> None:
+    """Save a copy of the segment as the crash left it, for later inspection."""
+    path = f"{directory.wal}/{recovered.scan.segments[-1]}"
+    copy = files.open(f"{path}.broken", create=True, mode=SNAPSHOT_FILE)
+    try:
+        copy.truncate(0)
+        copy.write(0, files.read(path))
+        copy.sync()
+    finally:
+        copy.close()

@@ -1,6 +1,0 @@
-"""Security: a server's TLS settings, certificates and password hashes.
-
-TLS connections themselves are in `learnetcd.net`.
-
-Modules, in reading order: `tls_trial`, `tls_settings`, `certificates`, `renewal`, `passwords`.
-"""

@@ -1,0 +1,14 @@
+"""The machinery that runs a cluster one step at a time, and rewinds it.
+
+Programs use the first two packages.
+
+    cluster/       `learnetcd.Cluster`, and the hooks (`hooks.py`) that `cluster.on` registers
+    tiny_cluster/  `learnetcd.TinyCluster`, which steps the tiny edition's trio tasks
+    simulator/     the full edition on a virtual network, disks and clock; the scenes
+    session/       a run that a user steps, rewinds and asks questions about
+    stage/         a run as a sequence of pictures with captions, for `views/` to draw
+    code_view/     records which lines ran in a step
+    labels/        shortens keys and values to fit a picture
+    prompt/        `etcdctl` and a small shell on a simulated cluster
+    playground/    a simulated cluster under a steady load
+"""

@@ -1,0 +1,525 @@
+"""What simulated and real clusters have in common, which is all but rewinding and the prompt."""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Callable, Iterable, Iterator
+from itertools import permutations, product
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar, overload
+
+from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
+from learnetcd.events import Event, InvariantViolated
+from learnetcd.stepping.cluster import arguments, commands, explanations, leaders, notebook
+from learnetcd.stepping.cluster.arguments import Duration
+from learnetcd.stepping.cluster.client import ClientMethods
+from learnetcd.stepping.cluster.hooks import (
+    ALL_EVENTS,
+    EventTypes,
+    Hook,
+    check_function,
+    parse_event_types,
+)
+from learnetcd.stepping.cluster.member import Member
+from learnetcd.stepping.cluster.message import Message
+from learnetcd.stepping.cluster.programs import links as client_links
+from learnetcd.stepping.cluster.programs.links import NamedClient, client_name
+from learnetcd.stepping.cluster.request import LIMIT_MS, Request
+from learnetcd.stepping.cluster.results import WhyResult
+from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.simulator import decisions, world_queries
+from learnetcd.stepping.simulator.language import limits
+from learnetcd.stepping.simulator.language.scene_header import PICTURES
+
+if TYPE_CHECKING:
+    from learnetcd.views.figures.figure import Figure
+
+Value = TypeVar("Value")
+SomeEvent = TypeVar("SomeEvent", bound=Event)
+Function = TypeVar("Function", bound=Callable[[Any], object])
+LinkEnd: TypeAlias = Member | NamedClient | str
+"""A member or a client, or its name."""
+
+
+class BaseCluster(ClientMethods):
+    """The members, clock, network and hooks of a cluster."""
+
+    __slots__ = ("__weakref__",)
+
+    # -- members ----------------------------------------------------------------------------------
+
+    @property
+    def members(self) -> list[Member]:
+        """All members that were ever started, in the order of their names."""
+        return [self._runner.member(member) for member in self._runner.world.member_ids]
+
+    @property
+    def leader(self) -> Member | None:
+        """The running leader with the highest term, or None. A paused member is not running."""
+        leader = leaders.current_leader(self._runner.world)
+        return self._runner.member(leader) if leader else None
+
+    @property
+    def followers(self) -> list[Member]:
+        """The running members whose role is `follower`."""
+        return [member for member in self.members if member.running and member.role == "follower"]
+
+    def __getitem__(self, name: Member | str) -> Member:
+        """Return a member by its name, or this cluster's counterpart of a fork's member."""
+        members = {member.name: member for member in self.members}
+        if name is None:
+            raise UserError(
+                "Expected a member, found None. Call wait_for_leader() to get a leader."
+            )
+        if not isinstance(name, Member | str):
+            raise UserError(f"Expected a member or a name such as 'S1', found {name!r}.")
+        if str(name).upper() not in members:
+            raise unknown_name_error("member", str(name), members)
+        return members[str(name).upper()]
+
+    def __iter__(self) -> Iterator[Member]:
+        return iter(self.members)
+
+    def __len__(self) -> int:
+        return len(self.members)
+
+    # -- time -------------------------------------------------------------------------------------
+
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock, which starts at 0."""
+        return self._runner.world.now
+
+    def step(self) -> list[Event]:
+        """Take the smallest step, such as one delivery, timer or fsync, and return its events."""
+        runner = self._runner
+        with runner.move(), runner.collect(ALL_EVENTS) as events:
+            runner.forbid_running()
+            decision = runner.stepper.next_decision()
+            if decision is None:
+                raise UserError(f"Nothing can happen. {leaders.describe_leadership(runner.world)}")
+            runner.stepper.execute(decision)
+        return events
+
+    def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
+        """Run for exactly this long."""
+        if (ms is None) == (seconds is None):
+            raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
+        if seconds is not None:
+            ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
+        ms = arguments.whole_number("ms", ms)
+        with self._runner.move():
+            self._runner.run_to(self.now_ms + ms, lambda: None)
+
+    @overload
+    def run_until(
+        self, until: Request[Value], /, *, limit_ms: int = LIMIT_MS
+    ) -> Request[Value]: ...
+    @overload
+    def run_until(
+        self,
+        *until: type[SomeEvent],
+        where: Callable[[SomeEvent], object] | None = None,
+        limit_ms: int = LIMIT_MS,
+    ) -> SomeEvent: ...
+    @overload
+    def run_until(
+        self, until: Callable[[], Value | None], /, *, limit_ms: int = LIMIT_MS
+    ) -> Value: ...
+    def run_until(
+        self, *until: object, where: Callable[[Any], object] | None = None, limit_ms: int = LIMIT_MS
+    ) -> object:
+        """Run until a new event of these types, a true predicate or a done request; return that.
+
+        A predicate is tested before the first step. After `limit_ms`, raise `TimeLimitError`.
+        """
+        match until:
+            case ():
+                raise UserError("run_until() needs a type of event, or a predicate.")
+            case (Request() as request,) if where is None:
+                # The request may belong to the cluster from which this one was forked.
+                return type(request)(self._runner, request._sent).wait(limit_ms=limit_ms)
+            case (predicate,) if not isinstance(predicate, type | tuple | str):
+                check_function("A predicate", predicate)
+                if where is not None:
+                    raise UserError("where= filters events. Add its condition to the predicate.")
+                assert callable(predicate)
+                failure = "The predicate did not become true"
+                return self._runner.run_until(predicate, limit_ms, failure)
+        return self._run_until_event(parse_event_types(until), where, limit_ms)
+
+    def _run_until_event(
+        self, types: EventTypes, where: Callable[[Any], object] | None, limit_ms: int
+    ) -> Event:
+        check_filter(where)
+        names = " or ".join(sorted(event_type.__name__ for event_type in types))
+        failure = f"There was no new {names}"
+        if where is not None:
+            failure += " that satisfies where="
+        with self._runner.move(), self._runner.collect(types, where) as events:
+            self._runner.run_until(lambda: len(events) > 0, limit_ms, failure)
+            return events[0]
+
+    def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> Member:
+        """Run until there is a leader, and return it.
+
+        This passes over a leader that is about to be replaced, because it is cut off from a
+        majority that can elect another, or because one of its peers is in a later term.
+        """
+        runner = self._runner
+        failure = "No leader was elected"
+        leader = runner.run_until(lambda: leaders.lasting_leader(runner.world), limit_ms, failure)
+        return runner.member(leader)
+
+    # -- the network ------------------------------------------------------------------------------
+
+    @property
+    def messages(self) -> list[Message]:
+        """The messages in flight, in order of arrival."""
+        return [Message(self._runner, packet) for packet in self._runner.world.packets()]
+
+    def partition(self, *groups: Iterable[Member | str] | Member) -> None:
+        """Split the network into groups, replacing all cuts. Omitted members form another group."""
+        sides = [self._member_ids(group) for group in groups]
+        named = [member for side in sides for member in side]
+        for member in named:
+            if named.count(member) > 1:
+                raise UserError(f"{self._runner.member(member)} can be in only one group.")
+        sides.append([member for member in self._runner.world.member_ids if member not in named])
+        links: set[decisions.Link] = set()
+        for senders, receivers in permutations(sides, 2):
+            links.update(product(senders, receivers))
+        if not links:
+            raise UserError("A partition needs two groups, as in partition(['S1'], ['S2', 'S3']).")
+        self._runner.execute(decisions.Cut(tuple(sorted(links))))
+
+    def isolate(self, member: LinkEnd) -> None:
+        """Cut a member or a client off from all other members, in addition to earlier cuts."""
+        if client := client_name(self._runner, member):
+            self._runner.execute(decisions.CutClient(client))
+            return
+        isolated = self._member_id(member)
+        links: set[decisions.Link] = set()
+        for peer in self._runner.world.member_ids:
+            if peer != isolated:
+                links |= {(isolated, peer), (peer, isolated)}
+        self._add_cuts(links)
+
+    def cut(self, sender: LinkEnd, receiver: LinkEnd, *, one_way: bool = False) -> None:
+        """Cut a member's link to another member or a client, in addition to earlier cuts."""
+        if client := client_name(self._runner, sender):
+            member = self._member_id(receiver)
+            self._runner.execute(decisions.CutClient(client, member, responses=not one_way))
+            return
+        first = self._member_id(sender)
+        if client := client_name(self._runner, receiver):
+            self._runner.execute(decisions.CutClient(client, first, requests=not one_way))
+            return
+        second = self._member_id(receiver)
+        if first == second:
+            raise UserError(f"A link needs two members, but both are {sender}.")
+        links = {(first, second)}
+        if not one_way:
+            links.add((second, first))
+        self._add_cuts(links)
+
+    def heal(self, *members: LinkEnd) -> None:
+        """Restore all links, those of one member or client, or those among several."""
+        runner = self._runner
+        clients = [name for end in members if (name := client_name(runner, end))]
+        ids = [self._member_id(end) for end in members if not client_name(runner, end)]
+        with runner.move():
+            first_step = runner.world.step
+            if clients or len(ids) < 2:
+                client_links.heal(runner, clients, ids)
+            if clients and len(ids) < 2:
+                return
+            # After healing only a client, the stage should not add that there is nothing to heal.
+            if runner.world.cuts or runner.world.step == first_step:
+                self._heal_members(set(ids or runner.world.member_ids))
+
+    def _heal_members(self, chosen: set[int]) -> None:
+        if len(chosen) == 1:
+            remaining = [link for link in self._runner.world.cuts if chosen.isdisjoint(link)]
+        else:
+            remaining = [link for link in self._runner.world.cuts if not chosen.issuperset(link)]
+        if remaining:
+            self._runner.execute(decisions.Cut(tuple(sorted(remaining))))
+        else:
+            self._runner.execute(decisions.Heal())
+
+    def configure(
+        self,
+        *,
+        latency_ms: Duration | None = None,
+        fsync_ms: Duration | None = None,
+        loss: float | None = None,
+    ) -> None:
+        """Change the latency of all links, the fsync time of all members, or the message loss."""
+        world = self._runner.world
+        changes: list[decisions.Decision] = []
+        if latency_ms is not None:
+            latency = arguments.duration_range("latency_ms", latency_ms)
+            # A sole member has no link from which the second could inherit its latency.
+            ends = world.member_ids if len(self) > 1 else (1, 2)
+            for sender, receiver in permutations(ends, 2):
+                changes.append(decisions.Delay(sender, receiver, *latency))
+        if fsync_ms is not None:
+            duration = arguments.duration_range("fsync_ms", fsync_ms)
+            changes += [decisions.SlowDisk(member, *duration) for member in world.member_ids]
+        if loss is not None:
+            _, duplication, reordering = world.network.fault_rates
+            rate = arguments.thousandths("loss", loss, 0, 1)
+            changes.append(decisions.SetWeather(rate, duplication, reordering))
+        self._runner.execute(*changes)
+
+    def _member_ids(self, group: Iterable[Member | str] | Member) -> list[int]:
+        if isinstance(group, str) or not isinstance(group, Iterable):
+            return [self._member_id(group)]
+        return [self._member_id(member) for member in group]
+
+    def _member_id(self, member: LinkEnd) -> int:
+        if isinstance(member, NamedClient) or client_name(self._runner, member):
+            raise UserError(
+                f"Expected a member, found the client {member}. "
+                "Use isolate(client) or cut(client, member)."
+            )
+        return self[member]._id
+
+    def _add_cuts(self, links: set[decisions.Link]) -> None:
+        if links:
+            self._runner.execute(decisions.Cut(tuple(sorted(self._runner.world.cuts | links))))
+
+    # -- clients ----------------------------------------------------------------------------------
+
+    @property
+    def requests(self) -> list[Request[Any]]:
+        """All requests so far, in the order in which they were sent."""
+        return [Request(self._runner, record) for record in self._runner.world.clients.values()]
+
+    def act(self, command: str) -> Request[Any] | None:
+        """Run a scene command, such as `transfer S1 S2`. If it sends a request, return that."""
+        return commands.run_scene_command(self._runner, arguments.text("A command", command))
+
+    def _choose_member(self, *, may_run: bool) -> int:
+        """Return the leader's ID. Without a leader, wait if `may_run`, or else pick any member."""
+        if may_run:
+            try:
+                return self.wait_for_leader()._id
+            except TimeLimitError as error:
+                raise RequestRejectedError(f"The request was not sent. {error}") from None
+        if leader := self.leader:
+            return leader._id
+        running = [member for member in self.members if member.running]
+        candidates = running or self.members
+        return candidates[0]._id
+
+    # -- hooks ------------------------------------------------------------------------------------
+
+    @overload
+    def on(
+        self,
+        event_type: type[SomeEvent],
+        /,
+        *,
+        where: Callable[[SomeEvent], object] | None = None,
+        once: bool = False,
+    ) -> Callable[[Callable[[SomeEvent], Value]], Callable[..., Value]]: ...
+    @overload
+    def on(
+        self,
+        *types: type[SomeEvent],
+        where: Callable[[SomeEvent], object] | None = None,
+        once: bool = False,
+    ) -> Callable[[Function], Function]: ...
+    @overload
+    def on(
+        self,
+        event_type: type[SomeEvent],
+        hook: Callable[[SomeEvent], Value],
+        /,
+        *,
+        where: Callable[[SomeEvent], object] | None = None,
+        once: bool = False,
+    ) -> Callable[..., Value]: ...
+    def on(
+        self, *types: object, where: Callable[[Any], object] | None = None, once: bool = False
+    ) -> object:
+        """Call a function for each event of these types, or for every event if there are none.
+
+        Use this as a decorator, or pass the function last. It runs between two steps, where it may
+        inject faults and send requests with `wait=False`.
+        """
+        function = None
+        if types and callable(types[-1]) and not isinstance(types[-1], type):
+            function = types[-1]
+            types = types[:-1]
+        event_types = parse_event_types(types)
+        check_filter(where)
+
+        def add(hook: Function) -> Function:
+            check_function("A hook", hook, "event")
+            with self._runner.session.lock:
+                self._runner.hooks.add(
+                    Hook(hook, event_types, where, once, notebook.running_cell())
+                )
+            return hook
+
+        return add if function is None else add(function)
+
+    def off(self, hook: Callable[[Any], object] | None = None) -> None:
+        """Remove a function that `on` has added, unless it is already gone, or remove them all."""
+        if hook is not None and (isinstance(hook, type) or not callable(hook)):
+            raise UserError(f"off() takes the function that on() has added, not {hook!r}.")
+        with self._runner.session.lock:
+            for added in self._runner.hooks:
+                if not added.is_internal and hook in (None, added.function):
+                    self._runner.hooks.remove(added)
+
+    @overload
+    def trace(
+        self, *, where: Callable[[Event], object] | None = None, since: Event | None = None
+    ) -> list[Event]: ...
+    @overload
+    def trace(
+        self,
+        *types: type[SomeEvent],
+        where: Callable[[SomeEvent], object] | None = None,
+        since: Event | None = None,
+    ) -> list[SomeEvent]: ...
+    def trace(
+        self,
+        *types: object,
+        where: Callable[[Any], object] | None = None,
+        since: Event | None = None,
+    ) -> list[Any]:
+        """List the events so far, or those of some types, or since an event's step.
+
+        This replays the run.
+        """
+        check_filter(where)
+        first_step = self._first_step(since)
+        events = self._runner.past_events(
+            parse_event_types(types), first_step, self._runner.world.step
+        )
+        return [event for event in events if where is None or where(event)]
+
+    def _first_step(self, since: Event | None) -> int:
+        if since is None:
+            return 1
+        explanations.require_in_past(self._runner, since)
+        return since.step
+
+    def is_linearizable(self, key: str | None = None) -> bool:
+        """Whether a single store could have given all responses, or all that involve a key.
+
+        Serializable reads count too, as does a failed write that was applied. Watches, TTLs and
+        rejected requests are left out. With a key, the writes on which its requests depend are
+        included. If an operation cannot be judged, raise `UserError`.
+        """
+        if key is not None:
+            key = arguments.text("A key", key)
+        return self._runner.session.client_histories(self._runner.world.step).is_linearizable(key)
+
+    @property
+    def violations(self) -> list[InvariantViolated]:
+        """The first violation of each invariant that this run has broken."""
+        steps = {violation.at for violation in world_queries.violations(self._runner.world)}
+        events: list[Any] = []
+        for step in sorted(steps):
+            events += self._runner.past_events(frozenset([InvariantViolated]), step, step)
+        return events
+
+    # -- showing ----------------------------------------------------------------------------------
+
+    def why(
+        self, subject: Member | str | Request[Any] | Message | Event, index: int | None = None
+    ) -> WhyResult:
+        """Explain a request, a message, an event, a member's role, or its entry at `index`."""
+        if isinstance(subject, Member | str):
+            subject = self[subject]
+        explanation = explanations.explain(self._runner, subject, index)
+        return WhyResult(explanation.title, explanation.lines + explanation.causes)
+
+    def show(self, picture: str | None = None) -> None:
+        """Display the player in a notebook, with a picture such as `store`, `history` or `disk`.
+
+        Outside a notebook, print the members and their logs.
+        """
+        if picture is not None and arguments.text("A picture", picture) not in PICTURES:
+            raise unknown_name_error("picture", picture, PICTURES)
+        # IPython in a terminal has no kernel, and cannot display widgets.
+        if not hasattr(notebook.running_shell(), "kernel"):
+            print(self.draw("now").text)
+            return
+        from learnetcd.views.widgets.display import display_cluster  # lazy: only notebooks need it
+
+        display_cluster(self._runner, picture)
+
+    def draw(self, picture: str = "now", *, since: Event | None = None) -> Figure:
+        """Draw the cluster `now`, its messages in `space-time` since an event, or its `stage`.
+
+        The pictures of `show` and of `learnetcd export` are accepted too.
+        """
+        from learnetcd.views.figures import drawing  # lazy: most runs are never drawn
+
+        first_step = self._first_step(since)
+        return drawing.draw(self._runner.session, arguments.text("A picture", picture), first_step)
+
+    def save(self, path: str | Path) -> None:
+        """Save the run for `learnetcd tui --recording PATH` and `Cluster.load`."""
+        session = self._runner.copy_session()
+        try:
+            session.save(path)
+        except OSError as error:
+            raise UserError(f"Cannot write {path}: {error.strerror}.") from None
+        if warning := session.sharing_warning():
+            warnings.warn(f"Saved: {path}. {warning}", stacklevel=2)
+
+    def __str__(self) -> str:
+        lines = [f"{type(self).__name__} at {self.now_ms:,} ms"]
+        for member in self.members:
+            line = (
+                f"{member}  {member.role:<9}  term {member.term}  last index {member.last_index}  "
+                f"commit index {member.commit_index}"
+            )
+            if member.paused:
+                line += "  paused"
+            lines.append(line)
+        return "\n".join(lines)
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__} of {len(self)} at {self.now_ms:,} ms, leader {self.leader}>"
+
+    def _attach(self, runner: Runner) -> None:
+        """Take a runner. In a notebook, a failed request then shows the cluster's picture."""
+        self._runner = runner
+        if hasattr(notebook.running_shell(), "kernel"):
+            from learnetcd.views.widgets import cell_errors  # lazy: only notebooks need it
+
+            cell_errors.install()
+
+    def _ipython_display_(self) -> None:
+        self.show()
+
+    def _display_(self) -> object:
+        """What marimo displays."""
+        from learnetcd.views.widgets.display import view_of  # lazy: only notebooks need it
+
+        return view_of(self._runner, None)
+
+    def _ipython_key_completions_(self) -> list[str]:
+        return [member.name for member in self.members]
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            if not name.startswith("_") and name in vars(Member):
+                raise AttributeError(f"{name!r} belongs to a member: use cluster['S1'].{name}.")
+            raise arguments.no_attribute_error(self, name)
+
+
+def check_filter(where: object) -> None:
+    """Reject a `where=` that cannot be called with an event."""
+    if where is not None:
+        check_function("where=", where, "event")

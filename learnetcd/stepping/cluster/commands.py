@@ -1,0 +1,98 @@
+"""Commands in text form: a line of a scene, or a line at the prompt.
+
+A scene command first makes a *plan*: the decisions that will reach its goal. If a hook acts in the
+meantime, the rest of that plan is outdated.
+"""
+
+from __future__ import annotations
+
+import sys
+from typing import Any
+
+from learnetcd.errors import RequestError, UserError
+from learnetcd.stepping.cluster.request import LIMIT_MS, Request
+from learnetcd.stepping.cluster.results import Output
+from learnetcd.stepping.cluster.runner import Runner
+from learnetcd.stepping.simulator import load
+from learnetcd.stepping.simulator.decisions import Submit
+from learnetcd.stepping.simulator.language import conditions, limits, scene_commands
+from learnetcd.stepping.simulator.step_sizes import StepSize
+
+
+def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
+    """Run a scene command, and return the last request that it has sent."""
+    command = scene_commands.parse(line)
+    with runner.move():
+        if command.advances_time:
+            runner.forbid_running()
+        if command.text.startswith("run "):
+            _run(runner, command.text.removeprefix("run "))
+            return None
+        step_size = runner.session.history.origin.step_size
+        if not runner.may_run:
+            step_size = StepSize.EFFECT
+        request: Request[Any] | None = None
+        plan = command.plan(runner.world, step_size)
+        for decision in runner.stepper.assign_request_ids(plan):
+            runner.stepper.execute(decision)
+            # The writes of a background load are not this command's requests.
+            if isinstance(decision, Submit) and not load.is_write(decision):
+                request = Request(runner, runner.world.clients[decision.request_id])
+            if runner.stepper.is_plan_outdated:
+                finish_without_plan(runner, command.text)
+                break
+        return request
+
+
+def _run(runner: Runner, how_long: str) -> None:
+    """Execute `run ...` step by step, because a plan cannot foresee what the hooks do."""
+    if how_long.startswith("until "):
+        run_until_condition(runner, how_long.removeprefix("until "), LIMIT_MS)
+        return
+    unit = "ms" if how_long.endswith("ms") else "s"
+    ms = limits.milliseconds(how_long.removesuffix(unit).strip(), unit, limits.RUN)
+    runner.run_to(runner.world.now + ms, lambda: None)
+
+
+def finish_without_plan(runner: Runner, command: str) -> None:
+    """Reach the goal of a command in which a hook has intervened."""
+    match command.split():
+        case ["settle"]:
+            run_until_condition(runner, "quiet", LIMIT_MS)
+        case ["elect", member]:
+            run_until_condition(runner, f"{member} leads", LIMIT_MS)
+            run_until_condition(runner, "quiet", LIMIT_MS)
+
+
+def run_until_condition(runner: Runner, text: str, limit_ms: int) -> bool:
+    """Run until a condition of the scene language holds."""
+    condition = conditions.parse_for_world(runner.world, text)
+    failure = f"{text!r} did not become true"
+    return runner.run_until(lambda: condition.holds(runner.world), limit_ms, failure)
+
+
+def run_at_prompt(runner: Runner, line: str) -> Output:
+    """Type a line at the prompt, and return its output. Raise `RequestError` if it fails."""
+    # Lazy, because the shell takes longer to import than a hundred runs take.
+    from learnetcd.stepping.prompt.cluster.etcdctl_lines import SHORTCUTS
+    from learnetcd.stepping.prompt.follower import shell_at
+    from learnetcd.stepping.prompt.prompt import Prompt
+    from learnetcd.stepping.prompt.terminals import INTERRUPT
+
+    with runner.move():
+        runner.forbid_running()
+        prompt = Prompt(runner.session, is_program=True)
+        lines = prompt.run(line)
+        shell = shell_at(runner.session.history, runner.world.step)
+        if shell.is_reading:
+            prompt.run(INTERRUPT)  # or else the next command would become this one's input
+            raise UserError(f"{line!r} needs more input. Pass all of its lines in one string.")
+    for printed in lines:
+        if printed.kind == "hint" and printed.text in SHORTCUTS and runner.world.setup.fidelity:
+            print(f"learnetcd: {printed.text}", file=sys.stderr)
+    errors = [printed.text for printed in lines if printed.kind == "error"]
+    if errors and shell.has_failed:
+        hints = [printed.text for printed in lines if printed.kind == "hint"]
+        raise RequestError("\n".join(errors + hints))
+    output = [printed.text for printed in lines if printed.kind in ("output", "error")]
+    return Output("\n".join(output))

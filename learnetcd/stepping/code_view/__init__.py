@@ -1,0 +1,16 @@
+"""The code beside the picture: the function that mattered, the lines that ran, a few values.
+
+    with record([tiny.raft.__file__]) as calls:
+        raft.step(message)
+    view = view_of(most_relevant(calls), "S1")
+
+The code runs under a tracer, so it needs no annotations, and the view cannot differ from what ran.
+
+Modules, in reading order: `view` (what a pane draws), `tracer` (records calls), `values` (reads the
+values in a statement without running it again), `replay` (the full edition's code for an event).
+"""
+
+from learnetcd.stepping.code_view.tracer import Call, record
+from learnetcd.stepping.code_view.view import CodeLine, CodeView, most_relevant, view_of
+
+__all__ = ["Call", "CodeLine", "CodeView", "most_relevant", "record", "view_of"]

@@ -1,0 +1,136 @@
+"""Replay of an attached session: steps back and forth through recent events and status reports.
+
+    event       41        42        43        44        45        46
+    status       .                   .                             .
+    at 45 the replay shows the events up to 45, and the members as of the status report after 43
+
+The replay holds only the servers' most recent events and status reports. Because nothing is
+simulated, a member's status may lag slightly behind the current event, and *why*, branches and
+faults are unavailable. For those, start the server with `learnetcd serve --record FILE`, which
+records its inputs in a file that opens as a full session.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Sequence
+from typing import NoReturn
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.session.free_run import RunOutcome
+from learnetcd.stepping.session.lock import locked
+from learnetcd.stepping.session.real.read_only import ReadOnlySession, StatusReport, status_line
+from learnetcd.stepping.session.real.remote_events import RemoteEvents
+from learnetcd.stepping.session.session import StepSize
+from learnetcd.stepping.session.views import Choice, ClusterView
+from learnetcd.stepping.simulator.decisions import Decision
+
+SENTENCE_MS = 100
+"""The playback time per event; the servers' own clocks aren't comparable."""
+
+NEXT_EVENT = "the next event"
+
+
+class AttachedReplay(ReadOnlySession):
+    """Steps through the events of an attached session."""
+
+    welcome_message = (
+        "These are the servers' recent events. Step back (,) and forward (.); explanations are "
+        "not available. v returns to the present."
+    )
+    read_only_reason = (
+        "This replay has only events and status reports, so you can only step through it. For "
+        "explanations, start the server with `serve --record FILE` and open that file."
+    )
+
+    def __init__(self, events: RemoteEvents, status_reports: Sequence[StatusReport]) -> None:
+        """Start at the last event. `status_reports` must be ordered and non-empty."""
+        super().__init__(events)
+        self._status_reports = tuple(status_reports)
+        self._report_steps = [report.step for report in status_reports]
+        self._first = max(events.first, self._report_steps[0])
+        self._last = events.length
+        self._step = self._last
+        self._passed_ms = 0
+
+    def past(self) -> NoReturn:
+        """Raise `UserError`: this session is already a replay."""
+        raise UserError("You are already viewing the past. Press , to step back.")
+
+    # -- inspecting -------------------------------------------------------------------------------
+
+    @locked
+    def view(self) -> ClusterView:
+        """The servers as of the last status report before this event."""
+        step = self._step
+        reports_so_far = bisect_right(self._report_steps, step)
+        report = self._status_reports[max(0, reports_so_far - 1)]
+        sentences = self._events.between(step, step)
+        now_ms = sentences[0].at_ms if sentences else self._events.now_ms
+        return self._build_view(StatusReport(step, report.members, report.clients), now_ms)
+
+    @locked
+    def state_lines(self) -> tuple[str, ...]:
+        """A line for each server."""
+        return tuple(map(status_line, self.view().members))
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """Return the only choice, which is to continue."""
+        text = NEXT_EVENT if self._step < self._last else "the last event: v returns to the present"
+        return (Choice(text, NEXT_EVENT, 0),)
+
+    # -- stepping ---------------------------------------------------------------------------------
+
+    @locked
+    def seek(self, step: int) -> None:
+        """Go to an event, or to the oldest retained event if that one was discarded."""
+        if step > self._last:
+            raise UserError(f"There is no event {step}: the last one is {self._last}.")
+        self._step = max(self._first, step)
+
+    @locked
+    def forward(self, grain: StepSize = StepSize.MESSAGE) -> None:
+        """Advance to the next event or landmark."""
+        later = [step for step in self._stops(grain) if step > self._step]
+        self.seek(min(later, default=self._last))
+
+    @locked
+    def next_change(self) -> RunOutcome:
+        """Advance to the next landmark and return its sentence."""
+        self.forward(StepSize.CHANGE)
+        sentences = self._events.between(self._step, self._step)
+        text = sentences[0].text if sentences else ""
+        return RunOutcome(True, text)
+
+    @locked
+    def back(self, grain: StepSize = StepSize.MESSAGE) -> None:
+        """Go back to the previous event or landmark."""
+        earlier = [step for step in self._stops(grain) if step < self._step]
+        self.seek(max(earlier, default=self._first))
+
+    def _stops(self, step_size: StepSize) -> Sequence[int]:
+        """Return the steps at which this step size stops."""
+        if step_size is StepSize.CHANGE:
+            return [mark.step for mark in self.landmarks()]
+        return range(self._first, self._last + 1)
+
+    @locked
+    def choose(self, choice: Choice | Decision) -> None:
+        """Advance to the next event."""
+        self.forward()
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Play back for `ms` milliseconds."""
+        self._passed_ms += ms
+        sentences, self._passed_ms = divmod(self._passed_ms, SENTENCE_MS)
+        self.seek(min(self._step + sentences, self._last))
+
+    def hold_gate(self, member: int, gate: str) -> NoReturn:
+        """Raise `UserError`: a replay has no gates."""
+        raise UserError(self.read_only_reason)
+
+    def open_gate(self, member: int, gate: str) -> NoReturn:
+        """Raise `UserError`: a replay has no gates."""
+        raise UserError(self.read_only_reason)

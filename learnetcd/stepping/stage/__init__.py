@@ -1,0 +1,45 @@
+"""The stage: a run as a sequence of beats, each with one picture and one caption.
+
+The terminal and the browser draw the same beats, which are computed from the session's real run.
+
+Modules, in reading order: `sentence`, `palette`, `occurrences`, `model`,
+`meters`, `frames`, `steps`,
+`spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `animation`, `beats`,
+`reports`, `foreground`, `log_grid`, `board`, `live_board`, `passage`,
+`outline`, `goals`, `code`, `review`,
+`incident`, `debrief`, `stage`, `run`, `diagram`, `drawing`, `repair_film`.
+"""
+
+from learnetcd.stepping.stage.model import (
+    CLIENT,
+    Beat,
+    Client,
+    Flight,
+    Frame,
+    Link,
+    Member,
+    Message,
+    Meter,
+    StageView,
+    Stop,
+    Tile,
+    to_json,
+)
+from learnetcd.stepping.stage.stage import Stage
+
+__all__ = [
+    "CLIENT",
+    "Beat",
+    "Client",
+    "Flight",
+    "Frame",
+    "Link",
+    "Member",
+    "Message",
+    "Meter",
+    "Stage",
+    "StageView",
+    "Stop",
+    "Tile",
+    "to_json",
+]

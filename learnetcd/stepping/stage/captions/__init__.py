@@ -1,0 +1,16 @@
+"""Captions: one sentence for each beat, and the reason behind it.
+
+The caption says what happened in this run. The function that recognizes a cause returns its
+sentence, its reason (see `reasons`) and the elements to emphasize together, as a `Caption`.
+Where a member is wrong about the cluster, the caption also says what is true
+(`learnetcd.stepping.session.ground_truth`).
+
+Modules, in reading order: `phrases`, `elections`, `replication`, `requests`, `store`, `actions`,
+`machines`, `clients`, `details`, `arrivals`, `messages`, `text`, `chains`, `fsyncs`, `single_step`,
+`written`, `advice`, `endings`, `deferred_endings`.
+"""
+
+from learnetcd.stepping.stage.captions.text import BeatText, beat_text, opening_text, shorten
+from learnetcd.stepping.stage.nouns import CaptionSubject
+
+__all__ = ["BeatText", "CaptionSubject", "beat_text", "opening_text", "shorten"]

@@ -1,0 +1,289 @@
+"""Captions for elections."""
+
+from __future__ import annotations
+
+from learnetcd.etcd.raft.messages import TimeoutNow
+from learnetcd.etcd.raft.roles import Candidate
+from learnetcd.etcd.tracing import TraceEvent, elections, join_member_names, member_name, membership
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator import decisions, world_queries
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.captions.phrases import (
+    BOTH_MAJORITIES,
+    Caption,
+    is_joint,
+    messages_noun,
+    say,
+)
+from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.stepping.stage.meters import voters_in
+from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.reasons import elections as reasons
+from learnetcd.stepping.stage.reasons.faults import (
+    describe_missing_majority,
+    describe_reach,
+    describe_silence,
+)
+from learnetcd.stepping.stage.reasons.membership import (
+    LEADER_REMOVED,
+    describe_outdated_membership,
+    joint,
+)
+from learnetcd.stepping.stage.reasons.routine import REPEATED_VOTE
+from learnetcd.stepping.stage.reasons.safety import bypassed_rule
+from learnetcd.stepping.stage.sentence import Noun, compose
+from learnetcd.stepping.stage.spans import Span
+
+
+def election_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> Caption | None:
+    """The caption of a trace event at the members `who`; None unless it belongs to an election."""
+    match event:
+        case elections.ElectionStarted():
+            return _election_started(event, who, span)
+        case elections.VoteGranted():
+            return _vote_granted(event, who, span)
+        case elections.VoteRefused():
+            return _vote_denied(event, span)
+        case elections.CandidateIgnored(candidate=candidate):
+            template = "{who} {who:ignore} {candidate}, having heard from a leader recently."
+            if event.leader in who.members:
+                template = "{who} {who:ignore} {candidate}, because there is already a leader."
+            return say(template, reasons.VOTE_IGNORED, who=who, candidate=CaptionSubject(candidate))
+        case elections.VoteCounted():
+            return _vote_counted(event, who, span)
+        case elections.ElectionLost():
+            return _defeat(who, span)
+        case elections.BecameLeader():
+            return _elected(event, who, span.after)
+        case elections.LeaderSteppedDown():
+            return _stepped_down(event, who, span)
+        case elections.LeaderLearned(leader=leader):
+            template = "{who} {who:accept} {leader} as leader."
+            if leader in span.after.member_ids and not span.after.alive(leader):
+                template = "{who} {who:accept} {leader} as leader, unaware that it is down."
+            return say(template, reasons.FOLLOW, who=who, leader=CaptionSubject(leader))
+        case elections.TimeoutNowSent(target=target):
+            template = "{who} sends TimeoutNow to make {target} start an election."
+            return say(template, reasons.TRANSFER, who=who, target=CaptionSubject(target))
+        case _:
+            return None
+
+
+def _election_started(event: elections.ElectionStarted, who: CaptionSubject, span: Span) -> Caption:
+    step = span.causes[0]
+    member = who.members[0]
+    silence = reasons.describe_missing_leader(span.before, member)
+    if event.pre_vote:
+        template = "{who} {who:time} out and {who:ask} for pre-votes first."
+        return say(template, reasons.PRE_VOTE.given(silence), who=who)
+    template = "{who} times out, votes for itself and requests votes for term {term}."
+    reason = reasons.TIMEOUT.given(silence)
+    if isinstance(step.decision, decisions.Campaign):
+        reason = reasons.FORCED_TIMEOUT.given(describe_reach(span.before, member))
+    elif world_queries.role_name(span.before, member) == "candidate":
+        reason = reasons.RETRY.given(describe_missing_majority(span.before, member))
+    if not isinstance(step.decision, decisions.FireTimer | decisions.Campaign):
+        template = "{who} {who:start} term {term} and {who:request} votes."
+        reason = reasons.PRE_VOTE
+        if step.packet and isinstance(step.packet.message, TimeoutNow):
+            template = "To take over the leadership, {who} {who:start} term {term} at once."
+            reason = reasons.TRANSFER
+    elif who.is_plural:
+        template = "{who} time out together, and each votes for itself."
+        if len({world_queries.term(span.after, one) for one in who.members}) == 1:
+            template = "{who} time out together, and each votes for itself in term {term}."
+    elif isinstance(step.decision, decisions.Campaign) and _is_early(member, span.before):
+        template = "{who} is forced to time out and requests votes for term {term}."
+    elif _retries_without_quorum(member, span.before):
+        template = "{who} tries again in term {term}, but cannot reach a majority."
+    if _awaits_own_vote(member, span.after):
+        reason = reason._replace(rule=f"{reason.rule} Its own vote counts once it is on disk.")
+    return say(template, reason, who=who, term=event.term, label=f"term {event.term}")
+
+
+def _awaits_own_vote(member: int, world: World) -> bool:
+    role = world.member(member).raft.role if world.alive(member) else None
+    return isinstance(role, Candidate) and member not in role.votes
+
+
+def _retries_without_quorum(member: int, world: World) -> bool:
+    if world.setup.others_outside or world_queries.role_name(world, member) != "candidate":
+        return False
+    return not world_queries.reaches_a_quorum(world, member)
+
+
+def _is_early(member: int, world: World) -> bool:
+    """Whether a heartbeat or another member's timeout would have come first."""
+    leader = GroundTruth(world).leader
+    if leader and not describe_silence(world, leader, member):
+        return True
+    members = frame_from_world(world).members
+    timers = {other.id: other.timer_ms for other in members if other.timer_ms is not None}
+    return member in timers and timers[member] > min(timers.values())
+
+
+def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, span: Span) -> Caption:
+    world = span.before
+    role = world_queries.role_name(world, event.candidate)
+    voter = world_queries.member_of(span.causes[0].decision)
+    reason = reasons.vote_granted(voter, event.verdict.facts, world)
+    if event.pre_vote:
+        template = "{who} would vote for {candidate} in term {term}."
+        reason = reasons.PRE_VOTE
+    elif role == "leader":
+        template = "{who} {who:vote} for {candidate} too, but term {term} is already decided."
+        reason = reasons.LATE_VOTE
+    elif role == "down" and event.candidate in world.member_ids:
+        template = "{who} {who:vote} for {candidate} in term {term}, unaware that it is down."
+    else:
+        template = "{who} {who:vote} for {candidate} in term {term}."
+    reason = bypassed_rule("vote", span.causes, span.after) or reason
+    candidate = CaptionSubject(event.candidate)
+    return say(template, reason, who=who, candidate=candidate, term=event.term)
+
+
+def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
+    """The caption of a rejected vote, and of any others that have the same reason as this one."""
+    template = _rejection_template(event)
+    voters = []
+    candidates = set()
+    log_ends: list[str] = []
+    for step in span.causes:
+        for voter, other in step.events:
+            if isinstance(other, elections.VoteRefused) and _rejection_template(other) == template:
+                voters.append(voter)
+                candidates.add(other.candidate)
+                facts = other.verdict.facts
+                log_ends.append(f"entry-{voter}-{facts.last_index}")
+                log_ends.append(f"entry-{other.candidate}-{facts.candidate_last_index}")
+    who = CaptionSubject(*voters)
+    whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
+    they = "they" if who.is_plural else "it"
+    term = event.verdict.facts.current_term
+    log = Noun("log", "entry", tuple(dict.fromkeys(log_ends)))
+    reason = reasons.vote_denied(voters[0], event.verdict.facts, is_behind=_is_behind(event))
+    return say(template, reason, who=who, whom=whom, they=they, log=log, term=term)
+
+
+def _is_behind(event: elections.VoteRefused) -> bool:
+    return any(clause.name == "candidate's log is up to date" for clause in event.verdict.unmet)
+
+
+def _rejection_template(event: elections.VoteRefused) -> str:
+    facts = event.verdict.facts
+    if _is_behind(event):
+        return "{who} {who:reject} {whom}: the candidate's {log} is behind."
+    if facts.vote:
+        return "{who} {who:reject} {whom}: {they} {who:have} already voted in term {term}."
+    if facts.leader:
+        return "{who} {who:reject} {whom}: {they} {who:have} a leader."
+    return "{who} {who:reject} {whom}."  # by a student's rule
+
+
+def _vote_counted(event: elections.VoteCounted, who: CaptionSubject, span: Span) -> Caption:
+    world = span.after
+    candidate = who.members[0]
+    role = span.before.member(candidate).raft.role
+    voters = {
+        other.voter
+        for step in span.steps
+        for member, other in step.events
+        if member == candidate and isinstance(other, elections.VoteCounted) and other.granted
+    }
+    voters.discard(candidate)
+    if isinstance(role, Candidate):
+        voters.difference_update(role.votes)
+    if not voters:
+        template = "{who} already has {voter:'s} vote, so its count stays the same."
+        return say(template, REPEATED_VOTE, who=who, voter=CaptionSubject(event.voter))
+    arrival = "A {kind} reaches {who}" if len(voters) == 1 else "More {kind}s reach {who}"
+    if is_joint(world, who.members[0]):
+        reason = joint("vote-counted", world, who.members[0])
+        return say(f"{arrival}, but {BOTH_MAJORITIES}", reason, who=who, kind="vote")
+    template = arrival + ", but a majority takes {needed}."
+    if world_queries.role_name(world, who.members[0]) == "pre-candidate":
+        return say(template, reasons.PRE_VOTE, who=who, kind="pre-vote", needed=event.needed)
+    return say(template, reasons.MAJORITY, who=who, kind="vote", needed=event.needed)
+
+
+def _defeat(who: CaptionSubject, span: Span) -> Caption:
+    """The caption of a lost election. If the candidate's log is behind, the logs show why."""
+    candidate = who.members[0]
+    template = "{who} cannot win a majority and {who:give} up."
+    if span.after.setup.profile == "paper":
+        template = "{who} cannot win and {who:give} up: etcd's rule, not the paper's."
+    sentence = compose(template, who=who)
+    voters = _rejecting_voters(candidate, span)
+    logs = GroundTruth(span.before).logs
+    ends = {member: (log.last_term, log.last_index) for member, log in logs.items()}
+    if not all(voter in ends and ends[voter] > ends[candidate] for voter in voters):
+        facts = f"{join_member_names(voters)} rejected {member_name(candidate)}."
+        return Caption(sentence, reasons.DEFEAT.given(facts))
+    theirs, own = (
+        reasons.describe_log(member, logs[member].last_index, logs[member].last_term)
+        for member in (candidate, voters[0])
+    )
+    evidence = []
+    for member in (candidate, *voters):
+        evidence += [f"member-{member}", f"entry-{member}-{logs[member].last_index}"]
+    reason = reasons.LOG_BEHIND.given(f"{theirs}, but {own}.")
+    return Caption(sentence, reason, evidence=tuple(evidence))
+
+
+def _rejecting_voters(candidate: int, span: Span) -> list[int]:
+    role = span.before.member(candidate).raft.role
+    votes = dict(role.votes) if isinstance(role, Candidate) else {}
+    for step in span.steps:
+        for member, event in step.events:
+            if member == candidate and isinstance(event, elections.VoteCounted):
+                votes[event.voter] = event.granted
+    return sorted(voter for voter, is_granted in votes.items() if not is_granted)
+
+
+def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -> Caption:
+    (winner,) = who.members
+    label = f"{who.name} leads"
+    if rivals := _other_leaders(world, winner):
+        template = (
+            "{who} wins term {term}, but {rivals} still {rivals:believe} that {they} {rivals:lead}."
+        )
+        if any(world_queries.term(world, rival) > event.term for rival in rivals):
+            template = "{who} wins term {term} too late: a later term already has a leader."
+        they = "they" if len(rivals) > 1 else "it"
+        others = CaptionSubject(*rivals)
+        sentence = compose(template, who=who, term=event.term, rivals=others, they=they)
+        facts = f"{who.name} has a majority: the votes of {join_member_names(event.voters)}."
+        return Caption(sentence, reasons.TWO_LEADERS.given(facts), label)
+    votes = "both the old and the new majority"
+    reason = joint("elected", world, winner)
+    if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
+        votes = f"{len(event.voters)} of {len(everyone)} votes, a majority,"
+        reason = reasons.ELECTED.given(describe_outdated_membership(world, winner))
+    template = "{who} has {votes} and becomes the leader of term {term}."
+    return say(template, reason, who=who, votes=votes, term=event.term, label=label)
+
+
+def _other_leaders(world: World, leader: int) -> list[int]:
+    origin = world.machine(leader).origin  # a restored member forms a cluster of its own
+    peers = [
+        member
+        for member in world.alive_ids
+        if member != leader and world.machine(member).origin == origin
+    ]
+    return [peer for peer in peers if world_queries.role_name(world, peer) == "leader"]
+
+
+def _stepped_down(event: elections.LeaderSteppedDown, who: CaptionSubject, span: Span) -> Caption:
+    label = f"{who.name} steps down"
+    step = span.causes[0]
+    if event.term > event.old_term and step.packet:
+        term = messages_noun(f"term {event.term}", [step.packet])
+        sender = CaptionSubject(step.packet.sender)
+        template = "{who} learns of {term} from {sender} and steps down."
+        return say(template, reasons.HIGHER_TERM, who=who, term=term, sender=sender, label=label)
+    if step.has(membership.ConfigurationChanged):
+        template = "{who} is no longer a voter, so it steps down."
+        return say(template, LEADER_REMOVED, who=who, label=label)
+    template = "{who} has not heard from a majority in time, so it steps down."
+    reason = reasons.CHECK_QUORUM.given(describe_reach(span.after, who.members[0]))
+    return say(template, reason, who=who, label=label)

@@ -1,0 +1,71 @@
+"""Brief sentences for the fsyncs that end in a single step, beside its main event.
+
+S1 and S3 fsync x=1 and acknowledge it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from learnetcd.etcd.raft.messages import AppendEntriesReply, RequestVoteReply
+from learnetcd.etcd.tracing.replication import EntriesDurable
+from learnetcd.etcd.tracing.storage import LogSynced
+from learnetcd.stepping.stage.captions.chains import Chain
+from learnetcd.stepping.stage.captions.phrases import entries_noun, pronoun
+from learnetcd.stepping.stage.nouns import CaptionSubject
+from learnetcd.stepping.stage.reasons.disks import is_lying
+from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
+from learnetcd.stepping.stage.subjects import entry_ids
+
+
+class Fsync(NamedTuple):
+    """What a member's fsyncs have done. Members share a sentence only if all of this is equal."""
+
+    template: str
+    entries: str = ""
+    first: int = 0
+    last: int = 0
+
+
+def fsync_sentences(chains: Iterable[Chain]) -> Iterator[Sentence]:
+    """Say which entries and votes the first steps of some chains have made durable."""
+    by_member: dict[int, list[Chain]] = {}
+    for chain in chains:
+        if chain.steps[0].has(LogSynced):
+            by_member.setdefault(chain.member, []).append(chain)
+    groups: dict[Fsync, list[int]] = {}
+    for member, own in by_member.items():
+        if fsync := _describe(member, own):
+            groups.setdefault(fsync, []).append(member)
+    for fsync, members in groups.items():
+        who = CaptionSubject(*members)
+        yield compose(
+            fsync.template,
+            who=who,
+            entries=Noun(fsync.entries, "entry", entry_ids(members, fsync.first, fsync.last)),
+            them=pronoun(fsync.first, fsync.last),
+            votes="their votes" if who.is_plural else "its vote",
+        )
+
+
+def _describe(member: int, chains: list[Chain]) -> Fsync | None:
+    steps = [chain.steps[0] for chain in chains]
+    sent = [packet.message for step in steps for packet in step.sent]
+    events = [event for step in steps for _, event in step.events]
+    saved = [event for event in events if isinstance(event, EntriesDurable)]
+    has_voted = any(isinstance(reply, RequestVoteReply) and reply.granted for reply in sent)
+    if not saved and not has_voted:
+        return None
+    world = chains[-1].span.after
+    if is_lying(world, member):
+        return Fsync("{who} {who:fsync}, but nothing is really saved.")
+    if not saved:
+        return Fsync("{who} {who:fsync} and {who:send} {votes}.")
+    first = min(event.first for event in saved)
+    last = saved[-1].last
+    template = "{who} {who:fsync} {entries}."
+    replies = [reply for reply in sent if isinstance(reply, AppendEntriesReply)]
+    if any(not reply.rejected and reply.index >= last for reply in replies):
+        template = "{who} {who:fsync} {entries} and {who:acknowledge} {them}."
+    return Fsync(template, entries_noun(world, [member], first, last).text, first, last)

@@ -1,0 +1,170 @@
+"""The code of a beat: the function that emitted its most important trace event."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.etcd.raft import messages
+from learnetcd.etcd.tracing import (
+    TraceEvent,
+    clients,
+    elections,
+    member_name,
+    membership,
+    replication,
+    storage,
+    v3,
+)
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.replay import code_of_call, code_of_event, listing
+from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.session.views import Narration
+from learnetcd.stepping.simulator.decisions import Note
+from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.stepping.simulator.world_queries import member_of
+from learnetcd.stepping.stage.captions.single_step import leading_step
+from learnetcd.stepping.stage.model import Beat
+from learnetcd.stepping.stage.steps import KINDS, RANKS, Step
+
+NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")
+
+TOPIC_EVENTS: dict[str, tuple[type[TraceEvent], ...]] = {
+    "request": (replication.LeaderAppended, replication.ProposalForwarded),
+    "read": (clients.RequestAnswered, membership.ReadForwarded, membership.ReadWaits),
+    "resend": (replication.EntriesAccepted, replication.AppendSent),
+    "local-read": (clients.LocalReadAnswered,),
+    "stale-read": (clients.LocalReadAnswered,),
+    "stored": (replication.EntriesAccepted,),
+    "sync": (storage.LogSynced, storage.LogWritten),
+    "commit": (replication.EntryCommitted,),
+    "unsound-commit": (replication.EntryCommitted,),
+    "overwrite": (replication.EntriesRemoved,),
+}
+"""A beat can cover many events. These are the ones that a caption with each topic reports."""
+
+STORE_EVENTS: dict[type[TraceEvent], int] = {
+    v3.BranchTaken: 0,
+    v3.KeysCompacted: 0,
+    v3.LeaseEnded: 0,
+    storage.EntryApplied: 1,
+}
+"""In a picture other than Raft's, these events come first."""
+
+AFTER_FSYNC = "learnetcd.etcd.raft.send_after_sync:handle_saved"
+
+HANDLERS: dict[type[messages.Message], str] = {
+    messages.RequestVoteReply: "raft.election:count_vote",
+    messages.RequestPreVoteReply: "raft.election:count_vote",
+    messages.AppendEntriesReply: "raft.replication:handle_append_response",
+    messages.Heartbeat: "raft.election:follow",
+    messages.HeartbeatReply: "raft.replication:handle_heartbeat_response",
+    messages.ForwardReadReply: "raft.reads:handle_read_response",
+    messages.ForwardTransfer: "raft.transfer:transfer",
+    messages.TimeoutNow: "raft.transfer:handle_timeout_now",
+}
+"""In `learnetcd.etcd`, the functions that decide about a message that deserves no beat."""
+
+SILENT_HANDLERS: dict[type[messages.Message], str] = {
+    messages.AppendEntries: "raft.election:follow",
+    messages.ForwardProposal: "member.proposals:handle_forwarded",
+}
+"""The same for messages that usually cause a trace event, when they cause none."""
+
+
+def code_of_beat(
+    timeline: Timeline, beat: Beat, steps: Sequence[Step], pictured: int = 0
+) -> CodeView:
+    """Return the code behind the event that a beat's caption reports, with the lines that ran.
+
+    `pictured` is the member whose disk or parts the picture shows, if the scene names one.
+    """
+    if code := _code_of_noted_snapshot(timeline, beat, steps):
+        return code
+    is_routine = beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend")
+    if steps and (is_routine or not any(step.events for step in steps)):
+        if beat.kind == "routine":
+            steps = [step for step in steps if member_of(step.decision) in beat.focus] or steps
+        step = leading_step(steps)
+        if step.packet and (handler := _handler_of(step)):
+            symbol = f"learnetcd.etcd.{handler}"
+            return code_of_call(timeline, step.number, step.packet.receiver, symbol)
+        if beat.kind == "routine":
+            steps = [step]
+
+    reported = TOPIC_EVENTS.get(beat.topic, ())
+
+    def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
+        """A sort key. Each element is a reason to pass over an event, the strongest first."""
+        step, member, event = item
+        is_cause = step.cause is not None and step.cause.event in (event, None)
+        store_rank = 0
+        if beat.board:
+            store_rank = STORE_EVENTS.get(type(event), len(STORE_EVENTS))
+        return (
+            pictured not in (0, member) and member_name(member) not in beat.caption,
+            type(event) not in reported,
+            store_rank,
+            KINDS.get(type(event)) != beat.kind,
+            not is_cause,
+            event.source in HOUSEKEEPING,
+            RANKS.get(type(event), len(RANKS)),
+            member not in beat.focus,
+        )
+
+    events = [
+        (step, member, event)
+        for step in steps
+        for member, event in step.events
+        if event.source.startswith("learnetcd.etcd")
+    ]
+    if not events:
+        return NO_CODE
+    step, member, event = min(events, key=rank)
+    if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
+        return code_of_call(timeline, step.number, member, AFTER_FSYNC)
+    return code_of_event(timeline, step.number, member, event)
+
+
+def _code_of_noted_snapshot(
+    timeline: Timeline, beat: Beat, steps: Sequence[Step]
+) -> CodeView | None:
+    """The action "take snapshot" ends with a note, a few steps after the snapshot was taken."""
+    notes = [step.decision.sentence for step in steps if isinstance(step.decision, Note)]
+    if beat.topic != "snapshot" or beat.caption not in notes:
+        return None
+    for number in range(beat.last, 0, -1):
+        for member, event in timeline.events(number):
+            if isinstance(event, storage.SnapshotTaken):
+                return code_of_event(timeline, number, member, event)
+    return None
+
+
+def _handler_of(step: Step) -> str:
+    """The function that has handled a step's packet, unless a trace event leads to a better one."""
+    if step.packet is None or step.is_lost:
+        return ""
+    if step.has(elections.OldTermIgnored) or step.has(elections.TermRaised):
+        return ""
+    message = step.packet.message
+    if isinstance(message, messages.Heartbeat) and message.read_round:
+        return ""
+    handlers = HANDLERS if step.events else HANDLERS | SILENT_HANDLERS
+    return handlers.get(type(message), "")
+
+
+def code_of_sentence(session: ReadableSession, sentence: Narration) -> CodeView:
+    """Return the code behind a sentence of the trace."""
+    if not isinstance(session, Session):
+        return listing("", sentence.source, "This ran in another process, so no line is marked.")
+    with session.lock:
+        timeline = session.history.timeline
+        events = timeline.events(sentence.step)
+        own = [event for member, event in events if member == sentence.member]
+        # A function may emit several events in a step, so search from the sentence's own first.
+        _, _, ordinal = sentence.event_id
+        for event in (*own[ordinal - 1 :], *own):
+            if event.source == sentence.source:
+                return code_of_event(timeline, sentence.step, sentence.member, event)
+    return listing("", sentence.source, "")

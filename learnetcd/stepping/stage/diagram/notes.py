@@ -1,0 +1,117 @@
+"""Notes: a change inside a member or a client, in a few words on its lifeline."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from learnetcd.stepping.stage.diagram.model import Note, Tone
+from learnetcd.stepping.stage.occurrences import Change, ChangeKind, Occurrence, Party
+
+
+class Wording(NamedTuple):
+    """How a kind of change is written."""
+
+    words: str
+    """What comes before its object."""
+    short_text: str
+    tone: Tone
+
+
+WORDINGS: dict[ChangeKind, Wording] = {
+    "crashed": Wording("✕ crashed", "crashed", "fault"),
+    "stopped": Wording("✕ stopped", "stopped", "fault"),
+    "started": Wording("starts", "starts", "plain"),
+    "paused": Wording("‖ paused", "paused", "fault"),
+    "resumed": Wording("resumes", "resumes", "plain"),
+    "queued": Wording("busy: queues it", "queues it", "plain"),
+    "violated": Wording("✗ violates safety", "unsafe", "fault"),
+    "cut-off": Wording("cut off", "cut off", "fault"),
+    "reconnected": Wording("reconnected", "reconnected", "plain"),
+    "timed-out": Wording("times out: term", "times out", "vote"),
+    "forced": Wording("forced to time out", "times out", "vote"),
+    "campaigned": Wording("starts term", "campaigns", "vote"),
+    "pre-campaigned": Wording("times out", "times out", "vote"),
+    "voted": Wording("votes for", "votes", "vote"),
+    "pre-voted": Wording("would vote for", "pre-votes", "vote"),
+    "ignored": Wording("ignores", "ignores", "plain"),
+    "elected": Wording("★ elected", "elected", "leader"),
+    "gave-up": Wording("ends candidacy", "gives up", "plain"),
+    "stepped-down": Wording("steps down", "steps down", "plain"),
+    "followed": Wording("follows", "follows", "plain"),
+    "entered-term": Wording("enters term", "new term", "plain"),
+    "saw-old-term": Wording("ignores old term", "ignores", "plain"),
+    "rejected-old-term": Wording("rejects old term", "rejects", "plain"),
+    "appended": Wording("appends", "appends", "entry"),
+    "saved": Wording("saves", "saves", "entry"),
+    "committed": Wording("✓ commits", "✓ commits", "committed"),
+    "learned-commit": Wording("learns ✓", "learns ✓", "committed"),
+    "discarded": Wording("discards", "discards", "fault"),
+    "lost-entries": Wording("loses", "loses", "fault"),
+    "took-snapshot": Wording("snapshot at", "snapshot", "entry"),
+    "installed-snapshot": Wording("installs snapshot", "installs", "entry"),
+    "reconfigured": Wording("new membership", "membership", "plain"),
+    "confirmed-read": Wording("✓ read may proceed", "✓ read", "committed"),
+    "dropped-read": Wording("gets no read index", "no leader", "plain"),
+    "dropped-request": Wording("drops the request", "drops it", "fault"),
+    "expired": Wording("expired:", "expiry", "plain"),
+    "no-response": Wording("no response", "no response", "fault"),
+    "refused": Wording("refused", "refused", "fault"),
+    "watch-ended": Wording("watch ends", "watch ends", "plain"),
+}
+
+REMOVALS = ("discarded", "lost-entries")
+
+PRELUDES = ("entered-term", "followed")
+"""These go without saying if the member does more in the same step, such as voting."""
+
+
+def build_note(change: Change, beat: Sequence[Occurrence] = ()) -> Note:
+    """Put one of a beat's changes into words."""
+    words, short_text, tone = WORDINGS[change.kind]
+    element = f"member-{change.party}"
+    text = change.object
+    if change.indexes:
+        is_removal = change.kind in REMOVALS
+        index = change.indexes[0] if is_removal else change.indexes[-1]
+        element = f"entry-{change.party}-{index}"
+        if len(change.indexes) > 1:
+            words += " from" if is_removal else " up to"
+        if text == "no-op" and _has_other_entries(change, beat):  # every term has a no-op
+            text = f"entry {index}"
+    return Note(
+        id=change.id,
+        step=change.step,
+        kind=change.kind,
+        party=change.party,
+        words=words,
+        object=text,
+        short_text=short_text,
+        tone=tone,
+        element=element,
+    )
+
+
+def _has_other_entries(change: Change, beat: Sequence[Occurrence]) -> bool:
+    """Whether a member changes more than one entry in the step of this change."""
+    changes = (other for other in (change, *beat) if isinstance(other, Change))
+    own = (other for other in changes if (other.party, other.step) == (change.party, change.step))
+    return len({index for other in own for index in other.indexes}) > 1
+
+
+def implied_changes(beat: Sequence[Occurrence]) -> Iterator[str]:
+    """The IDs of a beat's changes that need no note, because the member's next one implies them."""
+    latest: dict[Party, Change] = {}
+    for change in beat:
+        if not isinstance(change, Change):
+            continue
+        previous = latest.get(change.party)
+        if previous and _implies(change, previous):
+            yield previous.id
+        latest[change.party] = change
+
+
+def _implies(change: Change, previous: Change) -> bool:
+    if previous.kind == "appended":
+        return change.kind == "saved" and previous.indexes[-1] in change.indexes
+    return previous.kind in PRELUDES and previous.step == change.step

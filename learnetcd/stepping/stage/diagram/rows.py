@@ -1,0 +1,281 @@
+"""Building the rows of some consecutive beats from their occurrences."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.diagram.bends import bent_messages, blocked_messages
+from learnetcd.stepping.stage.diagram.causes import is_routine, with_causes
+from learnetcd.stepping.stage.diagram.model import (
+    Arrow,
+    DiagramRow,
+    Divider,
+    Ending,
+    Mark,
+    Origin,
+    Track,
+)
+from learnetcd.stepping.stage.diagram.notes import build_note, implied_changes
+from learnetcd.stepping.stage.diagram.order import lane_of
+from learnetcd.stepping.stage.diagram.packing import pack
+from learnetcd.stepping.stage.model import Beat, Frame, Message
+from learnetcd.stepping.stage.occurrences import (
+    PLAIN_LABELS,
+    Change,
+    NetworkChange,
+    Occurrence,
+    Transit,
+)
+
+MIN_WAIT_MS = 500
+"""A shorter wait gets no row."""
+
+MAX_TRACKS = 3
+"""How many arrows can bend at once on each side of a receiver."""
+
+REPLIES = ("heartbeat-reply", "ack")
+
+
+class BeatSection(NamedTuple):
+    """What the diagram needs of one beat."""
+
+    backdrop: Backdrop
+    starts_at_ms: int
+    occurrences: tuple[Occurrence, ...]
+
+
+class SequenceDiagram(NamedTuple):
+    """What has happened, and below it the messages that are under way."""
+
+    rows: list[DiagramRow]
+    pending: list[DiagramRow]
+    occurrences: list[Occurrence]
+
+    def chain(self, mark: str) -> frozenset[str]:
+        """The IDs of a mark and of its causes, back to a request, a timeout or a fault."""
+        return frozenset(with_causes(self.occurrences, [mark]))
+
+
+def build_diagram(
+    sections: Sequence[BeatSection], current: Beat, order: Sequence[int], move: str
+) -> SequenceDiagram:
+    """The diagram of some sections, the last of which is the current beat's.
+
+    `order` has the members from left to right, and `move` says how this beat has changed that.
+    """
+    occurrences = [occurrence for section in sections for occurrence in section.occurrences]
+    builder = _Builder(occurrences, sections[0], order)
+    for section in sections[:-1]:
+        builder.add(section)
+    builder.end_folding()
+    builder.add(sections[-1], shows_replies=current.kind == "heartbeat")
+    if move:
+        builder.announce(move)
+    past = [row for beat in builder.beats for row in pack(beat, order)]
+    rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after), order)]))
+    return SequenceDiagram(rows[: len(past)], rows[len(past) :], occurrences)
+
+
+def pending_messages(frame: Frame) -> list[Message]:
+    """The messages that are under way. Heartbeats come last, but each link keeps its order."""
+    busy_links = set()
+    idle = set()
+    for message in reversed(frame.messages):
+        link = (message.sender, message.receiver)
+        if message.kind.startswith("heartbeat") and link not in busy_links:
+            idle.add(message.id)
+        else:
+            busy_links.add(link)
+    return sorted(frame.messages, key=lambda message: message.id in idle)
+
+
+class _Builder:
+    """Goes through the occurrences in order, and gives each drawn one a row of its own."""
+
+    def __init__(
+        self, occurrences: Sequence[Occurrence], first: BeatSection, order: Sequence[int]
+    ) -> None:
+        self.beats: list[list[DiagramRow]] = []
+        self._order = order
+        self._backdrop = first.backdrop
+        self._latest_ms = first.starts_at_ms
+        effects = (item.id for item in occurrences if not is_routine(item))
+        self._needed = with_causes(occurrences, effects)
+        self._bent = bent_messages(occurrences, first.backdrop.cuts)
+        self._blocked = blocked_messages(occurrences)
+        transits = [item for item in occurrences if isinstance(item, Transit)]
+        self._held = {item.id for item in transits if item.phase == "held"}
+        self._in_flight: dict[str, Arrow] = {}
+        """How the arrow of each message continues."""
+        self._folds: dict[Arrow, tuple[list[DiagramRow], int]] = {}
+        """Where each kind of idle arrow has been drawn since anything else happened."""
+
+    def add(self, section: BeatSection, *, shows_replies: bool = False) -> None:
+        """Add the rows of a beat. Replies that changed nothing appear only on request."""
+        self.beats.append([])
+        self._backdrop = section.backdrop
+        implied = set(implied_changes(section.occurrences))
+        for item in section.occurrences:
+            match item:
+                case Transit(phase="sent" | "duplicated"):
+                    self._depart(item)
+                case Transit(phase="arrived" | "lost"):
+                    self._arrive(item, shows_replies=shows_replies)
+                case Change() if item.id not in implied:
+                    note = build_note(item, section.occurrences)
+                    self._draw(note, item.at_ms, self._backdrop.after(item))
+                case NetworkChange() if self._backdrop.after(item) != self._backdrop:
+                    backdrop = self._backdrop.after(item)
+                    divider = _divider(item, self._backdrop, backdrop, self._order)
+                    self._draw(divider, item.at_ms, backdrop)
+
+    def announce(self, move: str) -> None:
+        """Say on the latest divider how the lanes have moved."""
+        rows = self.beats[-1]
+        for position, row in reversed(list(enumerate(rows))):
+            match row.marks:
+                case (Divider() as divider,):
+                    announced = divider._replace(text=f"{divider.text} ({move})")
+                    rows[position] = row._replace(marks=(announced,))
+                    return
+
+    def end_folding(self) -> None:
+        """Give later heartbeats rows of their own."""
+        self._folds.clear()
+
+    def pending_rows(self, frame: Frame) -> Iterator[DiagramRow]:
+        """A row for each message that is under way."""
+        backdrop = Backdrop.of(frame)
+        for message in pending_messages(frame):
+            ending: Ending = "travels"
+            if message.held:
+                ending = "held"
+            elif not backdrop.can_deliver(message.sender, message.receiver):
+                ending = "doomed"
+            arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
+            yield DiagramRow(backdrop, arrow.step, (arrow._replace(ending=ending),))
+
+    def _depart(self, sent: Transit) -> None:
+        if sent.phase == "duplicated":
+            arrow = _arrow(sent, "duplicate")
+        elif sent.id not in self._bent:
+            arrow = _arrow(sent, "dot")
+        elif track := self._free_track(sent):
+            arrow = _arrow(sent, "track")._replace(track=track, was_held=sent.id in self._held)
+            self._draw(arrow._replace(origin="dot", ending="bends"), sent.at_ms, self._backdrop)
+        else:
+            arrow = _arrow(sent, "sent earlier")
+        self._in_flight[sent.id] = arrow
+
+    def _free_track(self, sent: Transit) -> Track | None:
+        """A column for a message to bend in. An idle heartbeat or its reply gets none."""
+        if sent.id not in self._needed:
+            return None
+        if sent.link in self._backdrop.cuts or sent.id in self._blocked:
+            return None  # its way to the column would lead through the wall
+        taken = {
+            arrow.track.number
+            for arrow in self._in_flight.values()
+            if arrow.track and _approach(arrow, self._order) == _approach(sent, self._order)
+        }
+        for number in range(MAX_TRACKS):
+            if number not in taken:
+                return Track(sent.id, sent.sender, sent.receiver, number)
+        return None
+
+    def _arrive(self, end: Transit, *, shows_replies: bool) -> None:
+        arrow = self._in_flight.pop(end.id, None) or _arrow(end, "sent earlier")
+        ending: Ending = "lost" if end.phase == "lost" else "arrives"
+        arrow = arrow._replace(step=end.step, ending=ending, repeats=end.repeats)
+        # Where some replies are lost, leaving out the others would suggest that all are.
+        shows_reply = arrow.origin == "dot" and (shows_replies or self._backdrop.has_one_way_cut)
+        if end.id in self._needed or arrow.track:
+            self._draw(arrow, end.at_ms, self._backdrop)
+        elif shows_reply or ending == "lost" or not self._is_idle_reply(end):
+            self._fold(arrow)
+
+    def _is_idle_reply(self, transit: Transit) -> bool:
+        return transit.kind in REPLIES and transit.id not in self._needed
+
+    def _fold(self, arrow: Arrow) -> None:
+        """Draw an idle arrow, or count it on the row of an equal one."""
+        kind = arrow._replace(id="", step=0, repeats=0, sent_at_ms=0)
+        if kind not in self._folds:
+            for other in list(self._folds):
+                if other.kind in REPLIES and other.sender == arrow.receiver:
+                    del self._folds[other]  # later replies belong below this row
+            self._folds[kind] = (self.beats[-1], len(self.beats[-1]))
+            self.beats[-1].append(DiagramRow(self._backdrop, arrow.step, (arrow,)))
+            return
+        rows, position = self._folds[kind]
+        (earlier,) = rows[position].marks
+        assert isinstance(earlier, Arrow)
+        counted = arrow._replace(repeats=earlier.repeats + arrow.repeats)
+        rows[position] = DiagramRow(self._backdrop, arrow.step, (counted,))
+
+    def _draw(self, mark: Mark, at_ms: int, backdrop: Backdrop) -> None:
+        waited_ms = at_ms - self._latest_ms
+        if waited_ms >= MIN_WAIT_MS:
+            self.beats[-1].append(DiagramRow(self._backdrop, mark.step, waited_ms=waited_ms))
+        self.beats[-1].append(DiagramRow(backdrop, mark.step, (mark,)))
+        self._latest_ms = at_ms
+        self._backdrop = backdrop
+        self.end_folding()
+
+
+def _divider(
+    change: NetworkChange, before: Backdrop, after: Backdrop, order: Sequence[int]
+) -> Divider:
+    faults = after.describe_network(order)
+    text = faults or "healed"
+    if faults and before.cuts - after.cuts:
+        text = f"some links healed; now {faults}"
+    return Divider(change.id, change.step, text, is_fault=bool(faults))
+
+
+def _arrow(transit: Transit, origin: Origin) -> Arrow:
+    return Arrow(
+        id=transit.id,
+        step=transit.step,
+        kind=transit.kind,
+        sender=transit.sender,
+        receiver=transit.receiver,
+        label=transit.label,
+        ending="travels",
+        origin=origin,
+        sent_at_ms=transit.at_ms,
+    )
+
+
+def _arrow_from_earlier(message: Message) -> Arrow:
+    return Arrow(
+        id=message.id,
+        step=0,
+        kind=message.kind,
+        sender=message.sender,
+        receiver=message.receiver,
+        label=PLAIN_LABELS.get(message.kind, message.label),
+        ending="travels",
+        origin="sent earlier",
+    )
+
+
+def _approach(message: Arrow | Transit, order: Sequence[int]) -> tuple[object, bool]:
+    """A message's receiver, and whether it comes from the left."""
+    return message.receiver, lane_of(message.sender, order) < lane_of(message.receiver, order)
+
+
+def _with_tracks(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
+    """Draw each bent arrow through the rows between its two parts."""
+    tracks: list[Track] = []
+    for row in rows:
+        yield row._replace(tracks=tuple(tracks)) if tracks else row
+        for mark in row.marks:
+            if not isinstance(mark, Arrow) or mark.track is None:
+                continue
+            if mark.ending == "bends":
+                tracks.append(mark.track)
+            else:
+                tracks.remove(mark.track)

@@ -1,0 +1,166 @@
+"""A whole frame: the members, the links between them, and the range of log indexes to show.
+
+`frame_from_view` needs only a `ClusterView`, so it also works for attached servers.
+`frame_from_world` adds what only a simulated world knows: the messages in flight and the exact
+requests of the clients.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from itertools import combinations, groupby
+
+from learnetcd.stepping.session.build_views.cluster_view import ClusterViewBuilder
+from learnetcd.stepping.session.views import ClusterView, MemberView
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.log_tables import history
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.frames.clients import (
+    client_from_view,
+    clients_from_world,
+    latest_clients,
+)
+from learnetcd.stepping.stage.frames.marks import marks_of
+from learnetcd.stepping.stage.frames.members import (
+    build_member,
+    with_lost_entries,
+    with_membership,
+    with_outdated_leaders,
+)
+from learnetcd.stepping.stage.frames.messages import message_from_packet
+from learnetcd.stepping.stage.frames.violations import violation_text
+from learnetcd.stepping.stage.meters import (
+    Voters,
+    candidate_meters,
+    copies_known_to,
+    empty_meter,
+    reported_voters,
+    voters_in,
+    with_commit_meters,
+)
+from learnetcd.stepping.stage.model import Frame, Link, Meter, Sides
+
+MAX_ENTRIES = 12
+"""A frame contains this many log indexes, counted from the end of the longest log."""
+
+MAX_TABLE_ENTRIES = 32
+"""The same, in a run that started from a table of logs."""
+
+
+def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> Frame:
+    """The frame of a world, `later_ms` after its last step.
+
+    If the logs agree, it still shows the index `diverged_at`, where they have just been repaired.
+    """
+    builder = ClusterViewBuilder(world, None, later_ms)
+    members = builder.members()
+    voters = {view.id: voters_in(world, view.id) for view in members}
+    is_table = history.started_from_table(world)
+    frame = _build_frame(members, world.cuts, voters, diverged_at, is_table=is_table)
+    if builder.truth.risk:
+        frame = with_commit_meters(replace(frame, is_at_risk=True))
+    if violations := world_queries.violations(world):
+        frame = replace(frame, violation=violation_text(violations[-1], frame))
+    drawn = [with_lost_entries(member, frame.members, builder.truth) for member in frame.members]
+    return replace(
+        frame,
+        members=with_membership(drawn, members, world),
+        marks=marks_of(world),
+        step=world.step,
+        now_ms=builder.now,
+        clients=clients_from_world(world),
+        messages=tuple(message_from_packet(one, builder.now, world) for one in world.packets()),
+    )
+
+
+def frame_from_view(view: ClusterView) -> Frame:
+    """The frame of servers that report only their own status."""
+    clients = latest_clients([client_from_view(client) for client in view.clients])
+    voters = {member.id: reported_voters(member, view.members) for member in view.members}
+    frame = _build_frame(view.members, view.cuts, voters)
+    return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
+
+
+def _build_frame(
+    members: Sequence[MemberView],
+    cuts: Collection[tuple[int, int]],
+    voters: Mapping[int, Voters],
+    diverged_at: int = 0,
+    *,
+    is_table: bool = False,
+) -> Frame:
+    """Build a frame's members, links and meters. The caller adds the time and the traffic."""
+    conflicts = (_first_conflict(*pair) for pair in combinations(members, 2))
+    diverges_at = min(filter(None, conflicts), default=diverged_at)
+    last = max((member.last_index for member in members), default=0)
+    length = MAX_TABLE_ENTRIES if is_table else MAX_ENTRIES
+    first = max(1, last - length + 1)
+    ids = [member.id for member in members]
+    links = links_between(ids, cuts)
+    drawn = []
+    meters: list[Meter] = []
+    for member in members:
+        copies = copies_known_to(member, voters[member.id])
+        drawn.append(build_member(member, first, last, diverges_at, copies))
+        meters += candidate_meters(member, voters[member.id])
+    placeholder = None
+    if not last and all(member.role != "leader" for member in members):
+        placeholder = empty_meter(sum(not member.learner for member in members))
+    frame = Frame(
+        step=0,
+        now_ms=0,
+        members=with_outdated_leaders(drawn),
+        links=links,
+        groups=connected_components(ids, links),
+        messages=(),
+        clients=(),
+        meters=tuple(meters),
+        first_index=first,
+        last_index=last,
+        violation="",
+        diverges_at=diverges_at,
+        empty_meter=placeholder,
+    )
+    return with_commit_meters(frame)
+
+
+def _first_conflict(a: MemberView, b: MemberView) -> int:
+    """The first index at which two logs have different entries; 0 if there is none."""
+
+    def differ(index: int) -> bool:
+        return len({entry.term for view in (a, b) for entry in view.entries(index, index)}) > 1
+
+    first = max(1, a.first_index, b.first_index)
+    last = min(a.last_index, b.last_index)
+    if a.last_term == b.last_term or first > last or not differ(last):
+        return 0
+    # Raft §5.3: logs that agree at an index also agree before it.
+    # A binary search therefore finds the index at which `differ` turns from False to True.
+    return first + bisect_left(range(first, last), True, key=differ)
+
+
+def links_between(ids: Iterable[int], cuts: Collection[tuple[int, int]]) -> tuple[Link, ...]:
+    """A link for each pair of members."""
+    return tuple(
+        Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
+        for a, b in combinations(sorted(ids), 2)
+    )
+
+
+def partitions_of(worlds: Iterable[World]) -> tuple[Sides, ...]:
+    """The successive partitions of some worlds."""
+    networks = groupby((world.member_ids, world.cuts) for world in worlds if world.cuts)
+    return tuple(connected_components(ids, links_between(ids, cuts)) for (ids, cuts), _ in networks)
+
+
+def connected_components(ids: Sequence[int], links: Sequence[Link]) -> Sides:
+    """The connected components of the network, if there is more than one."""
+    group_of = {member: frozenset([member]) for member in ids}
+    for link in links:
+        if link.a_to_b or link.b_to_a:
+            joined = group_of[link.a] | group_of[link.b]
+            group_of |= dict.fromkeys(joined, joined)
+    groups = sorted({tuple(sorted(group)) for group in group_of.values()})
+    return tuple(groups) if len(groups) > 1 else ()

@@ -1,0 +1,233 @@
+"""Meters: what a candidate or a leader has counted toward a majority.
+
+    S2 counts copies of x=1: 2 of 3, committed
+
+A joint configuration needs a majority of the old members and one of the new members, so it gets a
+meter for each.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from learnetcd.etcd.raft.feature_rules import ReadFacts
+from learnetcd.etcd.raft.quorum import majority
+from learnetcd.stepping.labels import Label, width_in_cells
+from learnetcd.stepping.session.views import MemberView
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.model import Copies, Frame, Member, Meter, MeterKind, Tile
+
+MAX_ENTRY_WIDTH = 14
+"""The longest text of an entry that a heading repeats."""
+
+COUNTED = {"votes": "votes", "commit": "copies", "read": "replies"}
+
+Voters = Mapping[str, Collection[int]]
+"""The members whose majority is needed, by group: "" normally, or "old" and "new" if joint."""
+
+
+def voters_in(world: World, member: int) -> Voters:
+    """The voters in the configuration of a member; all members if it is down."""
+    if not world.alive(member):
+        return {"": world.member_ids}
+    configuration = world.member(member).raft.configuration
+    if configuration.outgoing:
+        return {"old": configuration.outgoing, "new": configuration.voters}
+    return {"": configuration.voters}
+
+
+def reported_voters(member: MemberView, members: Sequence[MemberView]) -> Voters:
+    """The voters of a server that reports only its own status."""
+    learners = {other.id for other in members if other.learner}
+    peers = {peer.member for peer in member.peers} - learners
+    return {"": {member.id, *peers, *(voter for voter, _ in member.votes)}}
+
+
+def vote_meters(
+    owner: int,
+    name: str,
+    term: int,
+    voters: Voters,
+    yes: Collection[int],
+    no: Collection[int] = (),
+    *,
+    has_won: bool = False,
+) -> Iterator[Meter]:
+    """The votes that a candidate has counted in a term, or its pre-votes if `term` is 0."""
+    headings = [f"{name} counts votes in term {term}", f"{name}, term {term}"]
+    if not term:
+        headings = [f"{name} counts pre-votes", f"{name}, pre-vote"]
+    for group, members in voters.items():
+        meter = _count("votes", owner, members, yes, group, reached=has_won)
+        meter = replace(meter, no=_voters_among(members, no, owner))
+        verdict = shortfall(len(meter.yes), meter.needed)
+        if has_won:
+            verdict = "elected"
+        elif meter.is_decided:
+            verdict = "lost"
+        yield _with_words(meter, name, headings, verdict)
+
+
+def candidate_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
+    """The meters of a candidate; none for any other member."""
+    if member.votes:
+        yes = [voter for voter, vote in member.votes if vote]
+        no = [voter for voter, vote in member.votes if vote is False]
+        term = 0 if member.role == "pre-candidate" else member.term
+        yield from vote_meters(member.id, member.name, term, voters, yes, no)
+
+
+def empty_meter(slots: int) -> Meter:
+    """A meter without an owner, which shows how many votes a candidate will need."""
+    text = f"A leader needs {majority(slots)} of {slots} votes"
+    wordings = text, text.removeprefix("A leader ")
+    return Meter(
+        "votes",
+        owner=0,
+        slots=slots,
+        needed=majority(slots),
+        yes=(),
+        no=(),
+        reached=False,
+        text=text,
+        wordings=wordings,
+    )
+
+
+def copies_known_to(member: MemberView, voters: Voters) -> Copies | None:
+    """What a leader can count. Its own copy of an entry counts once it is durable."""
+    if member.role != "leader":
+        return None
+    matches = [(peer.member, peer.match_index) for peer in member.peers]
+    groups = tuple((group, tuple(members)) for group, members in voters.items())
+    return Copies(groups, ((member.id, member.durable_index), *matches))
+
+
+def with_commit_meters(frame: Frame, subjects: Mapping[int, int] | None = None) -> Frame:
+    """Give each leader the meter of one entry: the next to commit, or its index in `subjects`."""
+    meters = [meter for meter in frame.meters if meter.kind != "commit"]
+    for member in frame.members:
+        if member.copies is None:
+            continue
+        index = (subjects or {}).get(member.id) or _next_to_commit(member)
+        if tile := member.tile_at(index):
+            meters += _commit_meters(member, member.copies, tile, frame)
+    return replace(frame, meters=tuple(meters))
+
+
+def _next_to_commit(leader: Member) -> int:
+    """The index of the leader's first uncommitted entry of its own term, or else of its last."""
+    for tile in leader.log:
+        # Entries of earlier terms commit only with a later one.
+        if tile.index > leader.commit_index and tile.term == leader.term:
+            return tile.index
+    return leader.last_index
+
+
+def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> Iterator[Meter]:
+    """The copies of an entry that a leader has counted."""
+    voters = dict(copies.voters)
+    yes = [member for member, match_index in copies.match_indexes if match_index >= tile.index]
+    reached = tile.index <= leader.commit_index
+    has_majorities = _has_majorities(voters, yes)
+    if reached and not has_majorities and not (copies.is_fixed and tile.term == leader.term):
+        return  # an earlier leader or an earlier configuration committed it
+    headings = _commit_headings(leader, tile)
+    for group, members in voters.items():
+        meter = _count("commit", leader.id, members, yes, group, reached=reached)
+        verdict = shortfall(len(meter.yes), meter.needed)
+        if reached:
+            verdict = "committed"
+        elif _is_ruled_out(tile, leader, frame):
+            verdict = "conflicts" if frame.is_at_risk else "cannot commit"
+        elif tile.term == leader.term and _is_committed_anywhere(tile, frame):
+            verdict = "committed elsewhere"  # by a later leader
+        elif tile.term < leader.term:  # Raft §5.4.2: no number of copies commits it
+            verdict = "earlier term" if has_majorities else ""
+        elif has_majorities:
+            verdict = "not committed"
+        yield _with_words(replace(meter, index=tile.index), leader.name, headings, verdict)
+
+
+def _commit_headings(leader: Member, tile: Tile) -> list[str]:
+    """The longest first. An entry whose text the logs may not show is named by its index."""
+    entry = "the change" if Label(tile.text).verb in ("change", "joint change") else tile.text
+    shortest = f"{leader.name}, entry {tile.index}"
+    if tile.conflicts or width_in_cells(entry) > MAX_ENTRY_WIDTH:
+        return [f"{leader.name} counts entry {tile.index}", shortest]
+    return [
+        Label(f"{leader.name} counts copies of ", entry),
+        Label(f"{leader.name} counts ", entry),
+        shortest,
+    ]
+
+
+def _is_ruled_out(tile: Tile, leader: Member, frame: Frame) -> bool:
+    """Whether a later leader has committed an entry in the place of this one, or before it."""
+    if tile.conflicts or not leader.outdated:
+        return tile.conflicts
+    earlier = (other for one in frame.members for other in one.log if other.index <= tile.index)
+    return any(other.state == "committed" and other.term > tile.term for other in earlier)
+
+
+def _is_committed_anywhere(tile: Tile, frame: Frame) -> bool:
+    copies = (member.tile_at(tile.index) for member in frame.members)
+    return any(copy and copy.term == tile.term and copy.state == "committed" for copy in copies)
+
+
+def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:
+    """The members that have confirmed the leader for a linearizable read."""
+    meter = _count("read", leader, facts.voters, {leader, *facts.answered}, reached=facts.confirmed)
+    verdict = "confirmed" if facts.confirmed else shortfall(len(meter.yes), meter.needed)
+    return _with_words(meter, name, [f"{name} counts replies for a read", f"{name}, read"], verdict)
+
+
+def _count(
+    kind: MeterKind,
+    owner: int,
+    voters: Collection[int],
+    yes: Collection[int],
+    group: str = "",
+    *,
+    reached: bool,
+) -> Meter:
+    """A meter without its words."""
+    counted = _voters_among(voters, yes, owner)
+    needed = majority(len(voters))
+    return Meter(kind, owner, len(voters), needed, counted, (), reached, text="", group=group)
+
+
+def shortfall(counted: int, needed: int) -> str:
+    """How far a count is from a majority: `needs 1 more`."""
+    return f"needs {needed - counted} more" if counted < needed else "a majority"
+
+
+def _with_words(meter: Meter, owner: str, headings: Sequence[str], verdict: str) -> Meter:
+    """Word a meter, given its headings from the longest to the shortest.
+
+    A short wording gives up the count before the heading, because the slots show the count too.
+    """
+    count = f"{len(meter.yes)} of {meter.slots} {meter.group}".rstrip()
+    result = [count, verdict] if verdict else [count]
+    wordings: list[str] = []
+    for heading in headings:
+        wordings.append(Label(heading, ": ", ", ".join(result)))
+        wordings.append(Label(heading, ": ", count if meter.group else result[-1]))
+    wordings.append(f"{headings[-1]}: {count}")
+    if not meter.group:
+        wordings.append(f"{owner}: {COUNTED[meter.kind]}")
+    wordings += [f"{owner}: {count}", count]
+    distinct = tuple(dict.fromkeys(wordings))
+    return replace(meter, heading=headings[0], text=": ".join(result), wordings=distinct)
+
+
+def _has_majorities(voters: Voters, yes: Collection[int]) -> bool:
+    return all(
+        len(set(members) & set(yes)) >= majority(len(members)) for members in voters.values()
+    )
+
+
+def _voters_among(voters: Collection[int], members: Collection[int], owner: int) -> tuple[int, ...]:
+    """The members that are voters, the owner first."""
+    return tuple(sorted(set(members) & set(voters), key=lambda member: (member != owner, member)))

@@ -1,0 +1,137 @@
+"""Occurrences: what happened in a beat, in order, each with its step and its causes.
+
+    step 14   Transit  sent      x=1, S2 → S1     because S2 appended entry 2
+    step 16   Transit  arrived   x=1, S2 → S1
+    step 16   Change   appended  x=1, at S1       because that message arrived
+    step 17   Change   saved     x=1, at S1       because S1 appended entry 2
+
+Whatever runs a cluster reports these, and the sequence diagram is built from them (see `diagram`).
+
+A cause is given by a name, and means the latest earlier occurrence with that name. Besides its ID,
+an occurrence can have names for what it has established, such as `saved-1-2`. A commit can thus
+refer to an fsync in an earlier beat, of which it knows only the result.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+if TYPE_CHECKING:
+    from learnetcd.stepping.stage.model import MessageKind
+
+Party = int | str
+"""The ID of a member, or the name of a client."""
+
+Phase = Literal["sent", "duplicated", "held", "arrived", "lost"]
+"""The network's copy of a message starts as "duplicated", and not as "sent"."""
+
+ChangeKind = Literal[
+    # A process.
+    "crashed",
+    "stopped",
+    "started",
+    "paused",
+    "resumed",
+    "queued",
+    "violated",
+    "cut-off",
+    "reconnected",
+    # Elections. The object is a term, or the name of the candidate or of the leader.
+    "timed-out",
+    "forced",
+    "campaigned",
+    "pre-campaigned",
+    "voted",
+    "pre-voted",
+    "ignored",
+    "elected",
+    "gave-up",
+    "stepped-down",
+    "followed",
+    "entered-term",
+    "saw-old-term",
+    "rejected-old-term",
+    # The log. The object is the text of an entry, or the index of a snapshot.
+    "appended",
+    "saved",
+    "committed",
+    "learned-commit",
+    "discarded",
+    "lost-entries",
+    "took-snapshot",
+    "installed-snapshot",
+    "reconfigured",
+    # Requests.
+    "confirmed-read",
+    "dropped-read",
+    "dropped-request",
+    "expired",
+    # A client.
+    "no-response",
+    "refused",
+    "watch-ended",
+]
+
+PLAIN_LABELS = {
+    "heartbeat": "♥",
+    "heartbeat-reply": "♥ ack",
+}
+"""The words on an arrow, for the kinds of message whose label in a frame would not do."""
+
+
+class Transit(NamedTuple):
+    """Something that happens to a message. A client's is sent and arrives in the same step."""
+
+    id: str
+    """The message's, as in a frame. All its transits have the same."""
+    step: int
+    at_ms: int
+    phase: Phase
+    kind: MessageKind
+    sender: Party
+    receiver: Party
+    label: str
+    """The words on its arrow: `vote?`, `✓ vote`, `x=1`, `ack 2`, `✗ reject`, `♥`, `♥ ack`."""
+    causes: tuple[str, ...] = ()
+    """Why it was sent, or why it was lost."""
+    names: tuple[str, ...] = ()
+    is_routine: bool = False
+    """It is a heartbeat or the reply to one, and the user has not singled it out. If that holds
+    for all transits of a message, and nothing else depends on it, the diagram folds it."""
+    repeats: int = 1
+    """How many such messages it stands for, once the diagram has condensed a wait."""
+
+    @property
+    def link(self) -> tuple[Party, Party]:
+        """Its sender and its receiver."""
+        return self.sender, self.receiver
+
+
+class Change(NamedTuple):
+    """Something that happens inside a member or a client."""
+
+    id: str
+    step: int
+    at_ms: int
+    kind: ChangeKind
+    party: Party
+    object: str = ""
+    indexes: range = range(0)
+    """The entries that it concerns. The object is the last of them, or the first that is gone."""
+    causes: tuple[str, ...] = ()
+    names: tuple[str, ...] = ()
+
+
+class NetworkChange(NamedTuple):
+    """Links are cut or healed."""
+
+    id: str
+    step: int
+    at_ms: int
+    cuts: frozenset[tuple[int, int]]
+    """All one-way links that are cut from now on."""
+    causes: tuple[str, ...] = ()
+    names: tuple[str, ...] = ()
+
+
+Occurrence = Transit | Change | NetworkChange

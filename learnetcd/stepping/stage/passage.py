@@ -1,0 +1,272 @@
+"""A passage: the stretch of a run that one beat shows, and how its caption and picture are made.
+
+A passage consists of *parts*, each of which is one cause and its effect in Raft. `outline` decides
+which parts belong together. A run has many beats and a view shows only one, so a passage computes
+its text, its board and its frames on first use.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import chain
+
+from learnetcd.stepping.simulator.language.storyboard import Caption, Labels
+from learnetcd.stepping.stage.beats import (
+    build_beat,
+    build_still_beat,
+    name_clients,
+)
+from learnetcd.stepping.stage.board import Board
+from learnetcd.stepping.stage.captions import BeatText, beat_text, opening_text
+from learnetcd.stepping.stage.captions.deferred_endings import are_endings_deferred
+from learnetcd.stepping.stage.captions.endings import ending_caption, is_uneventful
+from learnetcd.stepping.stage.captions.single_step import step_text
+from learnetcd.stepping.stage.captions.text import build_text
+from learnetcd.stepping.stage.captions.written import named_event, names_topic
+from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.stepping.stage.memory import BeatPart
+from learnetcd.stepping.stage.model import Beat, Client, Frame, map_frames
+from learnetcd.stepping.stage.nouns import link_words, names_on_board
+from learnetcd.stepping.stage.pictures.author_notes import label_members, label_rows
+from learnetcd.stepping.stage.pictures.focus import with_boards, with_context
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stepping.stage.reports.span import occurrences_in
+from learnetcd.stepping.stage.sentence import Sentence
+from learnetcd.stepping.stage.spans import Span
+from learnetcd.stepping.stage.steps import MINOR_KINDS
+from learnetcd.stepping.stage.subjects import focus_beat
+
+NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
+"""These kinds of part end a beat in every picture."""
+
+HEADLINES = (
+    "violation",
+    "overwrite",
+    "elected",
+    "commit",
+    "step-down",
+    "snapshot",
+    "crash",
+    "restart",
+    "partition",
+    "heal",
+    "vote-denied",
+    "defeat",
+    "held-back",
+    "response",
+    "timeout",
+    "request",
+)
+"""A written beat takes its kind and label from the first of these that it covers."""
+
+ALARMS = frozenset({"two-leaders", "no-quorum", "violation", "client-fault"})
+"""These topics keep Raft's caption in every picture."""
+
+FAULTS = frozenset({"crash", "restart", "partition", "action"})
+"""A written beat that covers one of these is about it too."""
+
+LONG_WAIT_MS = 1_000
+"""In free play, the caption of a beat that takes this long says so."""
+
+
+class Passage:
+    """The parts of one beat, which is computed on first use. The opening beat has no parts."""
+
+    def __init__(
+        self,
+        parts: Sequence[BeatPart],
+        context: BeatContext,
+        picture: Picture | None,
+        previous: Passage | None,
+        caption: Caption | None,
+        *,
+        is_free_play: bool = False,
+        is_single_step: bool = False,
+        gives_advice: bool = True,
+        shows_terms: bool = True,
+    ) -> None:
+        """`picture` is None for Raft, and `caption` is None unless the author wrote one.
+
+        `is_free_play` says that neither a script nor a typed line has caused the beat.
+        """
+        self.parts = parts
+        self.context = context
+        self.last = context.world.step
+        self._picture = picture
+        self._caption = caption
+        self._is_free_play = is_free_play
+        self._is_single_step = is_single_step
+        self._gives_advice = gives_advice
+        self._previous = previous if picture else None
+        self._shows_terms = shows_terms
+        self._beat: Beat | None = None
+        self._labels: Labels = ()
+        self._written_subjects: Sequence[str] = ()
+        if caption and caption.last == self.last:
+            self._labels = caption.labels
+            self._written_subjects = caption.subjects
+
+    @cached_property
+    def text(self) -> BeatText:
+        """The caption: the author's, or else the picture's, or else Raft's."""
+        if self._is_single_step:
+            return step_text(self.parts[0].span, self.context.client_names, self._reword)
+        events = self._raft_texts()
+        if self._caption:
+            text = self._written_text(self._caption, events)
+        else:
+            # A part with a label, such as an election or a commit, is the one to report.
+            labeled = [event for event in events if event.label]
+            text = (labeled or events)[-1]
+            if self._is_free_play and events[-1].kind == "action":
+                text = events[-1]  # what the user did matters more than what led up to it
+            if text.topic not in ALARMS:
+                text = self._picture_text(text) or text
+        if self._picture and self.parts and text.kind not in NEWS:
+            return text._replace(label="")  # a rejected transaction is "committed", too
+        return text
+
+    @cached_property
+    def board(self) -> Board | None:
+        """The picture at the end of the beat."""
+        if self._picture is None:
+            return None
+        board = self._picture.draw(self.context)
+        if self._labels:
+            return label_rows(board, self._labels)
+        return board
+
+    @property
+    def beat(self) -> Beat:
+        """The frames, the flights and the text."""
+        if self._beat is None:
+            if are_endings_deferred.get():
+                return self._ordinary_beat
+            ending = self._ending() if self.parts else None
+            self._beat = self._beat_with(ending) if ending else self._ordinary_beat
+        return self._beat
+
+    @cached_property
+    def _ordinary_beat(self) -> Beat:
+        return self._beat_with(self.text)
+
+    def _beat_with(self, text: BeatText) -> Beat:
+        beat = name_clients(self._build_beat(text), self.context.client_names)
+        if self.board is None:
+            beat = replace(beat, after=label_members(beat.after, self._labels))
+            beat = focus_beat(beat, self._written_subjects, shows_terms=self._shows_terms)
+        else:
+            beat = self._with_board(beat, self.board)
+        return _with_elapsed_time(beat) if self._is_free_play else beat
+
+    def _with_board(self, beat: Beat, board: Board) -> Beat:
+        """Add a board to a beat, and point its caption and subjects at the board's parts."""
+        names = names_on_board(board)
+        linked = with_context(board, Sentence(beat.caption).elements)
+        caption = beat.caption if linked else link_words(beat.caption, names)
+        beat = replace(beat, caption=caption, board=board, subjects=())
+        if self._previous and self._previous.board:
+            beat = with_boards(beat, self._previous.board, board)
+        nouns = [names[name] for name in self._written_subjects if name in names]
+        listed = [element for noun in nouns for element in noun.elements]
+        return replace(beat, subjects=with_context(board, listed) or beat.subjects)
+
+    def _reword(self, text: BeatText, span: Span) -> BeatText | None:
+        """The picture's words for a part of a single step, if that part changes the picture."""
+        if self._picture is None or text.topic in ALARMS:
+            return None
+        progress = self._picture.progress
+        member = self.context.member
+        if progress(span.before, member) == progress(span.after, member):
+            return None
+        return self._picture_text(text)
+
+    def _raft_texts(self) -> list[BeatText]:
+        """The text of each part."""
+        if not self.parts:
+            return [opening_text(frame_from_world(self.context.world))]
+        return [beat_text(part.span, self.context.client_names) for part in self.parts]
+
+    def _picture_text(self, main: BeatText) -> BeatText | None:
+        """The picture's caption and reason, if it has something to report, in place of Raft's."""
+        caption = self._picture.describe(self.context) if self._picture else None
+        if caption is None:
+            return None
+        text = build_text(main.kind, caption, self.context.world, main.focus)
+        return text._replace(caption=caption.sentence, label=main.label)
+
+    def _written_text(self, caption: Caption, events: list[BeatText]) -> BeatText:
+        """The author's caption, with the reason and the emphasis of the event that it names."""
+        main = min(reversed(events), key=_importance)  # of equally important ones, the last
+        faults = [subject for text in events if text.kind in FAULTS for subject in text.subjects]
+        if shown := self._picture_text(main):
+            events = [*events, shown]
+        named = named_event(caption, events)
+        if named is None:
+            # "The leader sends x=1 again" names no event, but says which code to show.
+            is_resend = not caption.kind and names_topic(caption.text, "request")
+            named = main._replace(why="", citation="", topic="resend" if is_resend else "")
+        return named._replace(
+            kind=main.kind,
+            label=main.label,
+            caption=caption.text,
+            why=caption.why or named.why,
+            subjects=(*named.subjects, *faults),
+        )
+
+    def _build_beat(self, text: BeatText) -> Beat:
+        context = self.context
+        if not self.parts:
+            return build_still_beat(frame_from_world(context.world), self.text)
+        beat = build_beat(self.parts, text, has_board=self.board is not None)
+        reports = (occurrences_in(part.span, context.client_names) for part in self.parts)
+        beat = replace(beat, occurrences=tuple(chain.from_iterable(reports)))
+        if context.typed_since:
+            beat = map_frames(beat, self._without_earlier_responses)
+        return beat
+
+    def _ending(self) -> BeatText | None:
+        """The text that says that nothing more will happen, once a whole round has shown that.
+
+        It is not part of `text`, which every known beat needs, because it takes a look ahead.
+        """
+        rounds = self.parts[-1].memory_after.idle_rounds
+        if self._is_single_step or not self._is_free_play or rounds < 2:
+            return None
+        if self.context.world.clients.states:  # no look ahead can tell what a program will do
+            return None
+        if not all(map(is_uneventful, self.context.steps)):
+            return None
+        caption = ending_caption(self.parts[-1].span, rounds, gives_advice=self._gives_advice)
+        if caption is None:
+            return None
+        return build_text(
+            self.text.kind, caption._replace(label=self.text.label), self.context.world
+        )
+
+    def _without_earlier_responses(self, frame: Frame) -> Frame:
+        """Hide the responses from before a typed command, which would look like its own."""
+
+        def is_current(client: Client) -> bool:
+            record = self.context.world.clients.get(client.id)
+            if record is None or record.is_open or record.notices:
+                return True
+            return record.answered_in >= self.context.typed_since
+
+        return replace(frame, clients=tuple(filter(is_current, frame.clients)))
+
+
+def _importance(text: BeatText) -> tuple[int, bool, bool]:
+    """A sort key that puts the most important part of a beat first."""
+    rank = HEADLINES.index(text.kind) if text.kind in HEADLINES else len(HEADLINES)
+    return rank, not text.label, text.kind in (*MINOR_KINDS, "heartbeat")
+
+
+def _with_elapsed_time(beat: Beat) -> Beat:
+    """Say how much time a beat has skipped, unless an election timer is seen running out."""
+    elapsed_ms = beat.after.now_ms - beat.before.now_ms
+    if elapsed_ms < LONG_WAIT_MS or (beat.kind == "timeout" and beat.board is None):
+        return beat
+    return replace(beat, caption=Sentence(f"{elapsed_ms / 1000:.1f} s later: ", beat.caption))

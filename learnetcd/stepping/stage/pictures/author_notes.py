@@ -1,0 +1,42 @@
+"""The labels that a scene's author gives to members and rows."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.simulator.language.storyboard import Labels
+from learnetcd.stepping.stage.board import Board, BoardRow, Card, Text, Tone
+from learnetcd.stepping.stage.model import Frame
+
+
+class AuthorNote(Text):
+    """A row's note that the scene's author wrote."""
+
+
+def label_members(frame: Frame, labels: Labels) -> Frame:
+    """Give the members the notes that the scene's author wrote."""
+    members = (replace(member, notes=_texts(labels, member.name)) for member in frame.members)
+    return replace(frame, members=tuple(members))
+
+
+def label_rows(board: Board, labels: Labels) -> Board:
+    """Replace the notes of the labeled rows. A name that the board lacks gets a row of its own."""
+
+    def labeled(row: BoardRow) -> BoardRow:
+        if row.label not in dict(labels):
+            return row
+        is_bad = not row.card and any(note.tone == "bad" for note in row.notes)
+        tone: Tone = "bad" if is_bad else "plain"
+        return replace(
+            row, notes=tuple(AuthorNote(text, tone) for text in _texts(labels, row.label))
+        )
+
+    known = {row.label for row in board.rows}
+    added = (BoardRow(f"label {name}", name, Card()) for name in dict(labels) if name not in known)
+    sentences = [f"{name}: {text}." for name, text in labels if text]
+    description = " ".join([board.description, *sentences])
+    return replace(board, rows=tuple(map(labeled, (*board.rows, *added))), description=description)
+
+
+def _texts(labels: Labels, name: str) -> tuple[str, ...]:
+    return tuple(text for owner, text in labels if owner == name and text)

@@ -1,0 +1,425 @@
+"""The picture of one member's memory and disk, along the log index.
+
+                           1     2     3     4
+    memory   log                     [x=2] [y=2]
+             store       [ x=2 y=1       ]
+    disk     WAL         :x=1: :y=1: [x=2]|[y=2]       not synced
+             snapshot    [ x=1 y=1 ]
+    S1, the leader       =================|            what it has counted for this member
+
+Left out: the term and the vote, which the WAL also holds, and the file of the v3 store.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import replace
+
+from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.messages import InstallSnapshot
+from learnetcd.etcd.raft.roles import Leader
+from learnetcd.etcd.tracing import member_name, replication, storage
+from learnetcd.stepping.session.build_views.request_outcomes import entry_request_id, is_read
+from learnetcd.stepping.session.ground_truth import EntryStatus, GroundTruth
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.simulator.disks.disk_faults import SOUND
+from learnetcd.stepping.simulator.setup import V3
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.board import (
+    Board,
+    BoardArrow,
+    BoardRow,
+    Card,
+    Line,
+    Marker,
+    Part,
+    Text,
+    Tile,
+    Tone,
+)
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.contents import (
+    as_notes,
+    entry_tile_text,
+    format_contents,
+    member_events,
+)
+from learnetcd.stepping.stage.pictures.disk_captions import describe
+from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
+
+MIN_COLUMNS = 4
+MAX_COLUMNS = 7
+CHARACTERS_PER_COLUMN = 7
+
+FREQUENT_SNAPSHOTS = 20
+"""With at most this many entries between snapshots, their row is there from the start."""
+
+ON_ITS_WAY = Text("on its way", "active")
+TRANSFER = {
+    storage.StoreRestored: Text("installed"),
+    replication.SnapshotAccepted: Text("received", "active"),
+    replication.SnapshotNotNeeded: Text("not needed"),
+}
+"""What has become of a snapshot, by its receiver's trace event."""
+
+
+class DiskDrawing:
+    """Collects the parts of one board."""
+
+    def __init__(self, context: BeatContext) -> None:
+        """Read the member's state, and choose the log indexes `first` to `last` as the columns."""
+        self.context = context
+        self.world = context.world
+        self.truth = GroundTruth(self.world)
+        self.id = contents.shown_member(context)
+        self.name = member_name(self.id)
+        self.member = self.world.machine(self.id).member
+        self.wal = read_wal(self.world, self.id)
+        existed = self.id in context.before.member_ids
+        self.wal_before = read_wal(context.before, self.id) if existed else self.wal
+        self.events = member_events(context, self.id)
+        self.kinds = {type(event) for event in self.events}
+        """The types of the member's trace events in this beat."""
+        self.has_restarted = storage.MemberStarted in self.kinds
+        has_loaded = self.has_restarted or storage.StoreRestored in self.kinds
+        self.has_loaded_snapshot = has_loaded and self.member is not None
+        self.erased: Member | None = None
+        """The memory that a crash has erased, if the member is down."""
+        self.lost: list[Entry] = []
+        """The entries that the crash has removed from the WAL."""
+        self.old_wal: WalContents | None = None
+        """The WAL as it was before that crash."""
+        if self.member is None:
+            self._load_state_before_crash()
+        self.peer = _peer_of(self.world, self.id)
+        self.memory = self.member or self.erased
+        last = self._last_index_to_show() + 1  # one more column leaves room for the notes
+        self.first = max(1, last - MAX_COLUMNS + 1)
+        self.last = max(last, MIN_COLUMNS)
+        self.parts: list[Part] = []
+
+    def _load_state_before_crash(self) -> None:
+        """Set `erased`, `old_wal` and `lost`, if the member was running in a recent world."""
+        if old := _last_world_with(self.context, self.id):
+            self.erased = old.member(self.id)
+            self.old_wal = read_wal(old, self.id)
+            entries = self.old_wal.entries.values()
+            self.lost = [entry for entry in entries if entry.index > self.wal.last_index]
+
+    def _last_index_to_show(self) -> int:
+        last = self.wal.last_index
+        if self.memory:
+            last = max(last, self.memory.raft.log.last_index)
+        if self.peer is not None:  # its log may add columns, but must not scroll the board
+            last = max(last, min(self.peer.raft.log.last_index, MAX_COLUMNS - 1))
+        return last
+
+    def board(self) -> Board:
+        """Draw all rows."""
+        self._draw_log()
+        self._draw_stores()
+        self._draw_wal()
+        self._draw_snapshot()
+        self._draw_peer()
+        self._draw_client()
+        return build_board("log index", map(str, range(self.first, self.last + 1)), self.parts)
+
+    # -- memory ---------------------------------------------------------------------------------
+
+    def _add_memory_row(self, name: str, note: Text | None) -> None:
+        state = "crashed"
+        if self.member is not None:
+            state = (
+                f"{world_queries.displayed_role(self.world, self.id)}, term {self.member.raft.term}"
+            )
+        group = f"{self.name}'s memory ({state})"
+        last = self.member.raft.log.last_index if self.member and note else 0
+        evidence = (f"{name} prefix", f"{name} {last}")
+        self.parts.append(
+            BoardRow(name, name, group=group, notes=as_notes(note), evidence=evidence)
+        )
+
+    def _draw_log(self) -> None:
+        self._add_memory_row("log", self._log_note())
+        if self.memory is None:
+            return
+        log = self.memory.raft.log
+        for entry in log.entries(max(self.first, log.first_index), log.last_index):
+            tile = self._entry_tile("log", entry)
+            if self.member is None:
+                tile = _as_gone(tile)
+            elif entry.index > self.wal.synced_index:
+                tile = replace(tile, style="outline")
+            self.parts.append(tile)
+        if self.member and log.first_index > self.first:
+            tile = self._prefix_tile("log", log.first_index - 1, "discarded")
+            self.parts.append(_as_gone(tile))
+        if self.member and self.has_restarted:
+            last = log.last_index
+            self.parts.append(BoardArrow("load log", f"WAL {last}", f"log {last}", "load"))
+
+    def _log_note(self) -> Text | None:
+        if self.member is None:
+            return Text("erased", "bad")
+        if self.has_restarted:
+            return None
+        if replication.SnapshotNotNeeded in self.kinds:
+            return Text("kept")
+        log = self.member.raft.log
+        if log.last_index > log.commit_index and not self._was_committed(log.entry(log.last_index)):
+            return Text("not committed", "active")
+        return None
+
+    def _draw_stores(self) -> None:
+        if (memory := self.memory) is None:
+            self._add_memory_row("store", Text("erased", "bad"))
+            return
+        v2 = contents.v2_contents(memory.store)
+        v3 = contents.v3_contents(memory.v3.store)
+        stores = {"store": v2 + v3}
+        if contents.uses_both_apis(self.world):
+            stores = {"v2 store": v2, "v3 store": v3}
+        for row, keys in stores.items():
+            self._add_memory_row(row, self._store_note(row, memory))
+            if memory.applied_index:
+                tile = self._prefix_tile(row, memory.applied_index, *keys)
+                if self.member is None:
+                    tile = _as_gone(tile)
+                self.parts.append(tile)
+        if self.has_loaded_snapshot:
+            first_row = next(iter(stores))
+            self.parts.append(
+                BoardArrow("load store", "snapshot prefix", f"{first_row} prefix", "load")
+            )
+
+    def _store_note(self, row: str, memory: Member) -> Text | None:
+        applied = memory.applied_index
+        if self.member is None:
+            return Text("erased", "bad")
+        if not applied:
+            return Text("empty", "muted")
+        if self.has_loaded_snapshot:
+            return None
+        indexes = [event.index for event in self.events if isinstance(event, storage.EntryApplied)]
+        has_crashed = self.world.machine(self.id).incarnation > 1
+        began_at_first_entry = indexes[:1] == [self.wal.replaced_index + 1]
+        if has_crashed and began_at_first_entry:
+            return Text(f"replayed up to {applied}", "active")
+        setup = self.world.setup  # the Raft paper has log indexes, but no revisions
+        follows_paper = setup.api == V3 and setup.profile == "paper"
+        if row != "v2 store" and not memory.v3.store.is_new and not follows_paper:
+            return Text(f"revision {memory.v3.store.revision}")
+        return None
+
+    # -- disk -----------------------------------------------------------------------------------
+
+    def _add_disk_row(self, name: str, note: Text | None) -> None:
+        fault = self.world.machine(self.id).disk_fault
+        group = f"{self.name}'s disk"
+        if fault != SOUND:
+            group += f" ({fault})"
+        evidence = ("fsync",) if name == "WAL" else ()
+        self.parts.append(
+            BoardRow(name, name, group=group, notes=as_notes(note), evidence=evidence)
+        )
+
+    def _draw_wal(self) -> None:
+        wal = self.wal
+        note = None
+        compacted = self.member.raft.log.first_index - 1 if self.member else 0
+        last_obsolete = max(wal.replaced_index, min(wal.snapshot.index, compacted))
+        for index, entry in sorted(wal.entries.items()):
+            tile = self._entry_tile("WAL", entry)
+            if index <= last_obsolete:
+                tile = _as_gone(tile)
+            elif index > wal.reported_index:
+                tile = replace(tile, style="outline")
+                note = note or Text("not synced", "active")
+            elif index > wal.synced_index:
+                tile = replace(tile, tone="bad", style="outline")
+                note = Text("the fsync was a lie", "bad")
+            if index >= self.first:
+                self.parts.append(tile)
+        note = self._draw_lost_entries() or note
+        self._add_disk_row("WAL", note)
+        if wal.synced_index >= self.first:
+            column = wal.synced_index - self.first
+            self.parts.append(Marker("fsync", "WAL", column, "divider", "synced"))
+
+    def _draw_lost_entries(self) -> Text | None:
+        """Draw what a crash has removed from the WAL, and return a note that explains it."""
+        note = None
+        lost = [self._entry_tile("WAL", entry) for entry in self.lost if entry.index >= self.first]
+        lost = [replace(tile, tone="bad", style="dashed") for tile in lost]
+        if lost and self.old_wal:
+            if has_torn_record(self.world, self.id):
+                half = (len(lost[0].text) + 1) // 2
+                lost[0] = replace(lost[0], text=lost[0].text[:half])
+                note = Text("torn", "bad")
+            elif self.old_wal.reported_index > self.wal.last_index:
+                note = Text("lost despite fsync", "bad")
+            else:
+                note = Text("never synced", "bad")
+        elif self.has_restarted and has_torn_record(self.context.before, self.id):
+            note = Text("tear removed", "active")
+        self.parts += lost
+        return note
+
+    def _draw_snapshot(self) -> None:
+        snapshot = self.wal.snapshot
+        if snapshot.index:
+            keys = contents.v2_contents(snapshot.state) + contents.v3_contents(snapshot.v3)
+            tile = self._prefix_tile("snapshot", snapshot.index, *keys)
+            self.parts.append(replace(tile, style="filled"))
+            self._add_disk_row("snapshot", None)
+        elif self.world.config(self.id).snapshot_entries <= FREQUENT_SNAPSHOTS:
+            self._add_disk_row("snapshot", Text("none yet", "muted"))
+
+    # -- others ---------------------------------------------------------------------------------
+
+    def _draw_peer(self) -> None:
+        """Draw the leader's view of this member, or the slowest follower of this leader."""
+        if (peer := self.peer) is None:
+            if not world_queries.has_leader(self.world):
+                self.parts.append(BoardRow("peer", "no leader", Card(tone="muted")))
+            return
+        label = member_name(peer.id)
+        if isinstance(peer.raft.role, Leader):
+            label += ", the leader"
+            index = peer.raft.role.progress[self.id].match_index
+            note = self._leader_note(index)
+        else:
+            index = peer.raft.log.last_index
+            note = self._follower_note(index)
+        if {(self.id, peer.id), (peer.id, self.id)} & self.world.cuts:
+            has_majority = world_queries.reaches_a_quorum(self.world, peer.id)
+            label += " (link cut)" if has_majority else " (cut off)"
+        notes: tuple[Text, ...] = ()
+        if sent := self._snapshot_in_transit(peer.id):
+            status = self._transfer_status(sent.receiver)
+            notes = (status,)
+            tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
+            self.parts.append(replace(tile, tone=status.tone))
+            if sent.sender == self.id:
+                self.parts.append(BoardArrow("send", "snapshot prefix", tile.id))
+        elif index >= self.first:
+            column = min(index, self.last) - self.first
+            self.parts.append(Line("peer log", "peer", -1, column, note.tone, is_cursor=True))
+        card = contents.build_card(contents.store_line(peer), note)
+        self.parts.append(BoardRow("peer", label, card, notes=notes))
+
+    def _transfer_status(self, receiver: int) -> Text:
+        kinds = {type(event) for event in member_events(self.context, receiver)}
+        for kind, status in TRANSFER.items():
+            if kind in kinds:
+                return status
+        return ON_ITS_WAY
+
+    def _leader_note(self, match_index: int) -> Text:
+        if match_index > self.wal.synced_index:
+            return Text(f"believes {self.name} has {match_index}", "bad")
+        if match_index:
+            return Text(f"{self.name} acknowledged {match_index}")
+        return Text("no acknowledgment")
+
+    def _follower_note(self, last_index: int) -> Text:
+        if self.member and last_index + 1 < self.member.raft.log.first_index:
+            return Text(f"needs entry {last_index + 1}: gone", "bad")
+        if last_index:
+            return Text(f"has up to {last_index}")
+        return Text("has no entries")
+
+    def _snapshot_in_transit(self, peer: int) -> InstallSnapshot | None:
+        """A snapshot between the two members that is in flight, or has arrived in this beat."""
+        arrived = [step.packet for step in self.context.steps if step.packet]
+        for packet in (*self.world.packets(), *arrived):
+            if isinstance(packet.message, InstallSnapshot) and {*packet.link} == {self.id, peer}:
+                return packet.message
+        return None
+
+    def _draw_client(self) -> None:
+        records = contents.recent_requests(self.world)
+        record = contents.current_request(self.context, records)
+        if record is None or record.request_id not in self.context.client_names:
+            return
+        response = contents.response_label(record)
+        if record.outcome == "done" and not is_read(record.request) and self._is_lost(record):
+            response = Text("OK, but it is lost", "bad")
+        self.parts.append(contents.client_row(self.context, record, response))
+
+    def _is_lost(self, record: ClientRecord) -> bool:
+        """Whether a request's entry was committed, but the current leader lacks it."""
+        for world in (self.world, *reversed(self.context.earlier)):
+            if self.id not in world.member_ids:
+                continue
+            for entry in read_wal(world, self.id).entries.values():
+                if entry_request_id(entry) == record.request_id:
+                    return self.truth.status(entry, self.id) is EntryStatus.LOST
+        return False
+
+    # -- tiles ----------------------------------------------------------------------------------
+
+    def _was_committed(self, entry: Entry) -> bool:
+        """Whether an entry has been committed, even if this member does not know that."""
+        return self.truth.status(entry, self.id) in (EntryStatus.COMMITTED, EntryStatus.LOST)
+
+    def _entry_tile(self, row: str, entry: Entry) -> Tile:
+        column = entry.index - self.first
+        old = self.wal_before.entries.get(entry.index, entry)
+        was = "" if old.term == entry.term else entry_tile_text(old, self.world, self.id)
+        tone: Tone = "good" if self._was_committed(entry) else "active"
+        id_ = f"{row} {entry.index}"
+        text = entry_tile_text(entry, self.world, self.id)
+        return Tile(id_, row, column, column, text, tone, "filled", was)
+
+    def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
+        """A tile that represents all entries up to an index, with as many words as fit."""
+        width = CHARACTERS_PER_COLUMN * (index - self.first + 1)
+        text = format_contents(words, max(contents.TILE_LENGTH, width))
+        last_column = max(0, min(index, self.last) - self.first)
+        return Tile(f"{row} prefix", row, 0, last_column, text)
+
+
+def _as_gone(tile: Tile) -> Tile:
+    return replace(tile, tone="muted", style="dashed")
+
+
+def _last_world_with(context: BeatContext, member: int) -> World | None:
+    worlds = (context.before, *reversed(context.earlier))
+    return next((world for world in worlds if member in world.alive_ids), None)
+
+
+def _peer_of(world: World, member: int) -> Member | None:
+    """The member's leader or, if it is the leader, the running follower with the shortest log."""
+    if not (leader := world_queries.leader_of_latest_term(world)):
+        return None
+    role = world.member(leader).raft.role
+    followers = role.progress if isinstance(role, Leader) else {}
+    if leader != member:
+        return world.member(leader) if member in followers else None
+    running = [id_ for id_ in reversed(world.alive_ids) if id_ in followers]
+    others = (world.member(id_) for id_ in running if id_ != member)
+    return min(others, key=lambda other: other.raft.log.last_index, default=None)
+
+
+def draw(context: BeatContext) -> Board:
+    """Draw a member's log and store, and its WAL and snapshot."""
+    return DiskDrawing(context).board()
+
+
+def progress(world: World, member: int) -> Hashable:
+    """Summarize a member's log, store and disk."""
+    if member not in world.member_ids:
+        member = world.member_ids[0]
+    machine = world.machine(member)
+    if machine.member is None:
+        return None
+    log = machine.member.raft.log
+    indexes = log.first_index, log.last_index, log.durable_index, log.snapshot.index
+    return indexes, machine.member.applied_index
+
+
+DISK = Picture("disk", "Show the disk", draw, describe, progress)

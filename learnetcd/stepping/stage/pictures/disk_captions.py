@@ -1,0 +1,109 @@
+"""The computed captions of the disk picture."""
+
+from __future__ import annotations
+
+from learnetcd.etcd.tracing import member_name, replication, storage
+from learnetcd.stepping.simulator.decisions import Crash
+from learnetcd.stepping.stage.captions.phrases import Caption, say
+from learnetcd.stepping.stage.pictures import contents
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.stepping.stage.pictures.wal import WalContents, has_torn_record, read_wal
+from learnetcd.stepping.stage.reasons import disks, faults
+from learnetcd.stepping.stage.reasons import replication as log_reasons
+from learnetcd.stepping.stage.sentence import Look, Noun
+
+WAL = Noun("WAL", "plain", ("WAL",))
+STORE = Noun("store", "plain", ("store",))
+SNAPSHOT = Noun("snapshot", "plain", ("snapshot",))
+
+
+def describe(context: BeatContext) -> Caption | None:
+    """Say what has changed in the member's memory or on its disk, if anything."""
+    member = contents.shown_member(context)
+    name = member_name(member)
+    world = context.world
+    before = context.before
+    if not context.steps:
+        template = "A crash erases {member}'s memory. Only what is synced to its disk is safe."
+        return say(template, disks.UNSYNCED, member=name)
+    if member not in before.member_ids:
+        return None
+    old = read_wal(before, member)
+    new = read_wal(world, member)
+    if world.alive(member):
+        return _describe_progress(context, member, old, new)
+    if any(isinstance(step.decision, Crash) for step in context.steps) and before.alive(member):
+        return _describe_crash(context, member, old, new)
+    return None
+
+
+def _describe_crash(
+    context: BeatContext, member: int, old: WalContents, new: WalContents
+) -> Caption:
+    name = member_name(member)
+    if has_torn_record(context.world, member):
+        template = "{member} loses power, which leaves a torn record in its {wal}."
+        return say(template, disks.TORN, member=name, wal=WAL)
+    has_lost_entries = new.last_index < old.last_index
+    reason = disks.UNSYNCED if has_lost_entries else faults.CRASH
+    if disks.is_lying(context.before, member):
+        reason = disks.lying_disk(member, topic="crash")
+    if has_lost_entries:
+        lost = _entries(new.last_index + 1, old.last_index, "fault")
+        template = "{member} crashes. It loses its memory, and {lost} from its WAL."
+        return say(template, reason, member=name, lost=lost)
+    return Caption(f"{name} crashes. It loses its memory, but its disk keeps every entry.", reason)
+
+
+def _describe_progress(
+    context: BeatContext, member: int, old: WalContents, new: WalContents
+) -> Caption | None:
+    name = member_name(member)
+    events = contents.member_events(context, member)
+    kinds = {type(event) for event in events}
+    if storage.MemberStarted in kinds:
+        if context.before.machine(member).has_torn_write:
+            reason = disks.torn_write(context.world, member)._replace(topic="restart")
+            return say(
+                "{member} starts and reads its {wal}, up to the torn end.",
+                reason,
+                member=name,
+                wal=WAL,
+            )
+        if new.replaced_index:
+            template = "{member} starts and reads its {snapshot} and its {wal}."
+            return say(template, disks.RECOVERY, member=name, snapshot=SNAPSHOT, wal=WAL)
+        return say("{member} starts and reads its {wal}.", disks.RECOVERY, member=name, wal=WAL)
+    if storage.StoreRestored in kinds:
+        template = "{member} replaces its {store} with the leader's {snapshot}."
+        return say(template, log_reasons.SNAPSHOT, member=name, store=STORE, snapshot=SNAPSHOT)
+    if new.snapshot.index > old.snapshot.index:
+        end = " and compacts its log." if storage.LogCompacted in kinds else "."
+        template = "{member} saves a {snapshot} at index {index}{end}"
+        return say(
+            template,
+            log_reasons.SNAPSHOT,
+            member=name,
+            snapshot=SNAPSHOT,
+            index=new.snapshot.index,
+            end=end,
+        )
+    if applied := [event.index for event in events if isinstance(event, storage.EntryApplied)]:
+        entries = _entries(applied[0], applied[-1], "committed")
+        template = "{member} applies {entries} to its {store}."
+        return say(template, log_reasons.APPLY, member=name, entries=entries, store=STORE)
+    if new.synced_index > old.synced_index:
+        entries = _entries(old.synced_index + 1, new.synced_index, "entry")
+        return say("{member} syncs {entries} to its WAL.", disks.SYNC, member=name, entries=entries)
+    if new.last_index > old.last_index:
+        entries = _entries(old.last_index + 1, new.last_index, "entry")
+        template = "{member} writes {entries} to its WAL. A crash could still undo that."
+        reason = disks.lying_disk(member) if disks.is_lying(context.world, member) else disks.SYNC
+        reason = reason.given(disks.describe_slow_disks(context.world, [member]))
+        return say(template, reason, member=name, entries=entries)
+    return None
+
+
+def _entries(first: int, last: int, look: Look) -> Noun:
+    tiles = tuple(f"WAL {index}" for index in range(first, last + 1))
+    return Noun(replication.describe_entries(first, last), look, tiles)

@@ -1,0 +1,246 @@
+"""The grid: a row for each key, and a tile for each of its versions.
+
+    revision    …       8       9        10
+       color  [red]----------[blue]--------      the column `…` holds everything older
+        size          [big]-----------[deleted]
+
+The first functions draw any versions along any axis. `draw_v3` and `draw_v2` choose them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from learnetcd.etcd.store_v3.key_range import KeyRange
+from learnetcd.stepping.labels import width_in_cells
+from learnetcd.stepping.simulator.world_queries import running_members
+from learnetcd.stepping.stage.board import (
+    BoardRow,
+    ColumnBand,
+    Line,
+    Part,
+    Text,
+    Tile,
+    TileStyle,
+    Tone,
+)
+from learnetcd.stepping.stage.pictures.keys import beliefs
+from learnetcd.stepping.stage.pictures.keys.clients import StoreRun
+from learnetcd.stepping.stage.pictures.keys.timers import ttl_notes
+from learnetcd.stepping.stage.pictures.keys.versions import (
+    SCAN_LIMIT,
+    V3Versions,
+    Version,
+    changes_since,
+    key_text,
+    latest_version,
+    value_text,
+)
+from learnetcd.util.text import count
+
+MAX_COLUMNS = 7
+WIDE_COLUMNS = 4
+"""How many columns there are if a v2 event is longer than `SHORT_EVENT_WIDTH`."""
+SHORT_EVENT_WIDTH = 12
+GONE = "gone"
+"""The ID of the band over the discarded revisions."""
+RESTORE = "restore"
+"""The ID of the row of the revisions that were lost in a restore."""
+
+
+class Axis(NamedTuple):
+    """The revisions that have a column of their own. The last one is the present."""
+
+    first: int
+    last: int
+    is_cut: bool = False
+    """Whether the earlier ones share a column."""
+    future: int = 0
+    """How many columns follow the present."""
+
+    @property
+    def labels(self) -> tuple[str, ...]:
+        """The label of each column."""
+        revisions = range(self.first, self.last + self.future + 1)
+        labels = tuple(map(str, revisions))
+        return ("…", *labels) if self.is_cut else labels
+
+    @property
+    def first_column(self) -> int:
+        """The column of the revision `first`."""
+        return 1 if self.is_cut else 0
+
+    def column(self, revision: int) -> int:
+        """The column of a revision, or the nearest one."""
+        return max(0, min(revision, self.last) - self.first + self.first_column)
+
+
+def recent_axis(run: StoreRun, first_write: int, columns: int = MAX_COLUMNS) -> Axis:
+    """Return an axis with as many of the latest revisions as fit.
+
+    It starts before the revision `first_write` only if the store or a watch is still there.
+    """
+    now = run.store.revision
+    watches = [client.watch for client in run.clients if client.watch]
+    cursors = [watch.revision for watch in watches if watch.revision]
+    oldest = min(first_write, now, *cursors)
+    if now - oldest < columns:
+        return Axis(oldest, now)
+    revisions = columns - 1  # the column `…` holds the older ones
+    return Axis(now - revisions + 1, now, is_cut=True)
+
+
+def choose_keys(run: StoreRun, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
+    """The keys that get a row, and how many do not."""
+    store = run.store
+    seen = run.exchanges[-1].seen if run.exchanges else ()
+    read = [version for version in seen if latest_version(store, version.key)]
+    important = (*read[:2], *changes[-1:], *_missed_or_held(run, changes))
+    candidates = (*important, *reversed(changes), *store.current(KeyRange(b"", None)))
+    keys = list(dict.fromkeys(version.key for version in candidates))
+    if len(keys) <= room:
+        return keys, 0
+    shown = keys[: room - 1]  # the count takes a row, too
+    latest = (latest_version(store, key) for key in shown)
+    existing = sum(version.value is not None for version in latest if version)
+    return shown, max(store.key_count - existing, len(keys) - len(shown))
+
+
+def _missed_or_held(run: StoreRun, changes: Sequence[Version]) -> Iterator[Version]:
+    """The changes that a client has missed, and the locks that are held, which cards refer to."""
+    for client in run.clients:
+        if changes:
+            yield from beliefs.missed_events(run.store, client, changes[0].revision)
+        lock = beliefs.last_acquired_lock(run.store, client)
+        if lock and lock.is_held and not lock.is_waiting:
+            yield lock.version
+
+
+def draw_key(
+    run: StoreRun, axis: Axis, versions: Sequence[Version], was: str = ""
+) -> Iterator[Part]:
+    """Draw the row of a key, given its versions from the oldest to the current one.
+
+    `was` is the text of the value that this beat has replaced, if that has no tile of its own.
+    """
+    current = versions[-1]
+    row = current.row_id
+    notes = ttl_notes(run, current)
+    evidence = (current.id,) if len(versions) == 1 else ()
+    yield BoardRow(row, key_text(current.key), notes=notes, is_code=True, evidence=evidence)
+    ends = [*(version.revision for version in versions[1:]), axis.last]
+    predecessors = [None, *versions[:-1]]
+    for previous, version, end in zip(predecessors, versions, ends, strict=True):
+        if version.value is None:
+            text = "expired" if beliefs.has_expired(run, version, previous) else "deleted"
+        else:
+            text = value_text(version.value)
+        first = axis.column(version.revision)
+        last = axis.column(end)
+        place = version.id, row, first, first, text
+        if run.store.is_discarded(version):
+            yield Tile(*place, "muted", "dashed")
+        elif version.value is None:
+            yield Tile(*place, "muted", was=was)
+        else:
+            tone: Tone = "bad" if beliefs.find_overwriting_client(run, version) else "good"
+            style: TileStyle = "filled" if version is current else "outline"
+            yield Tile(*place, tone, style, was)
+            if last > first:
+                yield Line(f"life of {version.id}", row, first, last)
+
+
+def draw_discarded(run: StoreRun, axis: Axis, label: str) -> Iterator[Part]:
+    """Hatch the columns before the oldest revision that the store still has."""
+    oldest = run.store.compacted
+    if oldest > 1 and axis.column(oldest) > 0:
+        yield ColumnBand(GONE, 0, axis.column(oldest - 1), "hatched", label)
+
+
+# --- v3: the history of each key, until it is compacted -------------------------------------------
+
+
+def draw_v3(run: StoreRun, room: int) -> tuple[Axis, list[Part]]:
+    """Draw the recent versions of the keys, in at most `room` rows."""
+    axis = recent_axis(run, first_write=2)  # an empty v3 store is at revision 1
+    parts: list[Part] = []
+    changes = changes_since(run.store, axis.first)
+    keys, hidden = choose_keys(run, changes, room)
+    histories = [_history(run, axis, key, changes) for key in sorted(keys)]
+    histories = [versions for versions in histories if versions]
+    if not axis.is_cut:  # once the columns scroll, rows in order of creation would swap
+        histories.sort(key=lambda versions: versions[0].revision)
+    if any(beliefs.find_rolled_back_revision(run, client) for client in run.clients):
+        axis, parts = _draw_restore(run, axis)
+    for versions in histories:
+        parts += draw_key(run, axis, versions)
+    if hidden:
+        parts.append(BoardRow("more", "…", notes=(Text(count(hidden, "more key"), "muted"),)))
+    return axis, [*parts, *draw_discarded(run, axis, "compacted")]
+
+
+def _history(run: StoreRun, axis: Axis, key: bytes, changes: Sequence[Version]) -> list[Version]:
+    """The value with which a key enters the grid, if it has one, and then its changes."""
+    older = next((old for old in run.store.history(key) if old.revision < axis.first), None)
+    recent = {change.revision: change for change in changes if change.key == key}
+    if older and older.value is not None:
+        return [older, *recent.values()]
+    return list(recent.values())
+
+
+def _draw_restore(run: StoreRun, axis: Axis) -> tuple[Axis, list[Part]]:
+    """Draw the versions that a restore from a backup has undone, and extend the axis to them."""
+    members = (member for world in run.context.earlier for member in running_members(world))
+    old = max(map(V3Versions, members), key=lambda store: store.revision, default=run.store)
+    end = min(old.revision, axis.first + MAX_COLUMNS - 2)
+    axis = axis._replace(future=max(0, end - axis.last))
+    tiles = []
+    for revision in range(axis.first, end + 1):
+        if (lost := old.changes_at(revision)) and lost != run.store.changes_at(revision):
+            column = revision - axis.first + axis.first_column
+            text = lost[0].label
+            tiles.append(Tile(f"lost {revision}", RESTORE, column, column, text, "bad", "dashed"))
+    notes = (Text("lost in the restore", "bad"),)
+    evidence = tuple(tile.id for tile in tiles)
+    return axis, [BoardRow(RESTORE, "before", notes=notes, evidence=evidence), *tiles]
+
+
+# --- v2: only the current values, and a buffer of recent events -----------------------------------
+
+
+def draw_v2(run: StoreRun, room: int) -> tuple[Axis, list[Part]]:
+    """Draw the values in one column, unless the events matter: they are what a watcher follows."""
+    is_watched = any(exchange.kind == "watch" for exchange in run.exchanges)
+    if not is_watched and run.store.member.store.history.capacity >= MAX_COLUMNS:
+        axis = Axis(run.store.revision, run.store.revision)
+        return axis, [*_draw_values(run, axis, room)]
+    axis = recent_axis(run, first_write=1)
+    events = changes_since(run.store, axis.first)
+    if any(width_in_cells(event.label) > SHORT_EVENT_WIDTH for event in events):
+        axis = recent_axis(run, first_write=1, columns=WIDE_COLUMNS)
+    return axis, [*_draw_values(run, axis, room - 1), *_draw_events(run, axis)]
+
+
+def _draw_values(run: StoreRun, axis: Axis, room: int) -> Iterator[Part]:
+    """Draw each key's current value, noting the old one if this beat has replaced it."""
+    keys, hidden = choose_keys(run, changes_since(run.store, axis.last - MAX_COLUMNS), room)
+    for key in sorted(keys):
+        current, *older = run.store.history(key)
+        was = ""
+        if older and current.revision > run.revision_before and older[0].value is not None:
+            was = value_text(older[0].value)
+        yield from draw_key(run, axis, [current], was)
+    if hidden:
+        # Counting stops after `SCAN_LIMIT` nodes, some of which may be directories.
+        is_counted = run.store.key_count < SCAN_LIMIT // 2
+        text = count(hidden, "more key") if is_counted else "many more keys"
+        yield BoardRow("more", "…", notes=(Text(text, "muted"),))
+
+
+def _draw_events(run: StoreRun, axis: Axis) -> Iterator[Part]:
+    yield BoardRow("events", "events")
+    for event in changes_since(run.store, axis.first):
+        column = axis.column(event.revision)
+        yield Tile(event.event_id, "events", column, column, event.label, "plain")
+    yield from draw_discarded(run, axis, "events dropped")

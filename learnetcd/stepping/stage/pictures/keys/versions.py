@@ -1,0 +1,270 @@
+"""What is true: the versions of keys, in the same terms for the v2 and the v3 store.
+
+For the v2 store, "revision" stands for the etcd index, and old versions are its recent events.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import islice
+from unicodedata import category
+
+from learnetcd.etcd.kubernetes.values import MAGIC
+from learnetcd.etcd.member.member import Member
+from learnetcd.etcd.member.namespace import CLIENTS, is_client_key, to_client_event, to_client_node
+from learnetcd.etcd.store_v2.event import Event
+from learnetcd.etcd.store_v2.node import Node
+from learnetcd.etcd.store_v2.tree import find, node_of, walk_nodes
+from learnetcd.etcd.store_v3.key_range import KeyRange
+from learnetcd.etcd.store_v3.key_space import KeySpace
+from learnetcd.etcd.wire.rpcpb.values import KeyValue
+from learnetcd.stepping.labels import Label, key_label, value_label
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.simulator.world_queries import (
+    applied_index,
+    last_index,
+    leader_of_latest_term,
+)
+from learnetcd.stepping.stage.pictures.kubernetes.texts import summarize
+from learnetcd.stepping.stage.pictures.picture import BeatContext
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.text import bytes_to_text, count, text_to_bytes
+
+SCAN_LIMIT = 50
+"""No search looks at more keys, versions or requests than this, however large the run is."""
+
+SAMPLE_LENGTH = 16
+"""How many characters of a value are examined to tell whether it is binary."""
+
+
+def key_text(key: bytes) -> Label:
+    """A key, without the padding of a v2 in-order key."""
+    return key_label(re.sub(rb"/(?=\d{20}\b)0{8,}(?=\d)", "/…".encode(), key))
+
+
+def value_text(value: bytes) -> Label:
+    """A value. A binary one is shown as its size, unless it is an object."""
+    if value.startswith(MAGIC) and (summary := summarize(value).text):
+        return value_label(summary)
+    start = bytes_to_text(value[: 4 * SAMPLE_LENGTH])[:SAMPLE_LENGTH]
+    if not any(category(character) in ("Cc", "Cs") for character in "".join(start.split())):
+        return value_label(value)
+    return Label(count(len(value), "byte") if len(value) < 1000 else f"{len(value) // 1000} kB")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Version:
+    """The state of one key from one revision on."""
+
+    key: bytes
+    revision: int
+    value: bytes | None
+    """None if the key does not exist."""
+    created: int = 0
+    lease: int = 0
+    expires_ns: int | None = None
+    is_expiry: bool = False
+    """Whether a v2 event says that the key expired."""
+    is_dir: bool = False
+
+    @property
+    def row_id(self) -> str:
+        """The ID of its key's row. A huge key is identified by its end and its length."""
+        return f"key {self.key[-200:].hex()} {len(self.key)}"
+
+    @property
+    def id(self) -> str:
+        """The ID of its tile on that row."""
+        return f"{self.row_id} at {self.revision}"
+
+    @property
+    def event_id(self) -> str:
+        """The ID of its tile among the v2 events."""
+        return f"event of {self.id}"
+
+    @property
+    def label(self) -> Label:
+        """`x=1`, `no x`, or `x/` for a directory."""
+        key = key_text(self.key)
+        if self.is_dir:
+            return Label(key, "/")
+        return Label("no ", key) if self.value is None else Label(key, "=", value_text(self.value))
+
+
+def version_of_kv(kv: KeyValue) -> Version:
+    """Convert a v3 key-value pair or tombstone."""
+    value = kv.value if kv.version else None
+    return Version(kv.key, kv.mod_revision, value, kv.create_revision, kv.lease)
+
+
+def key_of_path(path: str) -> bytes:
+    """A v2 client path as scenes write it, without the leading slash."""
+    return text_to_bytes(path.removeprefix("/"))
+
+
+def version_of_node(node: Node) -> Version:
+    """Convert an existing v2 node that has a client path."""
+    value = b"directory" if node.is_dir else text_to_bytes(node.value or "")
+    return Version(
+        key_of_path(node.key),
+        node.modified_index,
+        value,
+        node.created_index,
+        expires_ns=node.expires_ns,
+        is_dir=node.is_dir,
+    )
+
+
+def version_of_event(event: Event) -> Version:
+    """Convert a v2 event that has client paths."""
+    node = event.node
+    if not event.is_removal:
+        return version_of_node(node)
+    is_expiry = event.action == "expire"
+    return Version(key_of_path(node.key), node.modified_index, None, is_expiry=is_expiry)
+
+
+class V3Versions:
+    """The v3 store of one member."""
+
+    unit = axis = "revision"
+
+    def __init__(self, member: Member, earlier: tuple[KeySpace, ...] = ()) -> None:
+        """The `earlier` key spaces, newest first, still have what has been compacted."""
+        self.member = member
+        self._keys = member.v3.store.keys
+        self._earlier = earlier
+        self.revision = self._keys.revision
+        self.compacted = self._keys.compact_revision
+        self.key_count = self._keys.key_count
+
+    def changes_at(self, revision: int) -> list[Version]:
+        """The changes that one revision made, even if they were compacted recently."""
+        sources = (self._keys, *self._earlier) if revision < self.compacted else (self._keys,)
+        copies = [list(islice(keys.changes(revision, revision), SCAN_LIMIT)) for keys in sources]
+        most_complete = max(copies, key=len)
+        return [version_of_kv(record.kv) for record in most_complete]
+
+    def remembers(self, revision: int) -> bool:
+        """Whether compaction has left `changes_at` complete for a revision."""
+        sources = (self._keys, *self._earlier)
+        return any(keys.compact_revision < revision <= keys.revision for keys in sources)
+
+    def history(self, key: bytes) -> Iterator[Version]:
+        """The latest retained versions of a key, newest first."""
+        return (version_of_kv(record.kv) for record in islice(self._keys.history(key), SCAN_LIMIT))
+
+    def current(self, keys: KeyRange) -> Iterator[Version]:
+        """The first existing keys of a range."""
+        records = islice(self._keys.newest.items(keys.low, keys.high), SCAN_LIMIT)
+        return (version_of_kv(record.kv) for _, record in records if not record.is_tombstone)
+
+    def is_discarded(self, version: Version) -> bool:
+        """Whether compaction has made a version unreadable."""
+        if version.revision >= self.compacted:
+            return False
+        kept = (old for old in self.history(version.key) if old.revision <= self.compacted)
+        return version.value is None or next(kept, None) != version
+
+
+class V2Versions:
+    """The v2 store of one member."""
+
+    unit = "index"
+    axis = "v2 etcd index"
+
+    def __init__(self, member: Member) -> None:
+        """Count the keys, as far as `SCAN_LIMIT`."""
+        self.member = member
+        self._store = member.store
+        self.revision = self._store.etcd_index
+        self.compacted = self._store.history.start_index
+        """The index of the oldest event that a watch can start from."""
+        self.key_count = sum(1 for _ in self.current(KeyRange(b"", None)))
+
+    def changes_at(self, revision: int) -> list[Version]:
+        """The event with this index, if it is recent and about a client's key."""
+        if not self.remembers(revision):
+            return []
+        event = self._store.history.event(revision)
+        return [version_of_event(to_client_event(event))] if is_client_key(event.node.key) else []
+
+    def remembers(self, revision: int) -> bool:
+        """Whether the event with this index is among the recent ones."""
+        history = self._store.history
+        return max(1, history.start_index) <= revision <= history.last_index
+
+    def history(self, key: bytes) -> Iterator[Version]:
+        """The current version of a key and its recent events, newest first."""
+        newest = self.revision
+        if (item := find(self._store.root, f"{CLIENTS}/{bytes_to_text(key)}")) is not None:
+            version = version_of_node(to_client_node(node_of(item)))
+            newest = version.revision - 1
+            yield version
+        for index in range(newest, max(0, self.revision - SCAN_LIMIT), -1):
+            yield from (version for version in self.changes_at(index) if version.key == key)
+
+    def current(self, keys: KeyRange) -> Iterator[Version]:
+        """Those of the store's first keys that are in a range."""
+        root = find(self._store.root, CLIENTS)
+        if root is None:
+            return
+        for node in islice(walk_nodes(root), SCAN_LIMIT):
+            if node.is_dir:
+                continue
+            version = version_of_node(to_client_node(node))
+            if version.key in keys:
+                yield version
+
+    def is_discarded(self, version: Version) -> bool:
+        """Return False, because the v2 store is never compacted."""
+        return False
+
+
+Versions = V2Versions | V3Versions
+
+
+def latest_version(store: Versions, key: bytes) -> Version | None:
+    """The newest version of a key, which may be a tombstone."""
+    return next(store.history(key), None)
+
+
+def changes_since(store: Versions, first: int) -> list[Version]:
+    """The changes from a revision on, oldest first."""
+    return [change for at in range(first, store.revision + 1) for change in store.changes_at(at)]
+
+
+def revision_of(member: Member, store: Versions) -> int:
+    """How far a member is in the same kind of store."""
+    return member.v3.store.revision if isinstance(store, V3Versions) else member.store.etcd_index
+
+
+def has_caught_up_leader(world: World) -> bool:
+    """Whether a leader has applied its whole log, so that what it lacks is lost for good."""
+    leader = GroundTruth(world).leader
+    return bool(leader) and applied_index(world, leader) == last_index(world, leader)
+
+
+def most_up_to_date_member(context: BeatContext) -> Member | None:
+    """The member that has applied the most. It may have crashed since."""
+    if context.furthest:
+        return context.furthest
+    worlds = [context.world]
+    if not leader_of_latest_term(context.world):
+        worlds += [context.before, *reversed(context.earlier)]
+    members = (world.member(member) for world in worlds for member in world.alive_ids)
+    return max(members, key=lambda member: member.applied_index, default=None)
+
+
+def v3_versions(context: BeatContext, member: Member) -> V3Versions:
+    """A member's v3 store, together with what it held before recent compactions."""
+    before_compaction: dict[int, KeySpace] = {}  # the newest one for each compact revision
+    for world in (*context.earlier, context.before):
+        for other in world.alive_ids:
+            keys = world.member(other).v3.store.keys
+            known = before_compaction.setdefault(keys.compact_revision, keys)
+            if keys.revision > known.revision:
+                before_compaction[keys.compact_revision] = keys
+    return V3Versions(member, tuple(reversed(before_compaction.values())))

@@ -1,0 +1,151 @@
+"""The picture of the logs: Raft's beats, with each frame laid out as a log grid."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.stepping.labels import Label, join_labels, width_in_cells
+from learnetcd.stepping.labels.requests import brief_label
+from learnetcd.stepping.stage.log_grid import (
+    UNDERLINE,
+    LogCell,
+    LogGrid,
+    LogRow,
+    legend_for,
+    rank_indexes,
+)
+from learnetcd.stepping.stage.model import Frame, Member, Message, Progress
+
+MATCH = "●"
+NEXT = "▲"
+CONFLICT = "✗"
+MEANINGS = {
+    UNDERLINE: "committed",
+    MATCH: "matchIndex",
+    NEXT: "nextIndex",
+    CONFLICT: "conflicts",
+}
+TERM_LEGEND = ("", "number: term")
+
+REPLIES = {"ballot": "vote", "crossed-ballot": "no vote", "ack": "ack", "reject": "rejection"}
+"""A reply is noted beside its sender, and any other message beside its receiver."""
+
+MIN_COLUMNS = 5
+SHORT_COMMAND_WIDTH = 16
+"""A longer command needs the room of the empty columns."""
+
+
+def with_log_grid(frame: Frame) -> Frame:
+    """Lay out a frame as a log grid."""
+    progress = _leader_progress(frame)
+    indexes = _indexes(frame)
+    rows = []
+    for member in frame.members:
+        cells = tuple(_build_cell(member, index, progress.get(member.id)) for index in indexes)
+        row = LogRow(member.id, member.name, member.role, cells, note=_note(member, frame))
+        if member.up:
+            rows.append(replace(row, status=f"{member.status}, term {member.term}"))
+        else:
+            rows.append(replace(row, status=member.status, tone="bad"))
+    legend = (TERM_LEGEND, *legend_for(rows, MEANINGS))
+    grid = LogGrid(tuple(rows), rank_indexes(rows), legend, _summary(frame))
+    return replace(frame, log_grid=grid)
+
+
+def _leader_progress(frame: Frame) -> dict[int, Progress]:
+    """What the leader of the latest term knows about each other log."""
+    leaders = [member for member in frame.members if member.role == "leader"]
+    if not leaders:
+        return {}
+    leader = max(leaders, key=lambda member: member.term)
+    return {peer.member: peer for peer in leader.progress if peer.member != leader.id}
+
+
+def _indexes(frame: Frame) -> list[int]:
+    """The indexes of the frame's entries, and the one after them, where nextIndex usually is."""
+    last = frame.last_index + 1
+    commands = {tile.text for member in frame.members for tile in member.log}
+    if all(width_in_cells(command) <= SHORT_COMMAND_WIDTH for command in commands):
+        last = max(last, MIN_COLUMNS)
+    earlier = {tile.index for member in frame.members for tile in member.log}
+    return sorted(earlier.union(range(max(1, frame.first_index), last + 1)))
+
+
+def _build_cell(member: Member, index: int, progress: Progress | None) -> LogCell:
+    marks = ""
+    if progress and index == progress.match_index:
+        marks += MATCH
+    if progress and index == progress.next_index:
+        marks += NEXT
+    tile = next((tile for tile in member.log if tile.index == index), None)
+    if tile is None and index <= member.snapshot_index:
+        return LogCell(index, state="snapshot", is_underlined=True, marks=marks)
+    if tile is None:
+        return LogCell(index, marks=marks)
+    if tile.conflicts:
+        marks += CONFLICT
+    only_repeats_term = tile.text in (str(tile.term), f"t{tile.term}")
+    return LogCell(
+        index,
+        tile.term,
+        text="" if only_repeats_term else Label(tile.text).abbreviated,
+        state="memory" if tile.state == "memory" else "disk",
+        is_underlined=tile.state == "committed",
+        marks=marks,
+    )
+
+
+def _note(member: Member, frame: Frame) -> str:
+    """The one thing that matters most about a member, apart from its log and its status."""
+    if member.notes:
+        return " ".join(member.notes)
+    is_cut_off = (member.id,) in frame.groups
+    if member.outdated:
+        return "outdated, cut off" if is_cut_off else "outdated"
+    if is_cut_off:
+        return "cut off"
+    for message in frame.messages:
+        if text := _describe_message(message, member, frame):
+            return text
+    progress = _leader_progress(frame).get(member.id)
+    if progress and progress.next_index <= frame.first_index and frame.first_index > 1:
+        return f"{MATCH} {progress.match_index}  {NEXT} {progress.next_index}"  # left of the grid
+    return _describe_cuts(member, frame)
+
+
+def _describe_message(message: Message, member: Member, frame: Frame) -> str:
+    if message.kind in REPLIES:
+        if message.sender == member.id:
+            return f"{REPLIES[message.kind]} → {frame.name(message.receiver)}"
+    elif message.label and message.receiver == member.id:
+        leaders = [other.id for other in frame.members if other.role == "leader"]
+        if leaders == [message.sender]:
+            return Label("← ", message.label)
+        return Label("← ", message.label, f" from {frame.name(message.sender)}")
+    return ""
+
+
+def _describe_cuts(member: Member, frame: Frame) -> str:
+    """Name the members that one cannot reach, except for those that are cut off from all."""
+    others = [link.b for link in frame.links if link.a == member.id and not link.a_to_b]
+    others += [link.a for link in frame.links if link.b == member.id and not link.b_to_a]
+    names = [frame.name(other) for other in sorted(others) if (other,) not in frame.groups]
+    return f"no link to {' '.join(names)}" if names else ""
+
+
+def _summary(frame: Frame) -> str:
+    """The count of the latest term's leader or candidate, and the latest request."""
+    terms = {member.id: member.term for member in frame.members}
+    parts = []
+    if frame.meters:
+        owner = max((meter.owner for meter in frame.meters), key=lambda owner: terms[owner])
+        meters = [meter for meter in frame.meters if meter.owner == owner]
+        parts += [
+            Label(meter.heading, f" ({meter.text})")
+            for meter in meters
+            if meter.kind == meters[0].kind
+        ]
+    if frame.clients:
+        client = frame.clients[-1]
+        parts.append(Label(f"{client.name}: ", brief_label(client.request), ", ", client.status))
+    return join_labels(parts, "  |  ")

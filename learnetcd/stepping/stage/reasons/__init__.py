@@ -1,0 +1,11 @@
+"""Reasons: the answer to "why?" for each thing that a caption can report.
+
+The code that writes a caption also chooses its reason, so the two are about the same cause.
+
+Modules, in reading order: `reason`, `safety`, `elections`, `replication`, `faults`, `disks`,
+`membership`, `leases`, `store`, `requests`, `routine`, `messages`.
+"""
+
+from learnetcd.stepping.stage.reasons.reason import NO_REASON, Reason
+
+__all__ = ["NO_REASON", "Reason"]

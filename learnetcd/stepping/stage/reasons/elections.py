@@ -1,0 +1,189 @@
+"""Reasons for elections and heartbeats."""
+
+from __future__ import annotations
+
+from learnetcd.etcd.raft.rules import GRANT_VOTE, VoteFacts
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.reasons.faults import describe_silence
+from learnetcd.stepping.stage.reasons.reason import Reason
+
+START = Reason(
+    "start",
+    "Every member starts as a follower with a random election timeout. The first one to time out "
+    "starts an election, which begins a new term: a numbered period with at most one leader.",
+    "Raft §5.1, §5.2",
+)
+LEADERLESS = Reason(
+    "leaderless",
+    "Without a leader there are no heartbeats, so the election timer of each running voter "
+    "drains. An election can succeed only while a majority is up and connected.",
+    "Raft §5.2",
+)
+HEARTBEAT = Reason(
+    "heartbeat",
+    "The leader sends heartbeats much more often than the election timeout. Each one resets a "
+    "follower's timer, so no election starts while the leader is reachable.",
+    "Raft §5.2, §5.6",
+)
+TIMEOUT = Reason(
+    "timeout",
+    "A member that receives no heartbeat for a whole election timeout assumes that there is no "
+    "leader. It becomes a candidate in the next term and sends RequestVote to the others.",
+    "Raft §5.2",
+)
+FORCED_TIMEOUT = Reason(
+    "timeout",
+    "A command has made the election timer expire early, as if no heartbeat had arrived in time. "
+    "The member becomes a candidate in the next term and sends RequestVote to the others.",
+    "Raft §5.2",
+)
+NO_TIMER = Reason(
+    "no-election",
+    "Only followers and candidates wait for an election timeout. To get a new election, crash the "
+    "leader, cut it off, or time out a follower.",
+    "Raft §5.2",
+)
+SET_TIMERS = Reason(
+    "timers",
+    "Timeouts are normally random, so that one member usually starts first and wins. Members that "
+    "start together each vote for themselves, which can split the vote.",
+    "Raft §5.2",
+)
+RETRY = Reason(
+    "timeout",
+    "A candidate that neither wins nor hears from a leader before its timer runs out starts "
+    "another election, in the next term.",
+    "Raft §5.2",
+)
+PRE_VOTE = Reason(
+    "pre-vote",
+    "With PreVote, a member first asks whether it could win. A pre-vote binds nobody, and the "
+    "member starts a new term only if a majority would vote for it.",
+    "Thesis §9.6",
+)
+TRANSFER = Reason(
+    "transfer",
+    "To transfer leadership, the leader brings the target's log up to date and sends it "
+    "TimeoutNow. The target then starts an election without waiting for its timer.",
+    "Thesis §3.10",
+)
+VOTE = Reason(
+    "vote",
+    "A member votes at most once per term, and only for a candidate whose log is at least as up to "
+    "date as its own.",
+    "Raft §5.2, §5.4.1; Figure 2",
+    states=("vote-memory",),
+    guarantee="It writes the vote to disk first, so a crash cannot make it vote twice.",
+)
+ONE_VOTE = Reason(
+    "vote-denied",
+    "A member has one vote per term, so that two candidates cannot both win.",
+    "Raft §5.2",
+)
+LOG_BEHIND = Reason(
+    "log-behind",
+    "A voter rejects a log that is behind its own, because it may lack a committed entry. The "
+    "last entries decide: first their terms, then their indexes.",
+    "Raft §5.4.1",
+)
+LATE_VOTE = Reason(
+    "late-vote",
+    "A candidate wins as soon as it has a majority. It never waits for the rest, so a slow or "
+    "dead member cannot hold up an election.",
+    "Raft §5.2",
+)
+VOTE_IGNORED = Reason(
+    "vote-ignored",
+    "With CheckQuorum, a leader and the members that have recently heard from it ignore vote "
+    "requests. This keeps a member with a bad connection from disrupting a healthy cluster.",
+    "Raft §6; etcd/raft Step",
+)
+MAJORITY = Reason(
+    "vote-counted",
+    "A candidate needs votes from a majority of all voters, including those that are down.",
+    "Raft §5.2",
+    guarantee="Any two majorities share a member, which votes only once, so a term has at most "
+    "one leader.",
+)
+ELECTED = MAJORITY._replace(topic="elected")
+DEFEAT = Reason(
+    "defeat",
+    "A candidate gives up once too few voters are left to form a majority. That rule is etcd's: in "
+    "the paper, it remains a candidate until a leader appears or its timer runs out.",
+    "etcd/raft stepCandidate",
+)
+TWO_LEADERS = Reason(
+    "two-leaders",
+    "A leader learns of a later term only from a message.",
+    "Raft §5.1, §5.2",
+    guarantee="The older leader cannot commit a new write, because the newer one's voters reject "
+    "its term.",
+)
+FOLLOW = Reason(
+    "follow",
+    "A member learns who leads from the leader's messages. It accepts any leader whose term is at "
+    "least its own, and resets its election timer.",
+    "Raft §5.2",
+)
+HIGHER_TERM = Reason(
+    "step-down",
+    "A higher term means that a newer election has started. A member that sees one adopts it and "
+    "becomes a follower, even if it is the leader.",
+    "Raft §5.1",
+)
+CHECK_QUORUM = Reason(
+    "step-down",
+    "With CheckQuorum, a leader steps down unless a majority responds within an election timeout, "
+    "so that its clients can turn to another member.",
+    "Thesis §6.2",
+)
+
+
+def describe_missing_leader(world: World, member: int) -> str:
+    """Say why a member hears nothing from the leader that it follows; "" if nothing is wrong."""
+    leader = world.member(member).raft.leader
+    if world.alive(leader) and member not in world.member(leader).raft.configuration.members:
+        return f"{member_name(leader)} no longer counts {member_name(member)} as a member."
+    return describe_silence(world, leader, member)
+
+
+def vote_granted(voter: int, facts: VoteFacts, world: World) -> Reason:
+    """Why a voter grants a vote that it would also grant with all rules on."""
+    if {"one-vote", "up-to-date"}.isdisjoint(GroundTruth(world).disabled_rules):
+        return VOTE
+    clauses = GRANT_VOTE.verdict(facts).because()
+    text = f"{member_name(voter)} would grant this vote even with every rule on: {clauses}."
+    return Reason("vote", text, VOTE.citation)
+
+
+def vote_denied(voter: int, facts: VoteFacts, *, is_behind: bool) -> Reason:
+    """Why a voter has rejected a candidate."""
+    name = member_name(voter)
+    if is_behind:
+        theirs = describe_log(
+            facts.candidate, facts.candidate_last_index, facts.candidate_last_term
+        )
+        own = describe_log(voter, facts.last_index, facts.last_term)
+        return LOG_BEHIND.given(f"{theirs}, but {own}.")
+    if facts.vote:
+        return ONE_VOTE.given(describe_vote(voter, facts.vote, facts.current_term))
+    if facts.leader:
+        leader = member_name(facts.leader)
+        text = f"{name} already follows {leader} in term {facts.current_term}."
+        return Reason("vote-denied", "That term's election is over.", "etcd/raft Step").given(text)
+    return Reason("vote-denied")  # by a student's rule
+
+
+def describe_log(member: int, last_index: int, last_term: int) -> str:
+    """The end of a log, which is all that an election compares."""
+    if not last_index:
+        return f"{member_name(member)}'s log is empty"
+    return f"{member_name(member)}'s log ends with entry {last_index} from term {last_term}"
+
+
+def describe_vote(voter: int, candidate: int, term: int) -> str:
+    """Say whom a member has voted for."""
+    whom = "itself" if voter == candidate else member_name(candidate)
+    return f"{member_name(voter)} has voted for {whom} in term {term}."

@@ -1,0 +1,91 @@
+"""Reports of what clients send and receive."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from learnetcd.stepping.labels import Label, join_labels, option
+from learnetcd.stepping.labels.requests import brief_label
+from learnetcd.stepping.labels.responses import event_labels
+from learnetcd.stepping.simulator import decisions
+from learnetcd.stepping.simulator.clients import ClientRecord
+from learnetcd.stepping.stage.frames.clients import client_from_record, is_drawn, request_summary
+from learnetcd.stepping.stage.occurrences import ChangeKind, Phase, Transit
+from learnetcd.stepping.stage.reports.report import Report
+
+FAULTS: dict[type[decisions.Decision], ChangeKind] = {
+    decisions.PauseClient: "paused",
+    decisions.ResumeClient: "resumed",
+    decisions.CrashClient: "crashed",
+    decisions.CutClient: "cut-off",
+    decisions.HealClient: "reconnected",
+}
+
+
+def report_request(report: Report, names: Mapping[int, str]) -> None:
+    """Report what a client does at the start of a step. `names` is keyed by request ID."""
+    decision = report.step.decision
+    if isinstance(decision, decisions.ClientDecision) and type(decision) in FAULTS:
+        report.add_change(FAULTS[type(decision)], decision.client)
+    if not isinstance(decision, decisions.Submit | decisions.Dispatch):
+        return
+    report.latest = (f"request-{decision.request_id}",)
+    record = report.span.after.clients.get(decision.request_id)
+    if isinstance(decision, decisions.Dispatch) or record is None or not is_drawn(record):
+        return
+    sent = Transit(
+        id=f"request-{record.request_id}",
+        step=report.step.number,
+        at_ms=report.step.at_ms,
+        phase="sent",
+        kind="request",
+        sender=names.get(record.request_id, "client"),
+        receiver=record.member,
+        label=request_summary(record, report.span.after),
+    )
+    end: Phase = "lost" if record.is_connection_refused else "arrived"
+    report.occurrences += [sent, sent._replace(phase=end)]
+
+
+def report_responses(report: Report, names: Mapping[int, str]) -> None:
+    """Report what clients receive in a step, and the requests on which they give up."""
+    for old, new in report.step.client_updates:
+        if not is_drawn(new):
+            continue
+        client = names.get(new.request_id, "client")
+        request = [f"request-{new.request_id}"]
+        if new.outcome == "unknown":
+            report.add_change("no-response", client, _which_request(report, new), causes=request)
+        elif new.is_connection_refused:
+            report.add_change("refused", client, causes=[f"down-{new.member}"])
+        elif notices := new.notices[len(old.notices) :]:
+            label = Label("event: ", join_labels(event_labels(notices)))
+            _send(report, f"event-{new.request_id}-{len(new.notices)}", new, client, label)
+        elif old.watches:
+            report.add_change("watch-ended", client, causes=request)
+        elif not new.watches:
+            label = Label(client_from_record(new).response, option(_which_request(report, new)))
+            _send(report, f"response-{new.request_id}", new, client, label)
+
+
+def _which_request(report: Report, record: ClientRecord) -> str:
+    """`to put x=1`, unless this is the latest request, and no other one is waiting."""
+    world = report.span.after
+    if record.request_id == world.clients.last_id and not world.clients.pending:
+        return ""
+    return Label("to ", brief_label(request_summary(record, world)))
+
+
+def _send(report: Report, id_: str, record: ClientRecord, client: str, label: str) -> None:
+    sent = Transit(
+        id=id_,
+        step=report.step.number,
+        at_ms=report.step.at_ms,
+        phase="sent",
+        kind="response",
+        sender=record.member,
+        receiver=client,
+        label=label,
+        causes=(*report.latest, f"request-{record.request_id}"),
+    )
+    report.occurrences += [sent, sent._replace(phase="arrived")]

@@ -1,0 +1,160 @@
+"""Reports of the messages between members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.etcd.raft import messages as raft
+from learnetcd.etcd.tracing import elections, replication
+from learnetcd.stepping.labels import Label, abbreviation
+from learnetcd.stepping.simulator import decisions
+from learnetcd.stepping.simulator.network import Packet
+from learnetcd.stepping.stage.frames.messages import message_id, message_kind, message_label
+from learnetcd.stepping.stage.occurrences import Phase, Transit
+from learnetcd.stepping.stage.reports.report import Report, entry_names
+from learnetcd.stepping.stage.steps import Step
+
+LABELS: dict[type[raft.Message], str] = {
+    raft.Heartbeat: "♥",
+    raft.HeartbeatReply: "♥ ack",
+}
+"""Where an arrow says something other than the ring's small label."""
+
+
+def report_arrival(report: Report, packet: Packet) -> None:
+    """Report the message that arrives, or is lost, in a step."""
+    step = report.step
+    if step.is_lost:
+        is_routine = not step.is_manual_drop
+        transit = _transit(report, packet, "lost", is_routine=is_routine)
+        transit = transit._replace(causes=_causes_of_loss(report, packet))
+    else:
+        transit = _transit(report, packet, "arrived", is_routine=True)
+        transit = transit._replace(names=tuple(_names_of_arrival(step, packet.message)))
+    report.occurrences.append(transit)
+    report.latest = (transit.id,)
+
+
+def report_departures(report: Report) -> None:
+    """Report the messages that leave in a step, and one that the user holds."""
+    step = report.step
+    for packet in step.sent:
+        if packet.copy:
+            original = message_id(*packet.link, packet.number, 0)
+            transit = _transit(report, packet, "duplicated")._replace(causes=(original,))
+        else:
+            transit = _transit(report, packet, "sent", is_routine=_has_no_news(step, packet))
+            if not _is_periodic(step, packet):
+                causes = (*report.latest, *_earlier_causes(packet.message))
+                transit = transit._replace(causes=causes)
+        report.occurrences.append(transit)
+    if isinstance(step.decision, decisions.Hold):
+        held = report.span.after.network.packets.get(step.decision.key)
+        if held is not None:
+            report.occurrences.append(_transit(report, held, "held"))
+
+
+def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool = False) -> Transit:
+    return Transit(
+        id=message_id(*packet.key),
+        step=report.step.number,
+        at_ms=report.step.at_ms,
+        phase=phase,
+        kind=message_kind(packet.message),
+        sender=packet.sender,
+        receiver=packet.receiver,
+        label=_label(report, packet),
+        is_routine=is_routine and isinstance(packet.message, raft.Heartbeat | raft.HeartbeatReply),
+    )
+
+
+def _label(report: Report, packet: Packet) -> str:
+    message = packet.message
+    if isinstance(message, raft.AppendEntries) and not message.entries:
+        return _purpose_of_empty_append(report.step, message)
+    if isinstance(message, raft.Heartbeat) and message.read_round:
+        return Label("♥", abbreviation(" leader?", "?"))
+    if isinstance(message, raft.AppendEntriesReply) and not message.rejected:
+        is_correction = not message.index and not report.step.has(replication.EntriesAccepted)
+        return f"term {message.term}" if is_correction else f"ack {message.index}"
+    if isinstance(message, raft.ForwardProposal):
+        return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))
+    return LABELS.get(type(message)) or message_label(message, report.span.after)
+
+
+def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:
+    """It announces a leader or a commit, or else asks whether a follower has an entry."""
+    if step.has(elections.BecameLeader) or not append.previous_index:
+        return "♥"
+    if step.has(replication.MatchAdvanced) or step.has(replication.CommitLearned):
+        return f"commit {append.commit_index}"
+    return f"have {append.previous_index}?"
+
+
+def _is_periodic(step: Step, packet: Packet) -> bool:
+    """Whether a message is a periodic heartbeat, whose only cause is the timer."""
+    is_timer = isinstance(step.decision, decisions.FireTimer)
+    return is_timer and isinstance(packet.message, raft.Heartbeat)
+
+
+def _has_no_news(step: Step, packet: Packet) -> bool:
+    """Whether a message is a mere heartbeat, or the reply to one that only reset a timer."""
+    match packet.message:
+        case raft.Heartbeat(read_round=read_round):
+            # While a read waits, every heartbeat repeats its question.
+            return not read_round or _is_periodic(step, packet)
+        case raft.HeartbeatReply(read_round=0):
+            return step.cause is None
+        case _:
+            return False
+
+
+def _earlier_causes(message: raft.Message) -> list[str]:
+    """What a message depends on, although it may leave in a later step, such as after an fsync."""
+    sender = message.sender
+    match message:
+        case raft.RequestVoteReply() | raft.RequestPreVoteReply():
+            return [f"decided-{sender}-{message.receiver}"]
+        case raft.AppendEntries(previous_index=previous, entries=entries):
+            return entry_names("appended", sender, range(previous + 1, previous + len(entries) + 1))
+        case raft.AppendEntriesReply(index=index, rejected=True):
+            return [f"checked-{sender}-{message.receiver}-{index}"]
+        case raft.AppendEntriesReply(index=index):
+            return [f"checked-{sender}-{message.receiver}-{index}", f"saved-{sender}-{index}"]
+        case _:
+            return []
+
+
+def _names_of_arrival(step: Step, message: raft.Message) -> Iterator[str]:
+    link = f"{message.receiver}-{message.sender}"
+    match message:
+        case raft.RequestVote() | raft.RequestPreVote():
+            yield f"decided-{link}"
+        case raft.HeartbeatReply() if message.read_round:
+            yield f"confirmed-{link}"
+    for _, event in step.events:
+        match event:
+            case elections.VoteCounted(granted=True):
+                yield f"vote-{link}-{message.term}"
+            case elections.VoteCounted():
+                yield f"rejection-{link}-{message.term}"
+            case replication.MatchAdvanced():
+                yield f"counted-{link}"
+            case elections.OldTermIgnored(answered=True):
+                yield f"checked-{link}-0"
+            case replication.AppendRefused():
+                yield f"checked-{link}-{event.verdict.facts.previous_index}"
+            case (
+                replication.EntriesAccepted(last=index)
+                | replication.AppendNotNeeded(commit_index=index)
+                | replication.SnapshotAccepted(index=index)
+                | replication.SnapshotNotNeeded(index=index)
+            ):
+                yield f"checked-{link}-{index}"
+
+
+def _causes_of_loss(report: Report, packet: Packet) -> tuple[str, ...]:
+    world = report.span.before
+    if not world.alive(packet.receiver):
+        return (f"down-{packet.receiver}",)
+    return ("network",) if packet.link in world.cuts else ()

@@ -1,0 +1,490 @@
+"""The stage of a session: its run as beats, and navigation from beat to beat.
+
+    stage = Stage.open("first-leader")
+    stage.next().beat.caption      # "S2 times out, votes for itself and requests votes for term 1."
+    stage.session.crash(2)
+    stage.view().beat.caption      # "S2 crashes. Only the data on its disk survives."
+
+A stage has no position of its own. It shows the beat that led to the session's current step, so
+other views can move the same session at any time.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import deque
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import count
+
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.etcd.tracing import discard, member_name
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.session import table_runs
+from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.stepping.session.run_tree import start_history
+from learnetcd.stepping.session.session import Session, StepSize
+from learnetcd.stepping.session.views import ClientView, PacketView
+from learnetcd.stepping.session.views.run import GoalStatus
+from learnetcd.stepping.simulator.decisions import Cut, Decision, Heal, Submit
+from learnetcd.stepping.simulator.language.stage_lines import Goal
+from learnetcd.stepping.simulator.language.storyboard import Storyboard
+from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage import scripts
+from learnetcd.stepping.stage.beats import build_still_beat
+from learnetcd.stepping.stage.captions import BeatText, opening_text, shorten
+from learnetcd.stepping.stage.code import NO_CODE, code_of_beat
+from learnetcd.stepping.stage.foreground import BackgroundFilter
+from learnetcd.stepping.stage.frames import (
+    client_from_view,
+    frame_from_view,
+    latest_clients,
+    message_id,
+)
+from learnetcd.stepping.stage.frames.cluster import partitions_of
+from learnetcd.stepping.stage.frames.marks import rules_of, without_rule_marks
+from learnetcd.stepping.stage.goals import GoalTracker
+from learnetcd.stepping.stage.incident import incident_view
+from learnetcd.stepping.stage.live_board import with_progress
+from learnetcd.stepping.stage.model import (
+    Beat,
+    Frame,
+    Layer,
+    PictureSwitch,
+    StageView,
+    Stop,
+    map_frames,
+)
+from learnetcd.stepping.stage.outline import Outline
+from learnetcd.stepping.stage.pictures.catalog import (
+    LABELS,
+    LOGS,
+    RAFT,
+    available_pictures,
+    next_picture,
+    source_of_beats,
+)
+from learnetcd.stepping.stage.pictures.log_table import with_row_names, with_table
+from learnetcd.stepping.stage.pictures.logs import with_log_grid
+from learnetcd.stepping.stage.spans import (
+    MAX_SKIPPED_STEPS,
+    awaits_expiry,
+    next_decisions,
+    recorded_span,
+)
+
+MAX_PARTS = 30
+"""How many of Raft's beats one press of Next can play in another picture, with no expiry ahead."""
+
+CACHED_BEATS = 128
+
+RECENT_STEPS = 20
+"""How far back the caption of attached servers looks for an event."""
+
+
+class Stage:
+    """A session, seen as beats."""
+
+    def __init__(self, session: ReadableSession, opening: int = 0) -> None:
+        """Show any session. In a plain recording, the steps up to `opening` only set the scene."""
+        self.session = session
+        self._opening = opening
+        self._outline: Outline | None = None
+        self.chosen_picture = ""
+        """The picture that the user has switched to; empty for the run's own."""
+        self.chosen_member = 0
+        """Whose disk or inside that picture shows; 0 for its default."""
+        self._storyboard: Storyboard | None = None
+        self._presented: deque[tuple[Beat, str, Beat]] = deque(maxlen=CACHED_BEATS)
+        self._foreground = BackgroundFilter()
+        self._goal_trackers: dict[tuple[Timeline, tuple[Goal, ...]], GoalTracker] = {}
+
+    @staticmethod
+    def open(scene: str, *, api: str | None = None) -> Stage:
+        """Open a scene at its start, with the run of its script recorded ahead.
+
+        As in `Session.open`, a library scene uses the v2 store unless `api` is `"v3"` or `"scene"`.
+        """
+        session = Session.open(scene, api=api)
+        opening = session.view().step
+        for line in session.script():
+            session.act(line)
+        session.seek(opening)
+        return Stage(session)
+
+    # -- looking --------------------------------------------------------------------------------
+
+    def view(self) -> StageView:
+        """The beat that led to the current step, and its context."""
+        session = self.session
+        if not isinstance(session, Session):
+            return _view_of_servers(session, self.chosen_picture)
+        with session.lock:
+            # This comes first, because `view` also makes a live session catch up with its cluster.
+            waiting = session.view().clients if session.is_live else ()
+            outline = self._update(session)
+            picture = self.chosen_picture or outline.own_picture
+            step = session.history.timeline.step
+            passages = outline.lazy_beats(source_of_beats(picture))
+            stops = tuple(
+                Stop(passage.last, passage.text.label, passage.text.kind) for passage in passages
+            )
+            if picture in (RAFT, LOGS) and (table := table_runs.table_of(session.history.timeline)):
+                stops = tuple(replace(stop, label=table.with_names(stop.label)) for stop in stops)
+            number = bisect_left([stop.step for stop in stops], step)
+            single_steps = session.history.stops(session.history.timeline.branch).single_steps
+            move = single_steps.get(step)
+            is_written = outline.storyboard.overrides_single_step(step)
+            if move and (is_written or not _shows_move(session, move, stops, number)):
+                move = None
+            if move:
+                beat = outline.single_step(source_of_beats(picture), passages, move).beat
+            elif stops[number].step == step:
+                beat = passages[number].beat
+            else:  # another view stopped in the middle of this beat
+                begun = passages[: number + 1]
+                beat = outline.partial_beat(source_of_beats(picture), begun, step).beat
+            beat = self._with_real_clients(beat, waiting, session, outline)
+            title = scripts.title(outline.scene, is_live=session.is_live, heading=outline.heading)
+            return StageView(
+                title=title,
+                layers=_visible_layers(beat.after, outline),
+                beat=self._present(beat, picture, session),
+                number=number,
+                stops=stops,
+                can_go_back=number > 0 and not session.is_live,
+                at_end=not session.steps_ahead,
+                picture=picture,
+                switch=_build_picture_switch(picture, outline),
+                has_left_scene=outline.has_left_scene(step),
+                rules=rules_of(outline.origin.setup),
+                single_steps=frozenset(single_steps),
+                is_single_step=bool(move),
+                partitions=partitions_of(one.context.world for one in passages[:number]),
+            )
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`. The session does not move."""
+        session = self.session
+        if not isinstance(session, Session):
+            return (self.view().beat,)
+        with session.lock:
+            outline = self._update(session)
+            picture = self.chosen_picture or outline.own_picture
+            passages = outline.lazy_beats(source_of_beats(picture))
+            if last is None:
+                last = len(passages) - 1
+            wanted = passages[max(0, first) : max(0, last + 1)]
+            return tuple(self._present(passage.beat, picture, session) for passage in wanted)
+
+    def beat_at(self, step: int) -> Beat:
+        """A beat of one step alone, which explains a row of the diagram. The session stays put."""
+        session = self.session
+        if not isinstance(session, Session):
+            return self.view().beat
+        with session.lock:
+            outline = self._update(session)
+            if not outline.origin.step < step <= outline.end.step:
+                return self.view().beat
+            passage = outline.single_step(RAFT, (), range(step, step + 1))
+            return self._present(passage.beat, RAFT, session)
+
+    def code(self, beat: Beat) -> CodeView:
+        """The function that mattered in one of this stage's beats, with the lines that ran."""
+        session = self.session
+        if not isinstance(session, Session):
+            summary = "These servers run elsewhere, so their code is not traced."
+            return replace(NO_CODE, summary=summary)
+        with session.lock:
+            outline = self._update(session)
+            spans = (part.span for part in outline.parts if part.last >= beat.first)
+            steps = [step for span in spans for step in span.steps]
+            own = [step for step in steps if beat.first <= step.number <= beat.last]
+            pictured = outline.member if beat.board else 0
+            return code_of_beat(session.history.timeline, beat, own, pictured)
+
+    def goals(self) -> tuple[GoalStatus, ...]:
+        """The goal of the exercise, or else those of the scene."""
+        session = self.session
+        if not isinstance(session, Session):
+            return ()
+        with session.lock:
+            history = session.history
+            if history.check_goal:
+                return (history.check_goal(),)
+            if incident := incident_view(session):
+                return incident.goals
+            timeline = history.timeline
+            goals = history.storyboard.goals
+            if not goals:
+                return ()
+            if (timeline, goals) not in self._goal_trackers:
+                tracker = GoalTracker(goals, timeline, self.opening_step())
+                self._goal_trackers[timeline, goals] = tracker
+            return self._goal_trackers[timeline, goals].statuses()
+
+    def opening_step(self) -> int:
+        """The last of the steps that only set the scene."""
+        session = self.session.full()
+        with session.lock:
+            return self._update(session).opening
+
+    def recovering_member(self) -> int:
+        """A member that has just restarted, or saved or received a snapshot; 0 if none has."""
+        return self._outline.recovering_member() if self._outline else 0
+
+    def decisive_beat(self) -> int | None:
+        """The number of the beat that makes the scene's point, if its author wrote captions."""
+        stops = self.view().stops
+        step = self._outline.storyboard.decisive_step if self._outline else None
+        if step is None:
+            return None
+        return min(bisect_left([stop.step for stop in stops], step), len(stops) - 1)
+
+    def nearest_mark(self, direction: int) -> int | None:
+        """The number of the next (1) or previous (-1) beat with a label, or else of the start."""
+        view = self.view()
+        numbers = range(view.number + direction, len(view.stops) if direction > 0 else 0, direction)
+        reaches_start = direction < 0 and view.stops[0].step == 0 and view.number > 0
+        start = 0 if reaches_start else None
+        return next((number for number in numbers if view.stops[number].label), start)
+
+    def packet(self, message: str) -> PacketView:
+        """The message in flight with this id, for `Session.drop` and similar actions."""
+        for packet in self.session.view().packets:
+            if message_id(*packet.link, packet.number, packet.copy_number) == message:
+                return packet
+        raise UserError("That message is no longer in flight.")
+
+    # -- moving ---------------------------------------------------------------------------------
+
+    def next(self) -> StageView:
+        """Play one beat: the recorded one, or else whatever the cluster does next."""
+        session = self.session
+        if not isinstance(session, Session):
+            session.forward(StepSize.MESSAGE)
+            return self.view()
+        with session.lock:
+            view = self.view()
+            outline = self._update(session)
+            timeline = session.history.timeline
+            ahead = [stop.step for stop in view.stops if stop.step > timeline.step]
+            if session.steps_ahead and ahead:
+                decisions = list(map(timeline.decision, range(timeline.step + 1, ahead[0] + 1)))
+            elif session.is_live and _admits_request(session):
+                session.forward(StepSize.MESSAGE)
+                return self.view()
+            else:
+                decisions = _plan_next_beat(outline, source_of_beats(view.picture), timeline.world)
+            if not decisions:
+                raise UserError("Nothing can happen while no member is running. Restart one.")
+            session.execute(decisions, yields_to_jobs=True)
+            return self.view()
+
+    def back(self) -> StageView:
+        """Go back one beat."""
+        if isinstance(self.session, Session):
+            return self.seek(max(0, self.view().number - 1))
+        self.session.back(StepSize.MESSAGE)
+        return self.view()
+
+    def seek(self, number: int) -> StageView:
+        """Go to the end of a beat, by its position in `StageView.stops`."""
+        stops = self.view().stops
+        if not 0 <= number < len(stops):
+            raise UserError(f"There is no step {number}: this run has 0 to {len(stops) - 1}.")
+        self.session.seek(stops[number].step)
+        return self.view()
+
+    def show(self, picture: str) -> StageView:
+        """Switch to another picture of the same run and step, such as `raft` or `store`."""
+        if picture not in LABELS:
+            raise unknown_name_error("picture", picture, LABELS)
+        self.chosen_picture = picture
+        return self.view()
+
+    def toggle_link(self, a: int, b: int) -> StageView:
+        """Cut the link between two members, or heal it if it is cut."""
+        session = self.session.full()
+        view = session.view()
+        link = {(a, b), (b, a)}
+        if a == b or not {a, b} <= {member.id for member in view.members}:
+            raise UserError(f"There is no link between the members {a} and {b}.")
+        cuts = set(view.cuts)
+        if link & cuts:
+            cuts -= link
+        else:
+            cuts |= link
+        decision = Cut(tuple(sorted(cuts))) if cuts else Heal()
+        session.choose(decision)
+        return self.view()
+
+    def _present(self, beat: Beat, picture: str, session: Session) -> Beat:
+        """A beat as a picture shows it. Views ask for the same few beats again and again."""
+        beat = _without_hidden_rules(beat, session)
+        for source, source_picture, presented in self._presented:
+            if source is beat and source_picture == picture:
+                return presented
+        presented = _with_names_and_grids(beat, picture, session.history.timeline)
+        self._presented.append((beat, picture, presented))
+        return presented
+
+    def _with_real_clients(
+        self, beat: Beat, waiting: Sequence[ClientView], session: Session, outline: Outline
+    ) -> Beat:
+        """Hide a real cluster's background requests, and show those that wait to be admitted."""
+        if background := session.background:
+            beat = self._foreground.filter_beat(beat, background)
+            waiting = [client for client in waiting if client.id not in background.waiting]
+        admitted = session.history.timeline.world.clients
+        queued = [client for client in waiting if client.id not in admitted]
+        ids = {member.name: member.id for member in beat.after.members}
+        clients = [client_from_view(request, ids.get(request.receiver, 0)) for request in queued]
+        if clients:
+            visible = latest_clients([*beat.after.clients, *clients])
+            beat = replace(beat, after=replace(beat.after, clients=visible), subjects=())
+        if outline.origin.setup.beginnings:  # only a run of real members has initial disks
+            beat = with_progress(beat, clients)
+        return beat
+
+    def _update(self, session: Session) -> Outline:
+        """Bring the outline up to date with the session, or start a new one, and return it."""
+        history = session.history
+        if history.storyboard is not self._storyboard:  # a lecture assigns its own
+            self._storyboard = history.storyboard
+            self._outline = None
+        background = session.background
+        if background and (self._outline is None or self._outline.opening < background.last):
+            # Start after the background steps, which get no beats.
+            self._outline = Outline(history, background.last, hides_watchers=True)
+        if self._outline is None or self._outline.history is not history:
+            self._outline = Outline(history, self._find_opening(session))
+        self._outline.chosen_member = self.chosen_member
+        self._outline.update()
+        return self._outline
+
+    def _find_opening(self, session: Session) -> int:
+        history = session.history
+        if history.origin.commands and not history.is_incident:
+            return start_history(history.timeline.setup, history.origin).timeline.length
+        if session.is_live:
+            return history.timeline.step
+        return min(self._opening or history.setup_steps, history.timeline.length)
+
+
+def _shows_move(session: Session, move: range, stops: Sequence[Stop], number: int) -> bool:
+    """Whether to show a single step that ended here, and not the beat with this number."""
+    step = session.history.timeline.step
+    if move[-1] != step or move[0] <= stops[0].step:
+        return False
+    ends_longer_beat = stops[number].step == step and stops[number - 1].step + 1 < move[0]
+    return session.is_single_stepping or not ends_longer_beat
+
+
+def _without_hidden_rules(beat: Beat, session: Session) -> Beat:
+    return map_frames(beat, without_rule_marks) if session.history.origin.hides_rules else beat
+
+
+def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decision]:
+    """The decisions of a picture's next beat, if the cluster runs on its own."""
+    decisions: list[Decision] = []
+    for parts in count(1):
+        steps_left = MAX_SKIPPED_STEPS - len(decisions)
+        if steps_left <= 0 or (parts > MAX_PARTS and not awaits_expiry(world)):
+            break
+        part = next_decisions(world, shows_disks=outline.shows_disks, max_idle_steps=steps_left)
+        decisions += part
+        if not part or picture == RAFT:
+            break
+        span = recorded_span(world, part, shows_disks=outline.shows_disks)
+        if outline.ends_beat(picture, span):
+            break
+        world = span.after.fork(tracer=discard)
+        for decision in part[len(span.steps) :]:
+            world.decide(decision)
+    return decisions
+
+
+def _with_names_and_grids(beat: Beat, picture: str, timeline: Timeline) -> Beat:
+    """Give one of Raft's beats the row names of the run's table, and any log grids."""
+    table = table_runs.table_of(timeline)
+    if table and table.names and not beat.board:
+        beat = with_row_names(beat, table)
+    if picture != LOGS:
+        return beat
+    beat = map_frames(beat, with_log_grid)
+    if table and table_runs.is_at_table(timeline, beat.last):
+        return with_table(beat, table, timeline.world_at(beat.last))
+    return beat
+
+
+def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch:
+    clients = outline.end.clients
+    other = next_picture(
+        picture,
+        outline.own_picture,
+        has_requests=bool(clients),
+        has_programs=bool(clients.states),
+        has_recovery=bool(outline.recovering_member()),
+        is_scene=outline.history.origin.scene is not None,
+    )
+    choices = available_pictures(outline.own_picture, has_requests=bool(clients))
+    return PictureSwitch(other, LABELS[other], choices)
+
+
+def _admits_request(session: Session) -> bool:
+    """Whether a live session's next step is to admit a waiting client request."""
+    choices = session.choices()
+    return bool(choices) and isinstance(choices[0].decision, Submit)
+
+
+def _visible_layers(frame: Frame, outline: Outline | None = None) -> tuple[Layer, ...]:
+    """What to draw. Layers that the recorded run needs later are there from the start."""
+    end = outline.end if outline and outline.parts else None
+    has_client = bool(frame.clients or (end and end.clients.last_id))
+    layers: list[Layer] = ["timers", "votes"]
+    if has_client or frame.last_index:
+        layers.append("logs")
+    if has_client:
+        layers.append("client")
+    if outline and outline.shows_disks:
+        layers.append("disks")
+    return tuple(layers)
+
+
+def _view_of_servers(session: ReadableSession, picture: str) -> StageView:
+    """Show the latest frame and event of attached servers, which report no messages."""
+    view = session.view()
+    frame = frame_from_view(view)
+    if picture == LOGS:
+        frame = with_log_grid(frame)
+    else:
+        picture = RAFT
+    other = next_picture(picture, RAFT, has_requests=False)
+    beat_text = opening_text(frame)
+    narration = session.narration(max(1, view.step - RECENT_STEPS), view.step)
+    if events := [event for event in narration if event.landmark]:
+        event = events[-1]
+        text = event.text
+        for member in frame.members:
+            text = text.replace(member_name(member.id), member.name)
+        beat_text = BeatText(
+            "event",
+            caption=shorten(text),
+            label="",
+            why=text,
+            citation=event.citation,
+            focus=(event.member,),
+        )
+    return StageView(
+        title="Running servers",
+        layers=_visible_layers(frame),
+        beat=build_still_beat(frame, beat_text),
+        number=0,
+        stops=(Stop(view.step, label=""),),
+        can_go_back=not session.is_live,
+        at_end=view.step >= view.length,
+        picture=picture,
+        switch=PictureSwitch(other, LABELS[other]),
+    )

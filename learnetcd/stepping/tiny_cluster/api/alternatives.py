@@ -1,0 +1,75 @@
+"""What to use in place of the attributes and options that only the full edition has."""
+
+from collections.abc import Callable
+from functools import wraps
+from inspect import signature
+from typing import ParamSpec, TypeVar
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.cluster.arguments import no_attribute_error
+from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.util.text import join_with_and
+
+Arguments = ParamSpec("Arguments")
+Result = TypeVar("Result")
+
+FULL_EDITION = "learnetcd.Cluster, which runs the full edition"
+
+ALTERNATIVES = {
+    ("act", "etcdctl", "client", "run_program"): "cluster.put, cluster.get and a member's methods",
+    ("configure", "RULES"): "an edited copy of the folder, or a class of your own as raft=",
+    ("cut", "pause", "resume"): "cluster.isolate(member) and cluster.heal()",
+    ("draw", "show", "why"): "print(cluster), or `cluster` as the last line of a notebook's cell",
+    ("fork", "save", "load"): "cluster.back(), or the same seed and the same calls",
+    ("is_linearizable",): "cluster.violations, or `learnetcd check tiny`",
+    ("play",): "cluster.run(ms) or cluster.run_until(...)",
+    ("watch",): "cluster.on(events.EntryApplied, hook)",
+    ("put", "get"): "cluster.put and cluster.get, or member.store for a local read",
+    ("crashed", "running", "is_leader"): "member.role",
+    ("entry", "last_index"): "member.log",
+    ("transfer_leadership",): "campaign() on the other member",
+    ("voted_for", "leader", "next_index", "match_index", "body", "entries", "term"): (
+        "cluster.on(lambda member, verb, subject: ...), which sees member.raft and each message"
+    ),
+}
+OPTION_ALTERNATIVES = {
+    ("wait",): "get(key), which waits, or member.store for a local read; put() has wait=False",
+    ("serializable", "prefix"): "member.store, which has the keys that a member has applied",
+    ("to",): "back(steps)",
+    ("since",): "where=, or a slice of the list",
+    ("snapshot_entries",): "snapshot_count=",
+    ("election_timeout_ms", "heartbeat_ms", "rules_off"): "an edited copy of the folder",
+}
+
+
+class MissingOptionError(UserError, TypeError):
+    """A method of `TinyCluster` has got a keyword that it does not take."""
+
+
+def explains_options(method: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
+    """Make a method say what to use in place of a keyword that only `Cluster`'s takes."""
+    own = list(signature(method).parameters)[1:]
+    full = signature(getattr(Cluster, method.__name__)).parameters
+    title = method.__qualname__.removesuffix(".__init__")
+
+    @wraps(method)
+    def call(*arguments: Arguments.args, **options: Arguments.kwargs) -> Result:
+        for name in options:
+            if name not in own:
+                found = (text for names, text in OPTION_ALTERNATIVES.items() if name in names)
+                advice = f"It takes {join_with_and(own)}"
+                if name in full:
+                    advice = f"Use {next(found, FULL_EDITION)}"
+                raise MissingOptionError(f"{title}() has no {name}=. {advice}.")
+        return method(*arguments, **options)
+
+    return call
+
+
+def missing_attribute_error(owner: object, counterpart: type, name: str) -> AttributeError:
+    """Build the error for an attribute that `owner` lacks, and that its counterpart may have."""
+    if name.startswith("_") or not hasattr(counterpart, name):
+        return no_attribute_error(owner, name)
+    found = (text for names, text in ALTERNATIVES.items() if name in names)
+    alternative = next(found, FULL_EDITION)
+    return AttributeError(f"{type(owner).__name__} has no {name!r}. Use {alternative}.", name="")

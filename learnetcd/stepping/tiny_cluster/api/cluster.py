@@ -1,0 +1,384 @@
+"""`TinyCluster`: the tiny edition as Python objects, with the names that `Cluster` has."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterable, Iterator
+from inspect import isfunction, signature
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from learnetcd.errors import (
+    OutcomeUnknownError,
+    RequestRejectedError,
+    TimeLimitError,
+    UserError,
+    unknown_name_error,
+)
+from learnetcd.events import Event, InvariantViolated
+from learnetcd.stepping.cluster import arguments, notebook
+from learnetcd.stepping.cluster.base import check_filter
+from learnetcd.stepping.cluster.cluster import Cluster
+from learnetcd.stepping.cluster.hooks import Hook, check_function
+from learnetcd.stepping.simulator.language import limits
+from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.run import Verb
+from learnetcd.stepping.tiny_cluster.api.alternatives import (
+    explains_options,
+    missing_attribute_error,
+)
+from learnetcd.stepping.tiny_cluster.api.handles import TinyMember, TinyMessage
+from learnetcd.stepping.tiny_cluster.api.hooks import TinyHooks
+from learnetcd.stepping.tiny_cluster.client import Response
+from learnetcd.stepping.tiny_cluster.events import parse_types
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import TinyRun, title_of
+from learnetcd.stepping.tiny_cluster.sources import read_sources
+
+LIMIT_MS = 20_000
+"""How long a call waits for a leader or a response."""
+MAX_STEPS = 1000
+"""How many steps it takes while the clock stands still."""
+POLL_MS = 2000
+MAX_PRINTED_ENTRIES = 6
+
+Value = TypeVar("Value")
+Filter = Callable[[Any], object]
+
+
+class TinyCluster:
+    """Three members of the tiny edition, which run one step at a time.
+
+        cluster = TinyCluster(seed=1)
+        cluster.put("x", "1")
+        cluster.leader.crash()
+        assert cluster.get("x") == "1"
+
+    In a notebook, it is displayed in the player, with the code that ran in each step.
+    """
+
+    @explains_options
+    def __init__(
+        self,
+        folder: str | Path | None = None,
+        *,
+        seed: int = 1,
+        raft: type | None = None,
+        member: type | None = None,
+        snapshot_count: int | None = None,
+    ) -> None:
+        """Start the tiny edition, or a copy of its folder.
+
+        The classes `raft` and `member` replace its `Raft` and its `Member`. With `snapshot_count`,
+        a member takes a snapshot after that many entries instead of 100. The same seed and the
+        same calls give the same run.
+        """
+        if not isinstance(folder, str | Path | None):
+            raise UserError(
+                f"Expected a folder, but got {folder!r}. A TinyCluster always has three members, "
+                "so write `TinyCluster()`. To try a class of your own, pass it as `raft=`."
+            )
+        if snapshot_count is not None:
+            snapshot_count = arguments.whole_number("snapshot_count", snapshot_count, low=1)
+        sources = read_sources(folder, raft, member, snapshot_count)
+        seed = arguments.whole_number("seed", seed)
+        self._run = TinyRun(sources, seed, title_of(folder, raft or member))
+        self._hooks = TinyHooks(self._run)
+        self._run.after_step = lambda: self._hooks.announce(self._events(self._run.number))
+        if self._run.moment.note:
+            print(self._run.moment.note, file=sys.stderr)
+        self._report_failures()
+
+    @property
+    def members(self) -> list[TinyMember]:
+        """S1, S2 and S3."""
+        return [TinyMember(self, name) for name in NAMES]
+
+    @property
+    def leader(self) -> TinyMember | None:
+        """The running leader with the highest term, or None."""
+        name = self._run.moment.leader
+        return self[name] if name else None
+
+    @property
+    def followers(self) -> list[TinyMember]:
+        """The running members whose role is `follower`."""
+        return [member for member in self.members if member.role == "follower"]
+
+    @property
+    def messages(self) -> list[TinyMessage]:
+        """The messages in flight, in order of arrival, except for idle heartbeats."""
+        return [TinyMessage(self, message) for message in self._run.moment.beat.after.messages]
+
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock, which starts at 0. Messages and fsyncs take none."""
+        return self._run.moment.beat.after.now_ms
+
+    @property
+    def violations(self) -> list[InvariantViolated]:
+        """The first violation of each invariant that this run has broken."""
+        return self.trace(InvariantViolated)
+
+    def __iter__(self) -> Iterator[TinyMember]:
+        return iter(self.members)
+
+    def __len__(self) -> int:
+        return len(NAMES)
+
+    def __getitem__(self, name: TinyMember | str) -> TinyMember:
+        """Return a member by its name."""
+        if name is None:
+            raise UserError("Expected a member, found None. Call wait_for_leader() first.")
+        if str(name) not in NAMES:
+            raise unknown_name_error("member", str(name), NAMES)
+        return TinyMember(self, str(name))
+
+    def on(
+        self,
+        hook: object = Event,
+        *more: object,
+        where: Filter | None = None,
+        once: bool = False,
+    ) -> Any:  # noqa: ANN401 (the function, or a decorator)
+        """Call a function for events, as `Cluster.on` does: `on(events.BecameLeader, print)`.
+
+        A function alone is the tiny edition's trace hook, `hook(member, verb, subject)`.
+        Running a notebook's cell again replaces the hooks that it added before.
+        """
+        given: list[Any] = [hook, *more]
+        function = None
+        if callable(given[-1]) and not isinstance(given[-1], type):
+            function = given.pop()
+            if not (given or where or once or _takes_only_an_event(function)):
+                self._hooks.add_tracer(function)
+                return function
+        types = parse_types(given)
+        check_filter(where)
+
+        def add(function: Filter) -> Filter:
+            check_function("A hook", function, "event")
+            self._hooks.add(Hook(function, types, where, once, notebook.running_cell()))
+            return function
+
+        return add if function is None else add(function)
+
+    def off(self, hook: Callable[..., object] | None = None) -> None:
+        """Remove a function that `on` has added, or remove them all."""
+        if hook is not None and (isinstance(hook, type) or not callable(hook)):
+            raise UserError(f"off() takes the function that on() has added, not {hook!r}.")
+        self._hooks.remove_function(hook)
+
+    @explains_options
+    def trace(self, *types: type[Event], where: Filter | None = None) -> list[Any]:
+        """List the events so far, or those of some types."""
+        return list(filter(_event_filter(types, where), self._events(0)))
+
+    def step(self) -> str:
+        """Run until something other than an idle heartbeat happens, and return its caption."""
+        number = self._run.number + 1  # a hook may add further steps
+        self._perform(Command("next"))
+        return self._run.moments[number].beat.caption
+
+    def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
+        """Run for exactly this long."""
+        if (ms is None) == (seconds is None):
+            raise UserError("run() needs one duration, as in run(ms=500) or run(seconds=2).")
+        if seconds is not None:
+            ms = arguments.thousandths("seconds", seconds, 0, limits.CLOCK.high)
+        self._run_to(self.now_ms + arguments.whole_number("ms", ms), lambda: None)
+
+    def run_until(
+        self, *until: object, where: Filter | None = None, limit_ms: int = LIMIT_MS
+    ) -> Any:  # noqa: ANN401 (an event, or the predicate's value)
+        """Run until a new event of these types, or until a predicate is true, and return that.
+
+        A predicate is tested before the first step. After `limit_ms`, raise `TimeLimitError`.
+        """
+        match until:
+            case () | (None,):
+                raise UserError("run_until() needs a type of event, or a predicate.")
+            case (predicate,) if not isinstance(predicate, type | tuple | str):
+                check_function("A predicate", predicate)
+                if where is not None:
+                    raise UserError("where= filters events. Add its condition to the predicate.")
+                assert callable(predicate)
+                return self._run_until(predicate, "The predicate did not become true", limit_ms)
+        is_wanted = _event_filter(until, where)
+        seen = self._run.number
+
+        def find_event() -> Event | None:
+            nonlocal seen
+            events = self._events(seen + 1)
+            seen = self._run.number
+            return next(filter(is_wanted, events), None)
+
+        return self._run_until(find_event, "There was no such event", limit_ms)
+
+    def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> TinyMember:
+        """Run until there is a leader that is not about to be replaced, and return it."""
+        problem = "No leader was elected"
+        return self[self._run_until(lambda: self._run.moment.lasting_leader, problem, limit_ms)]
+
+    @explains_options
+    def back(self, steps: int = 1) -> None:
+        """Undo some steps. Each fault and each request is a step too. No hook is called."""
+        self._run.seek(self._run.number - arguments.whole_number("steps", steps))
+
+    @explains_options
+    def put(self, key: str, value: str, *, wait: bool = True) -> int | None:
+        """Write a key at the leader, and return the store's new index.
+
+        With `wait=False`, only send the request.
+        """
+        response = self._request(key, arguments.text("A value", value), wait=wait)
+        return response.index if wait else None
+
+    @explains_options
+    def get(self, key: str) -> str | None:
+        """Read a key through the leader's log, and return its value or None."""
+        return self._request(key, None, wait=True).value
+
+    def partition(self, *groups: Iterable[TinyMember | str] | TinyMember | str) -> None:
+        """Split the network into groups. Omitted members form another group."""
+        sides = []
+        for group in groups:
+            members = [group] if isinstance(group, TinyMember | str) else group
+            sides.append(tuple(self[member].name for member in members))
+        names = [name for side in sides for name in side]
+        if not names or len(names) != len(set(names)):
+            raise UserError(
+                'Expected groups without a common member, such as ["S1"], ["S2", "S3"].'
+            )
+        self._perform(Command("partition", groups=tuple(sides)))
+
+    def isolate(self, member: TinyMember | str) -> None:
+        """Cut a member off from the others, in addition to an earlier partition."""
+        name = self[member].name
+        sides = sorted({self._run.moment.side_of(other) for other in NAMES})
+        self.partition(name, *([other for other in side if other != name] for side in sides))
+
+    def heal(self, *members: TinyMember | str) -> None:
+        """End the partition. A member, if given, must be the only one that is cut off."""
+        for member in members:
+            name = self[member].name
+            if any(name not in link for link in self._run.moment.cut_links):
+                raise UserError("A TinyCluster heals all links at once. Use heal() or partition().")
+        self._perform(Command("heal"))
+
+    def _request(self, key: str, value: str | None, *, wait: bool) -> Response:
+        if not arguments.text("A key", key):
+            raise UserError("Expected a key, such as 'x', but got an empty string.")
+        if self.leader is None:  # let the election finish, so that its steps come first
+            self._run_until(self._is_settled, "No leader was elected")
+        verb: Verb = "get" if value is None else "put"
+        number = len(self._run.moment.responses)
+        self._perform(Command(verb, str(self.leader), key=key, value=value))
+
+        def response() -> Response:
+            return self._run.moment.responses[number]
+
+        if wait:
+            self._run_until(lambda: response().state != "waiting", "No response arrived")
+        if response().state == "unknown":
+            raise OutcomeUnknownError(f"{verb} {key}: {response().text}.{self._failure_note()}")
+        if response().state == "failed":
+            raise RequestRejectedError(f"{verb} {key}: {response().text}.")
+        return response()
+
+    def _is_settled(self) -> bool:
+        return self.leader is not None and self._run.moment.is_quiet
+
+    def _run_until(
+        self, condition: Callable[[], Value | None], problem: str, limit_ms: int = LIMIT_MS
+    ) -> Value:
+        limit_ms = arguments.whole_number("limit_ms", limit_ms)
+
+        def check() -> Value | None:
+            value = condition()
+            if not value and all(member.role == "down" for member in self):
+                note = self._failure_note()
+                raise TimeLimitError(f"{problem}, because no member is running.{note}")
+            return value
+
+        if value := self._run_to(self.now_ms + limit_ms, check):
+            return value
+        raise TimeLimitError(f"{problem} within {limit_ms / 1000:g} s.{self._failure_note()}")
+
+    def _run_to(self, deadline_ms: int, condition: Callable[[], Value | None]) -> Value | None:
+        steps = 0
+        while not (value := condition()):
+            started_ms = self.now_ms
+            if started_ms >= deadline_ms and self._run.moment.is_quiet:
+                break
+            # Return now and then, because the condition may be about the time.
+            self._perform(Command("next", until_ms=min(deadline_ms, started_ms + POLL_MS)))
+            steps = steps + 1 if self.now_ms == started_ms else 0
+            if steps == MAX_STEPS:
+                raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
+        return value
+
+    def _events(self, first: int) -> list[Event]:
+        """The events from a step up to the current one."""
+        moments = self._run.moments[first : self._run.number + 1]
+        return [
+            record.build(moment.beat.after.now_ms, number, self.__getitem__)
+            for number, moment in enumerate(moments, start=first)
+            for record in moment.events
+        ]
+
+    def _perform(self, command: Command) -> None:
+        if command.verb == "next" and self._hooks.is_calling:
+            raise UserError("A hook cannot run the cluster. Send a request with wait=False.")
+        self._run.perform(command)
+        self._report_failures()
+
+    def _failure_note(self) -> str:
+        for name, failure in self._run.moment.failures.items():
+            return f" {name} has stopped: {failure}"
+        return ""
+
+    def _report_failures(self) -> None:
+        """A member's error is not raised, because the others keep running."""
+        beat = self._run.moment.beat
+        if beat.kind == "stop":
+            print(beat.caption, beat.why, sep="\n", file=sys.stderr)
+
+    def __repr__(self) -> str:
+        moment = self._run.moment
+        lines = []
+        for state in moment.states.values():
+            entries = state.log.entries[-MAX_PRINTED_ENTRIES:]
+            log = ", ".join(command_text(entry.command) for entry in entries)
+            if len(entries) < state.log.last_index:
+                log = f"…, {log}".removesuffix(", ")
+            lines.append(f"{state.name}  {state.role:9}  term {state.term}  [{log}]")
+        lines += [f"{name} has stopped: {failure}" for name, failure in moment.failures.items()]
+        return "\n".join([*lines, moment.beat.after.violation]).rstrip()
+
+    def _ipython_display_(self) -> None:
+        if not hasattr(notebook.running_shell(), "kernel"):
+            print(self)
+            return
+        from learnetcd.views.widgets.display import display_run  # lazy: only notebooks need it
+
+        display_run(self._run, self.__repr__)
+
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            raise missing_attribute_error(self, Cluster, name)
+
+
+def _takes_only_an_event(function: object) -> bool:
+    if not isfunction(function):
+        return False
+    parameters = signature(function).parameters.values()
+    return len(parameters) == 1 and all(one.kind != one.VAR_POSITIONAL for one in parameters)
+
+
+def _event_filter(given: Iterable[object], where: Filter | None) -> Filter:
+    types = parse_types(given)
+    check_filter(where)
+    return lambda event: type(event) in types and (where is None or where(event))

@@ -1,0 +1,62 @@
+"""The hooks of a `TinyCluster`: those for events, and the tiny edition's own trace hook."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from learnetcd.events import Event
+from learnetcd.stepping.cluster import notebook
+from learnetcd.stepping.cluster.hooks import Hooks
+from learnetcd.stepping.tiny_cluster.run import TinyRun
+from learnetcd.stepping.tiny_cluster.world import Hook
+
+
+class TinyHooks(Hooks):
+    """The hooks for events run between two steps, and the trace hooks in the middle of one."""
+
+    def __init__(self, run: TinyRun) -> None:
+        super().__init__()
+        self.is_calling = False
+        self._run = run
+        self._queue: deque[Event] = deque()
+        self._tracers: list[tuple[notebook.Cell | None, Hook]] = []
+
+    def add_tracer(self, hook: Hook) -> None:
+        """Add a trace hook, in place of those from an earlier run of the same cell."""
+        cell = notebook.running_cell()
+        kept = self._tracers
+        if cell and cell.id:
+            kept = [
+                (other, earlier)
+                for other, earlier in kept
+                if other == cell or not other or other.id != cell.id
+            ]
+        self._set_tracers([*kept, (cell, hook)])
+
+    def remove_function(self, function: Callable[..., Any] | None) -> None:
+        """Remove a hook of either kind, or all of them."""
+        self.remove(*(hook for hook in self if function in (None, hook.function)))
+        self._set_tracers(
+            [(cell, hook) for cell, hook in self._tracers if function not in (None, hook)]
+        )
+
+    def announce(self, events: Iterable[Event]) -> None:
+        """Call the hooks. The events that a hook causes wait for the earlier ones."""
+        self._queue.extend(events)
+        if self.is_calling:
+            return
+        self.is_calling = True
+        try:
+            while self._queue:
+                event = self._queue.popleft()
+                for hook in self:
+                    self.call(hook, event)
+        finally:
+            self.is_calling = False
+            self._queue.clear()
+
+    def _set_tracers(self, tracers: list[tuple[notebook.Cell | None, Hook]]) -> None:
+        self._tracers = tracers
+        self._run.hooks = [hook for _, hook in tracers]

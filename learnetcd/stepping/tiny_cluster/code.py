@@ -1,0 +1,101 @@
+"""The code of a beat: of all the calls in a step, the one that its caption is about."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
+from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.tiny_cluster.folds import apply_folds
+from learnetcd.stepping.tiny_cluster.machine import Machine
+from learnetcd.stepping.tiny_cluster.sources import file_name
+from learnetcd.stepping.tiny_cluster.step import Effect, Step
+
+NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
+
+ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
+    "elected": ('= "leader"', "= 'leader'"),
+    "timeout": ('= "candidate"', "= 'candidate'"),
+    "deposed": ('= "follower"', "= 'follower'"),
+    "stored": ("Entry(", "entry in "),
+    "commit": ("commit_index =",),
+    "vote": ("RequestVoteReply(",),
+}
+"""Text that the line with an effect probably contains, in any design."""
+
+
+def code_of(step: Step, machine: Machine) -> CodeView:
+    """Show a call of the member that a step is about."""
+    view = _choose_call(step, machine)
+    if machine.name not in step.failures:
+        view = apply_folds(view, machine.world.sources.folds)
+    callers = []
+    for caller in view.callers:
+        path, _, function = caller.rpartition(": ")
+        callers.append(f"{file_name(path)}: {function}")
+    return replace(view, path=file_name(view.path), callers=tuple(callers))
+
+
+def _choose_call(step: Step, machine: Machine) -> CodeView:
+    name = machine.name
+    if failure := step.failures.get(name):
+        calls = [*machine.loop_calls, *machine.calls]
+        failed = [call for call in calls if call.function == failure.function]
+        view = view_of(failed[-1], name) if failed else NO_CODE
+        lines = [replace(line, is_decisive=line.number == failure.line) for line in view.lines]
+        return replace(view, lines=tuple(lines), summary=str(failure).partition("\n")[0])
+    for candidates, text in _landmarks(step, machine):
+        if found := [call for call in candidates if call.has_run(text)]:
+            return view_of(found[-1], name, text)
+    if step.cause in ("crash", "drop", "idle", "wait"):
+        return NO_CODE
+    calls = [call for call in machine.calls if _is_in_raft(call)]
+    # A subclass's own methods matter most to its author.
+    modules = machine.world.sources.paths.values()
+    calls = [call for call in calls if call.path not in modules] or calls
+    messages = [f"{type(packet.message.body).__name__}(" for packet in step.sent]
+    for text in (*ASSIGNMENTS.get(step.effect, ()), *messages):
+        if found := [call for call in calls if _assigns(call, text)]:
+            calls = found
+            break
+    call = most_relevant(calls or machine.calls)
+    return view_of(call, name) if call else NO_SOURCE
+
+
+def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]:
+    """The lines outside Raft that a step is about, best first, each with where to look for it."""
+    calls = machine.calls
+    match step.cause:
+        case "start":
+            return [(calls, "in self.inputs")]
+        case "restart":
+            return [(calls, "return [decode(")]
+        case "request":
+            return [(calls, "member.submit("), (calls, "member.store.get(")]
+        case "response" if step.request:
+            earlier = step.request.calls
+            return [(earlier, "render_error(error), "), (earlier, "render_event(event), ")]
+        case "fsync" if step.gate:
+            line = "fsync(self.directory" if step.gate.is_directory else "fsync(file"
+            return [(machine.worker_calls, line), (machine.worker_calls, "sync(")]
+        case "tick" if step.effect == "snapshot":
+            return [(calls, "raft.compact(")]
+        case "message" if step.is_queued:
+            return [(calls, "inbox.send(")]
+    if step.sends_before_saving:
+        return [(machine.loop_calls, "self.send_messages()")]
+    if step.effect == "commit" and step.new.role != "leader":
+        return [(calls, "self.nodes[key] =")]
+    return []
+
+
+def _is_in_raft(call: Call) -> bool:
+    """Whether `Member.step`, which passes each input to Raft, has led to a call."""
+    return any(caller.endswith(": step") for caller in call.callers)
+
+
+def _assigns(call: Call, text: str) -> bool:
+    """Whether a line with this text ran, other than as a comparison or a pattern."""
+    lines = (call.source.lines[number - 1].strip() for number in call.lines)
+    return any(text in line and not line.startswith(("if ", "elif ", "case ")) for line in lines)

@@ -1,0 +1,103 @@
+"""A member's store, disk and tasks, as lines of text."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+
+import trio
+
+from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.stage.run import Topic
+from learnetcd.stepping.tiny_cluster.machine import Machine
+from learnetcd.stepping.tiny_cluster.system.disk import FileState
+from learnetcd.tiny.codec import decode
+from learnetcd.tiny.raft import Entry, HardState, Snapshot
+from learnetcd.util.text import printable
+
+LINE_START = re.compile(rb"[0-9a-f]+\s\{")
+
+
+def details_of(machine: Machine) -> dict[Topic, list[str]]:
+    """Describe a member as it is now."""
+    return {"store": _store(machine), "disk": _disk(machine), "tasks": _tasks(machine)}
+
+
+def _store(machine: Machine) -> list[str]:
+    if not machine.state.is_up:
+        return [f"{machine.name} is down, and its store was only in memory."]
+    pairs = [f"{key} = {value}" for key, value in sorted(machine.state.store.items())]
+    return pairs or ["No keys."]
+
+
+def _disk(machine: Machine) -> list[str]:
+    lines = []
+    for file in machine.disk.files():
+        lines.append(
+            file.name if file.has_durable_name else f"{file.name} (a new file, not synced)"
+        )
+        lines += _records(file) or ["  empty"]
+    return lines
+
+
+def _records(file: FileState) -> list[str]:
+    """The lines of a file in the tiny edition's format, or else only its size."""
+    if file.data and not LINE_START.match(file.data):
+        size = f"  {len(file.data)} bytes"
+        return [size if file.data == file.durable else f"{size} (not synced)"]
+    *lines, tail = file.data.split(b"\n")
+    durable_lines = file.durable.count(b"\n") if file.data.startswith(file.durable) else 0
+    texts = [f"  {_record(line)}" for line in lines[:durable_lines]]
+    texts += [f"  {_record(line)} (not synced)" for line in lines[durable_lines:]]
+    if tail:
+        texts.append(f"  torn: {printable(tail.decode(errors='replace'))}")
+    return texts
+
+
+@lru_cache(maxsize=1024)
+def _record(line: bytes) -> str:
+    try:
+        record = decode(line[line.index(b"{") :])
+    except ValueError:
+        record = None
+    match record:
+        case HardState(term, voted_for):
+            return f"HardState: term {term}, voted for {voted_for or 'nobody'}"
+        case Entry(index, term, command):
+            return f"Entry {index}: term {term}, {command_text(command)}"
+        case Snapshot(index, term):
+            return f"Snapshot up to entry {index}: term {term}"
+        case _:
+            return printable(line.decode(errors="replace"))
+
+
+def _tasks(machine: Machine) -> list[str]:
+    """The line at which each task waits, with each task below the one that started it."""
+    if machine.failure:
+        return f"{machine.name} has stopped: {machine.failure}".split("\n")
+    lines = []
+
+    def add(task: trio.lowlevel.Task, branch: str, indent: str) -> None:
+        lines.append(f"{branch}{machine.name} {_waiting_line(machine, task)}")
+        children = [other for other in machine.tasks if _parent(other) is task]
+        for child in children[:-1]:
+            add(child, f"{indent}├─ ", f"{indent}│  ")
+        for child in children[-1:]:
+            add(child, f"{indent}└─ ", f"{indent}   ")
+
+    for task in machine.tasks:
+        if _parent(task) not in machine.tasks:
+            add(task, "", "")
+    return lines or [f"{machine.name} is down."]
+
+
+def _parent(task: trio.lowlevel.Task) -> trio.lowlevel.Task | None:
+    return task.parent_nursery.parent_task if task.parent_nursery else None
+
+
+def _waiting_line(machine: Machine, task: trio.lowlevel.Task) -> str:
+    sources = machine.world.sources
+    for frame, line in reversed(list(task.iter_await_frames())):
+        if frame.f_code.co_filename in sources.texts:
+            return f"{frame.f_code.co_name}: {sources.line(frame.f_code.co_filename, line)}"
+    return task.name.rpartition(".")[2]

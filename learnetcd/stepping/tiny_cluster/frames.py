@@ -1,0 +1,156 @@
+"""The world as the stage draws it: a frame, and the flights that lead to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping import stage
+from learnetcd.stepping.stage.animation.journeys import client_message
+from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departure
+from learnetcd.stepping.stage.frames.members import with_outdated_leaders
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_cluster.world import Packet, World
+
+MAX_CLIENTS = 3
+QUORUM = len(NAMES) // 2 + 1
+IDS = {name: number for number, name in enumerate(NAMES, start=1)}
+
+
+def draw(
+    animation: Animation, world: World, *, winner: str = "", counts_copies: bool = True
+) -> stage.Frame:
+    """The cluster as it is now, without its routine messages.
+
+    The `winner` has just been elected, so its meter still shows its votes.
+    """
+    members = []
+    meters: list[stage.Meter] = []
+    for state in world.states.values():
+        member = _member(animation, state, world.tick_ms)
+        if state.voters is not None and (state.role == "candidate" or state.name == winner):
+            meters += animation.votes(member, state.voters)
+        elif state.match_index is not None and counts_copies:
+            member = animation.with_copies(member, state.match_index)
+        members.append(member)
+    frame = animation.frame(
+        members=with_outdated_leaders(members),
+        messages=messages(animation, world),
+        meters=meters,
+        now_ms=world.now_ms,
+    )
+    links = []
+    for link in frame.links:
+        is_up = {frame.name(link.a), frame.name(link.b)} not in world.cut_links
+        links.append(stage.Link(link.a, link.b, a_to_b=is_up, b_to_a=is_up))
+    marks = [
+        f"{name} stopped: {machine.failure.location or 'see Tasks'}"
+        for name, machine in world.machines.items()
+        if machine.failure
+    ]
+    return replace(
+        frame,
+        links=tuple(links),
+        groups=_groups(world),
+        violation=world.safety.violation,
+        marks=tuple(marks),
+    )
+
+
+def messages(animation: Animation, world: World) -> tuple[stage.Message, ...]:
+    """The messages in flight, except for routine ones."""
+    return tuple(drawn(animation, packet) for packet in world.packets if not packet.is_routine)
+
+
+def drawn(animation: Animation, packet: Packet) -> stage.Message:
+    """A packet at rest on its link."""
+    message = animation.message(packet.message, f"{packet.number}-0")
+    if message.kind == "other" and packet.is_heartbeat:
+        return replace(message, kind="heartbeat")
+    return message
+
+
+def clients(
+    requests: Sequence[Request], earlier: Sequence[stage.Client]
+) -> tuple[stage.Client, ...]:
+    """The latest request, and those that were still waiting in the previous frame."""
+    waiting = {client.id for client in earlier if client.state == "waiting"}
+    shown = [
+        request
+        for request in requests
+        if request.id in waiting or request.response.state == "waiting" or request is requests[-1]
+    ]
+    return tuple(_client(request) for request in shown[-MAX_CLIENTS:])
+
+
+def message_flights(
+    before: stage.Frame,
+    after: stage.Frame,
+    delivered: Sequence[stage.Message],
+    sent: Sequence[stage.Message],
+) -> Iterator[stage.Flight]:
+    """The messages that arrive or are lost between two frames, and then those that leave."""
+    for message in delivered:
+        flight = arrival(message)
+        yield flight if message in before.messages else replace(flight, start=0)
+    for message in before.messages:
+        if message not in after.messages and message not in delivered:
+            yield stage.Flight(message, 0, arrives=0.5, start=MIDWAY, end=MIDWAY, fate="lost")
+    for message in sent:
+        yield departure(message, is_lost=message not in after.messages)
+
+
+def client_flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
+    """The requests that arrive between two frames, and the responses that leave."""
+    earlier = {client.id: client for client in before.clients}
+    for client in after.clients:
+        if client.id not in earlier and client.id > max(earlier, default=0):
+            message = client_message(client, "request")
+            yield stage.Flight(message, departs=0, arrives=0.5, start=0, end=1, fate="arrives")
+        has_responded = client.state != "waiting" and after.members[client.member - 1].up
+        if has_responded and client != earlier.get(client.id):
+            message = client_message(client, "response")
+            yield stage.Flight(message, departs=0.5, arrives=1, start=0, end=1, fate="arrives")
+
+
+def with_timers_run_down(beat: stage.Beat) -> stage.Beat:
+    """Start a beat with the timers running down, until those of the new candidates expire."""
+    members = []
+    for old, new in zip(beat.before.members, beat.after.members, strict=True):
+        has_expired = old.timer is not None and new.term > old.term
+        members.append(replace(old, timer=0.0 if has_expired else new.timer))
+    return replace(beat, ready=replace(beat.before, members=tuple(members)))
+
+
+def _member(animation: Animation, state: State, tick_ms: int) -> stage.Member:
+    member = animation.member(
+        state.name,
+        state.role,
+        state.term,
+        state.voted_for,
+        state.log,
+        state.commit_index,
+        is_saved=state.durable.holds,
+    )
+    if state.timer is None:
+        return member
+    ticks_left, ticks = state.timer
+    return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * tick_ms)
+
+
+def _client(request: Request) -> stage.Client:
+    response = request.response
+    return stage.Client(request.id, IDS[request.name], request.label, response.state, response.text)
+
+
+def _groups(world: World) -> tuple[tuple[int, ...], ...]:
+    """The sides of a partition. One cut link among three members makes none."""
+    reachable = {
+        tuple(IDS[other] for other in NAMES if {name, other} not in world.cut_links)
+        for name in NAMES
+    }
+    if len(reachable) == 1 or sum(map(len, reachable)) != len(NAMES):
+        return ()
+    return tuple(sorted(reachable))

@@ -1,0 +1,232 @@
+"""The guard: turns a student's exception, endless loop or blocking call into a line number.
+
+It counts the lines that run, which finds a loop at the same line in every replay. Nothing can
+interrupt a thread that is blocked, so the host notices that the count has stopped, and replays the
+run with a guard that raises `Blocked` at that line. The lab's guard uses signals instead, which
+only the main thread receives.
+
+Left out: a call that never releases Python's global lock, such as `sum(itertools.count())`.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+import traceback
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from inspect import CO_COROUTINE
+from statistics import mode
+from types import FrameType
+from typing import Any, NamedTuple
+
+import trio
+
+from learnetcd.errors import UserError, unwrap_exception_group
+from learnetcd.stepping.code_view.tracer import TraceFunction, parse_source
+from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
+from learnetcd.stepping.tiny_cluster.system.threads import Blocked
+from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
+from learnetcd.util.trace_function import set_trace
+
+MAX_LINES = 50_000
+"""The lines that may run in one step."""
+BLOCKING_CALLS = ("input", "breakpoint")
+SLEEPS = ("time.sleep", "sleep")
+"""These block only in a class that was given, since the folder's modules get a simulated clock."""
+NO_VERDICT = "Your code may be correct: run it as real processes, with `python -m FOLDER`."
+
+
+class EndlessLoop(BaseException):
+    """Ends a loop. It is not an `Exception`, which the loop might catch."""
+
+
+class InterfaceError(Exception):
+    """The student's code has produced something that the other modules cannot use."""
+
+
+class OtherDesignError(InterfaceError):
+    """The student's modules may agree with each other, but not with the simulator."""
+
+
+class LoadError(UserError):
+    """The modules cannot be imported."""
+
+    def __init__(self, failure: Failure) -> None:
+        super().__init__(str(failure))
+        self.is_limitation = failure.is_limitation
+
+
+class Place(NamedTuple):
+    """A line of a file."""
+
+    path: str
+    line: int
+
+
+@dataclass(frozen=True)
+class Failure:
+    """Why a member has stopped."""
+
+    problem: str
+    location: str = ""
+    """`raft.py, line 12`; empty if no line is to blame."""
+    function: str = ""
+    line: int = 0
+    text: str = ""
+    is_limitation: bool = False
+    """Whether the simulator may be to blame, and the code correct."""
+
+    def __str__(self) -> str:
+        if not self.location:
+            return self.problem
+        return f"{self.location}, in {self.function}: {self.problem}\n    {self.text}".rstrip()
+
+
+class Guard:
+    """Watches the code of one run."""
+
+    def __init__(self, sources: Sources, blocking: Mapping[Place, int]) -> None:
+        """`blocking` has the lines that blocked before, each with `total_lines` at that time."""
+        self._sources = sources
+        self._blocking = dict.fromkeys(_blocking_lines(sources), 0) | dict(blocking)
+        self.total_lines = 0
+        self._place = "", 0
+        self.is_watching = False
+        """Whether the thread is running the student's code, as opposed to the engine or a hook."""
+        self.is_abandoned = False
+        """Nobody waits for the thread any more, so no further line may run."""
+        self._limit = MAX_LINES
+
+    @property
+    def place(self) -> Place:
+        """The last line that has begun."""
+        return Place(*self._place)
+
+    def renew(self) -> None:
+        """Allow another `MAX_LINES`."""
+        self._limit = self.total_lines + MAX_LINES
+
+    def watch(self, tracer: TraceFunction | None) -> None:
+        """Set a trace function that calls `trace`, or None. Python removes one that raises."""
+        self.is_watching = tracer is not None
+        set_trace(tracer)
+
+    @contextmanager
+    def watching(self, tracer: TraceFunction | None) -> Iterator[None]:
+        """Use another trace function in a block."""
+        previous: Any = sys.gettrace()
+        self.watch(tracer)
+        try:
+            yield
+        finally:
+            self.watch(previous)
+
+    def trace(self, frame: FrameType, event: str, _argument: object) -> Any:  # noqa: ANN401 (itself, or None)
+        """Count a line; see `sys.settrace`."""
+        path = frame.f_code.co_filename
+        if path not in self._sources.texts:
+            return None
+        if event == "line":
+            self.total_lines += 1
+            self._place = path, frame.f_lineno
+            if self._blocking or self.total_lines > self._limit or self.is_abandoned:
+                self._check(self.place)
+        return self.trace
+
+    def _check(self, place: Place) -> None:
+        if place in self._blocking and self.total_lines >= self._blocking[place]:
+            raise Blocked
+        if self.total_lines <= self._limit and not self.is_abandoned:
+            return
+        # A `with` line also runs at the end of its block, where raising would skip `__exit__`.
+        if not self._sources.line(*place).startswith(("with ", "async with ")):
+            self.renew()  # for the other members
+            raise EndlessLoop
+
+    def describe(self, error: BaseException) -> Failure:
+        """Find the line that is to blame for an error."""
+        error = unwrap_exception_group(error)
+        frames = [
+            (frame, line)
+            for frame, line in traceback.walk_tb(error.__traceback__)
+            if line and frame.f_code.co_filename in self._sources.texts
+        ]
+        if not frames and isinstance(error, AttributeError | TypeError):
+            detail = re.sub(r"tiny_run_\w+:", "", str(error))
+            problem = f"the simulator needs the original names and signatures.\n{detail}"
+            return Failure(problem, is_limitation=True)
+        if not frames:
+            return Failure(_problem(error), is_limitation=_is_limitation(error, ""))
+        frame, line = frames[-1]
+        if isinstance(error, EndlessLoop):
+            frame, line = self._outermost_loop(frames) or frames[-1]
+        elif isinstance(error, RecursionError):  # the last line is only where the stack ran out
+            lines = [line for _, line in frames]
+            frame, line = frames[lines.index(mode(lines))]
+        path = frame.f_code.co_filename
+        location = f"{file_name(path)}, line {line}"
+        text = self._sources.line(path, line)
+        is_limitation = _is_limitation(error, text)
+        return Failure(_problem(error), location, frame.f_code.co_name, line, text, is_limitation)
+
+    def _outermost_loop(self, frames: list[tuple[FrameType, int]]) -> tuple[FrameType, int] | None:
+        """Prefer `while` to `for`, and a plain function to a task, which may loop by design."""
+        plain = [
+            (frame, line) for frame, line in frames if not frame.f_code.co_flags & CO_COROUTINE
+        ]
+        for kind, candidates in (ast.While, plain), (ast.For, plain), (ast.While, frames[::-1]):
+            for frame, line in candidates:
+                source = parse_source(self._sources.texts[frame.f_code.co_filename])
+                for _, node in sorted(source.statements.items()):
+                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
+                        return frame, node.lineno
+        return None
+
+
+def _problem(error: BaseException) -> str:
+    match error:
+        case EndlessLoop():
+            return f"this loop never ends, or exceeds the simulator's {MAX_LINES:,} lines."
+        case Blocked():
+            return "this line blocks every task of the member."
+        case Unsupported():
+            return f"the simulator lacks {error}.\n{NO_VERDICT}"
+        case AttributeError(obj=trio.StapledStream(), name=str(name)) if _is_of_socket(name):
+            return _problem(Unsupported(f"`SocketStream.{name}`"))
+        case NotImplementedError():
+            return "this is not written yet."
+        case InterfaceError():
+            return str(error)
+        case _:
+            return f"{type(error).__name__}: {error}".removesuffix(": ")
+
+
+def _is_limitation(error: BaseException, line: str) -> bool:
+    match error:
+        case EndlessLoop():
+            return not line.startswith("while")  # a `for` is more likely to be merely long
+        case AttributeError(obj=trio.StapledStream(), name=str(name)):
+            return _is_of_socket(name)
+        case _:
+            return isinstance(error, Blocked | Unsupported | OtherDesignError)
+
+
+def _is_of_socket(name: str) -> bool:
+    return name == "socket" or hasattr(trio.SocketStream, name)
+
+
+def _blocking_lines(sources: Sources) -> Iterator[Place]:
+    """The lines that are known to wait. They would slow every step, or take the keyboard."""
+    for path, text in sources.texts.items():
+        blocking = BLOCKING_CALLS if path in sources.paths.values() else BLOCKING_CALLS + SLEEPS
+        for number, statement in parse_source(text).statements.items():
+            match statement:
+                case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
+                    if ast.unparse(called) in blocking:
+                        yield Place(path, number)
+                case ast.While(ast.Constant(value), [ast.Pass(lineno=line)]) if line == number:
+                    if value:  # `while True: pass`, whose iterations Python 3.11 does not trace
+                        yield Place(path, number)

@@ -1,0 +1,191 @@
+"""The host: a thread that runs trio for one world, and only while its caller waits.
+
+    host = Host(sources, seed=1)
+    host.call(World.load)
+
+A notebook and the TUI have event loops of their own, and a run must stand still between two
+presses of a key, so it cannot share their thread.
+"""
+
+from __future__ import annotations
+
+import sys
+import weakref
+from collections.abc import Awaitable, Callable, Mapping
+from concurrent.futures import Future, wait
+from contextlib import ExitStack, redirect_stderr, redirect_stdout
+from queue import SimpleQueue
+from threading import Thread
+from types import FrameType
+from typing import Any, TypeVar
+
+import trio
+from trio.testing import MockClock
+
+from learnetcd.stepping import code_view
+from learnetcd.stepping.cluster.programs.determinism import deterministic
+from learnetcd.stepping.tiny_cluster.guard import Guard, Place
+from learnetcd.stepping.tiny_cluster.machine import current_machine
+from learnetcd.stepping.tiny_cluster.outside.hiding import Output, hidden
+from learnetcd.stepping.tiny_cluster.outside.interception import intercepting
+from learnetcd.stepping.tiny_cluster.outside.log_handlers import LogHandlers, remove_handlers_of
+from learnetcd.stepping.tiny_cluster.sources import Sources
+from learnetcd.stepping.tiny_cluster.system.disk import current_disk
+from learnetcd.stepping.tiny_cluster.world import World
+
+THREAD_NAME = "tiny cluster"
+POLL_S = 0.1
+IDLE_POLLS = 20
+"""After this many polls without a new line, the code is blocked. A frozen computer uses up one."""
+
+Result = TypeVar("Result")
+Job = tuple[Callable[[World], Awaitable[Any]], Future[Any]]
+
+
+class BlockedError(Exception):
+    """The student's code has blocked the thread, so the host is of no further use."""
+
+    def __init__(self, place: Place, total_lines: int) -> None:
+        self.place = place
+        self.total_lines = total_lines
+
+
+class Host:
+    """The caller's side of the thread, which ends when this object is closed or freed."""
+
+    def __init__(
+        self, sources: Sources, seed: int, blocking: Mapping[Place, int] | None = None
+    ) -> None:
+        self._guard = Guard(sources, blocking or {})
+        self._jobs: SimpleQueue[Job | None] = SimpleQueue()
+        arguments = (sources, seed, self._guard, self._jobs)
+        self._thread = Thread(target=_run, args=arguments, name=THREAD_NAME, daemon=True)
+        self._finalize = weakref.finalize(self, self._jobs.put, None)
+        self._finalize.atexit = False
+        self.output = ""
+        """What the last call printed, to either stream."""
+        self._stdout = Output()
+        self._stderr = Output()
+
+    def call(self, function: Callable[[World], Awaitable[Result]]) -> Result:
+        """Run a coroutine in the thread, and return its result."""
+        future: Future[Result] = Future()
+        with deterministic("tiny"), redirect_stdout(self._stdout), redirect_stderr(self._stderr):
+            if self._thread.ident is None:
+                self._thread.start()
+            self._jobs.put((function, future))
+            try:
+                self._wait_for(future)
+            finally:
+                if not future.done():  # it is blocked, or the user has pressed Ctrl+C
+                    self._guard.is_abandoned = True
+                    remove_handlers_of(self._thread)
+                    self._finalize()
+        self._print_output()
+        return future.result()
+
+    def close(self) -> None:
+        """End the thread, and wait for it."""
+        self._finalize()
+        self._thread.join()
+
+    def _print_output(self) -> None:
+        """From the thread, it would reach the wrong notebook cell."""
+        self.output = ""
+        for output, stream in (self._stdout, sys.stdout), (self._stderr, sys.stderr):
+            if text := output.take():
+                print(text, end="", file=stream)
+                self.output += text
+
+    def _wait_for(self, future: Future[Any]) -> None:
+        guard = self._guard
+        idle_polls = 0
+        total_lines = guard.total_lines
+        while wait([future], POLL_S).not_done:
+            is_idle = guard.is_watching and guard.total_lines == total_lines
+            idle_polls = idle_polls + 1 if is_idle else 0
+            total_lines = guard.total_lines
+            if idle_polls == IDLE_POLLS:
+                raise BlockedError(guard.place, total_lines)
+            if not self._thread.is_alive():
+                raise RuntimeError("the tiny cluster's thread has ended")
+
+
+class _Tracing(trio.abc.Instrument):
+    """Traces the members' tasks, and nothing else. It must be created inside `record`."""
+
+    def __init__(self, sources: Sources, guard: Guard, calls: list[code_view.Call]) -> None:
+        self._paths = sources.texts
+        self._guard = guard
+        self._calls = calls
+        self._recorder: Any = sys.gettrace()
+        guard.watch(None)
+
+    def _record(self, frame: FrameType, event: str, argument: object) -> object:
+        """Most calls are inside trio and h11. Of those, only the result of the outermost counts."""
+        if frame.f_code.co_filename not in self._paths:
+            if not frame.f_back or frame.f_back.f_code.co_filename not in self._paths:
+                return None
+            frame.f_trace_lines = False
+        return self._recorder(frame, event, argument)
+
+    def _count_lines(self, frame: FrameType, _event: str, _argument: object) -> object:
+        """Record no new call. A task that resumes keeps its trace function."""
+        if frame.f_code.co_filename not in self._paths:
+            return None
+        return frame.f_trace or self._guard.trace
+
+    def before_task_step(self, task: trio.lowlevel.Task) -> None:
+        if machine := task.context.get(current_machine):
+            if task.context[current_disk] is machine.disk:
+                machine.tasks[task] = None
+            machine.log_handlers.attach()
+            self._guard.watch(self._record if machine.world.records_calls else self._count_lines)
+
+    def after_task_step(self, task: trio.lowlevel.Task) -> None:
+        if machine := task.context.get(current_machine):
+            self._guard.watch(None)
+            machine.log_handlers.detach()
+            machine.has_run = True
+            machine.calls += self._calls
+            self._calls.clear()
+
+    def task_exited(self, task: trio.lowlevel.Task) -> None:
+        if machine := task.context.get(current_machine):
+            machine.tasks.pop(task, None)
+
+
+def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None]) -> None:
+    clock = MockClock()
+    shared_handlers = LogHandlers()
+    ending = ExitStack()
+
+    async def serve() -> None:
+        async with trio.open_nursery() as nursery:
+            world = World(sources, seed, guard, nursery, clock)
+            while job := jobs.get():  # this blocks all tasks, which is the point
+                await _run_job(world, shared_handlers, *job)
+                del job  # it may refer to the host, which could then never be freed
+            ending.enter_context(intercepting())
+            ending.enter_context(hidden())  # the members' `finally` blocks are about to run
+            world.close()
+
+    # No beat shows the codec, and recording it would double the cost of a message.
+    texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}
+    guard.watch(guard.trace)  # `record` keeps it running
+    with ending, code_view.record(texts) as calls:
+        trio.run(serve, clock=clock, instruments=[_Tracing(sources, guard, calls)])
+
+
+async def _run_job(
+    world: World,
+    handlers: LogHandlers,
+    function: Callable[[World], Awaitable[Any]],
+    future: Future[Any],
+) -> None:
+    try:
+        with intercepting(), handlers.attached():
+            result = await function(world)
+        future.set_result(result)
+    except Exception as error:  # the caller's thread raises it again
+        future.set_exception(error)

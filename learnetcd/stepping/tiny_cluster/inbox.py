@@ -1,0 +1,68 @@
+"""A member's inbox, which reports what the loop takes from it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import trio
+
+if TYPE_CHECKING:
+    from learnetcd.stepping.tiny_cluster.client import Request
+    from learnetcd.stepping.tiny_cluster.machine import Machine
+    from learnetcd.stepping.tiny_cluster.world import Packet
+
+
+class GatedInputs(trio.abc.ReceiveChannel[object]):
+    """A member's inbox, from which a command or a message that has waited takes its own step."""
+
+    def __init__(self, machine: Machine, inputs: trio.MemoryReceiveChannel[object]) -> None:
+        self._machine = machine
+        self._inputs = inputs
+
+    async def receive(self) -> object:
+        """Wait for an input, and then for its step."""
+        machine = self._machine
+        item = await self._inputs.receive()
+        packet = self._packet_of(item)
+        if isinstance(item, str):
+            await machine.wait_at("proposal", command=item)
+        elif packet and packet is not machine.world.arriving:
+            await machine.wait_at("message", packet=packet)
+        machine.taken.append(packet or self._request_of(item))
+        return item
+
+    def receive_nowait(self) -> object:
+        """Take another input in the same step."""
+        item = self._inputs.receive_nowait()
+        self._machine.taken.append(self._packet_of(item) or self._request_of(item))
+        return item
+
+    def _packet_of(self, item: object) -> Packet | None:
+        for packet in self._machine.inbox:
+            if packet.message == item:
+                self._machine.inbox.remove(packet)
+                return packet
+        return None
+
+    def _request_of(self, item: object) -> Request | None:
+        if not isinstance(item, str):
+            return None
+        for request in self._machine.world.requests:
+            is_new = request.response.state == "waiting" and not request.command
+            if is_new and request.name == self._machine.name and not request.is_local:
+                request.command = item
+                return request
+        return None
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._inputs, name)
+
+    def __enter__(self) -> object:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._inputs.close()
+
+    async def aclose(self) -> None:
+        """Close the channel."""
+        await self._inputs.aclose()

@@ -1,0 +1,83 @@
+"""What a run consists of: the user's commands, and the moment after each."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from learnetcd.stepping import stage
+from learnetcd.stepping.stage.run import Topic, Verb
+from learnetcd.stepping.tiny_cluster.client import Response
+from learnetcd.stepping.tiny_cluster.events import EventRecord
+from learnetcd.stepping.tiny_cluster.guard import Failure
+from learnetcd.stepping.tiny_cluster.state import State
+
+
+@dataclass(frozen=True)
+class Command:
+    """What the user has done. A run is determined by its sources, its seed and its commands."""
+
+    verb: Verb | Literal["start", "next"]
+    name: str = ""
+    message: str = ""
+    """The ID that the stage has for it."""
+    key: str = ""
+    value: str | None = None
+    is_local: bool = False
+    groups: tuple[tuple[str, ...], ...] = ()
+    until_ms: int | None = None
+    """The time beyond which "next" must not run."""
+
+
+@dataclass(frozen=True)
+class Moment:
+    """The run after a command. It shares nothing with the world, which may move on or end."""
+
+    command: Command
+    beat: stage.Beat
+    states: Mapping[str, State]
+    details: Mapping[str, Mapping[Topic, list[str]]]
+    busy: frozenset[str]
+    """The members whose loops wait at a gate."""
+    failures: Mapping[str, Failure]
+    responses: tuple[Response, ...]
+    """One for each request so far."""
+    is_quiet: bool
+    """Nothing but heartbeats is under way."""
+    note: str
+    """Which of the student's code does not run, if any."""
+    landmarks: tuple[object, ...]
+    """What identifies its step in a run of other code, best first."""
+    events: tuple[EventRecord, ...]
+    cut_links: frozenset[frozenset[str]]
+
+    @property
+    def leader(self) -> str:
+        """The running leader with the highest term, or ""."""
+        leaders = [state for state in self.states.values() if state.role == "leader"]
+        return max(leaders, key=lambda state: state.term).name if leaders else ""
+
+    @property
+    def lasting_leader(self) -> str:
+        """The leader, unless a peer is in a later term, or a majority can elect another."""
+        if not self.leader:
+            return ""
+        side = self.side_of(self.leader)
+        running = [name for name, state in self.states.items() if state.is_up]
+        for name in running:
+            if name in side:
+                if self.states[name].term > self.states[self.leader].term:
+                    return ""
+            elif 2 * len(set(self.side_of(name)).intersection(running)) > len(self.states):
+                return ""
+        return self.leader
+
+    def can_take_snapshot(self, name: str) -> bool:
+        """Whether a member is free, and has applied an entry since its last snapshot."""
+        state = self.states[name]
+        return name not in self.busy and state.applied_index > state.log.snapshot.index
+
+    def side_of(self, name: str) -> tuple[str, ...]:
+        """A member, and those from which no partition separates it."""
+        return tuple(other for other in self.states if {name, other} not in self.cut_links)

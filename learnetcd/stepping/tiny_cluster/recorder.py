@@ -1,0 +1,270 @@
+"""The recorder: executes a command in the world, and keeps what the views need as a moment."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from itertools import combinations
+
+from learnetcd.errors import UserError
+from learnetcd.stepping import stage
+from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.memory import with_earlier_commits
+from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
+from learnetcd.stepping.tiny_cluster.captions.words import kind_of
+from learnetcd.stepping.tiny_cluster.code import code_of
+from learnetcd.stepping.tiny_cluster.details import details_of
+from learnetcd.stepping.tiny_cluster.events import events_of
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command, Moment
+from learnetcd.stepping.tiny_cluster.outside.hiding import hidden
+from learnetcd.stepping.tiny_cluster.step import Step
+from learnetcd.stepping.tiny_cluster.stepper import Stepper
+from learnetcd.stepping.tiny_cluster.world import TICK_MS, Packet, World, time_to_wakeup_ms
+
+HEALTHY_TICKS = 5
+"""How long Next waits for something to happen while all running members follow one leader."""
+MAX_TICKS = 60
+"""How long it waits otherwise: longer than an election timeout and a request's timeout."""
+MAX_QUIET_STEPS = 1000
+"""Members that answer each other forever would otherwise never let the clock advance."""
+
+
+class Recorder(Stepper):
+    """Makes one beat of each command."""
+
+    async def execute(self, command: Command) -> Moment:
+        """Execute a command that is possible now."""
+        world = self.world
+        step = await self._dispatch(command)
+        self.report(step)
+        machines = world.machines
+        return Moment(
+            command,
+            self._add_beat(step),
+            world.states,
+            details={name: details_of(machine) for name, machine in machines.items()},
+            busy=frozenset(
+                name for name in NAMES if world.gates(name, "proposal", "message", "fsync")
+            ),
+            failures={name: one.failure for name, one in machines.items() if one.failure},
+            responses=tuple(request.response for request in world.requests),
+            is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
+            note=_server_note(world),
+            landmarks=_landmarks(step),
+            events=tuple(events_of(step)),
+            cut_links=frozenset(world.cut_links),
+        )
+
+    async def repeat(self, moment: Moment, *, records_calls: bool) -> None:
+        """Execute the command of an earlier world's moment, whose beat is already known."""
+        world = self.world
+        world.records_calls = records_calls
+        with hidden():
+            self.report(await self._dispatch(moment.command))
+        world.records_calls = True
+        self.journal.end_beat()
+        self.animation.beats.append(moment.beat)
+        if not self._has_reached(moment):
+            raise UserError(
+                "The run went differently when it was replayed, so it cannot be changed "
+                "here. Read no clock, keep a member's state inside its data directory, and "
+                "take random numbers only from `self.random`."
+            )
+
+    def _has_reached(self, moment: Moment) -> bool:
+        world = self.world
+        frame = moment.beat.after
+        return (
+            world.now_ms == frame.now_ms
+            and all(state.looks_like(moment.states[name]) for name, state in world.states.items())
+            and frames.messages(self.animation, world) == frame.messages
+        )
+
+    async def _dispatch(self, command: Command) -> Step:
+        world = self.world
+        name = command.name
+        match command.verb:
+            case "start":
+                return await self.take(Step("start", NAMES[0]), self._start_all)
+            case "next":
+                return await self._next(skips_routine=True, until_ms=command.until_ms)
+            case "step":
+                return await self._next(skips_routine=False)
+            case "deliver":
+                return await self.advance(self._packet(command.message))
+            case "drop":
+                packet = self._packet(command.message)
+                step = Step("drop", packet.message.receiver, packet)
+                return await self.take(step, partial(world.drop, packet))
+            case "put" | "get":
+                send = partial(world.request, name, command.key, command.value, command.is_local)
+                return await self.take(Step("request", name), send)
+            case "time_out":
+                return await self._time_out(name)
+            case "snapshot":
+                return await self._snapshot(name)
+            case "crash":
+                return await self.take(Step("crash", name), partial(world.crash, name))
+            case "restart":
+                return await self.take(Step("restart", name), partial(world.start, name))
+            case "partition" | "heal":
+                sides = {member: group for group in command.groups for member in group}
+                pairs = combinations(NAMES, 2)
+                links = {frozenset((a, b)) for a, b in pairs if sides.get(a) != sides.get(b)}
+                step = Step("partition" if links else "heal")
+                return await self.take(step, partial(world.cut, links))
+
+    async def _start_all(self) -> None:
+        await self.world.load()
+        for name in NAMES:
+            await self.world.start(name)
+        self.world.tick_ms = time_to_wakeup_ms(MAX_TICKS * TICK_MS)
+
+    def _packet(self, message_id: str) -> Packet:
+        for packet in self.world.packets:
+            if frames.drawn(self.animation, packet).id == message_id:
+                return packet
+        raise UserError("That message is no longer in flight.")
+
+    async def _next(self, *, skips_routine: bool, until_ms: int | None = None) -> Step:
+        """Take steps until one is worth a beat."""
+        world = self.world
+        deadline_ms = world.now_ms + _patience_ms(world) if until_ms is None else until_ms
+        for _ in range(MAX_QUIET_STEPS):
+            if world.pending:
+                step = await self.advance(world.pending[0])
+            elif world.now_ms < deadline_ms:
+                tick = partial(world.tick, deadline_ms - world.now_ms)
+                step = await self.take(Step("tick"), tick)
+            else:
+                break
+            if not skips_routine:
+                for packet in filter(None, [step.packet, *step.sent]):
+                    packet.is_routine = False
+            if self._is_notable(step):
+                return step
+            self.report(step, is_skipped=True)
+        return await self.take(Step("idle" if until_ms is None else "wait"))
+
+    async def _time_out(self, name: str) -> Step:
+        for _ in range(_timeout_ticks(self.world)):
+            step = await self.take(Step("tick", name), partial(self.world.hurry, name))
+            if self._is_notable(step) or step.sent:
+                return step
+        return await self.take(Step("idle"))
+
+    async def _snapshot(self, name: str) -> Step:
+        step = await self.take(Step("tick", name), partial(self.world.snapshot, name))
+        if self._is_notable(step):
+            return step
+        self.report(step, is_skipped=True)
+        return await self.take(Step("idle"))
+
+    def _is_notable(self, step: Step) -> bool:
+        """What a leader sends again on every tick, only for it to be lost, is not notable."""
+        if step.gate and not step.packet:
+            return True
+        if step.failures or step.violations or step.before != step.after:
+            return True
+        if step.packet and not step.packet.is_routine:
+            return True
+        return any(
+            packet in self.world.pending or step.after[packet.message.sender].role != "leader"
+            for packet in step.sent
+            if not packet.is_routine
+        )
+
+    def _add_beat(self, step: Step) -> stage.Beat:
+        animation = self.animation
+        world = self.world
+        winner = step.name if step.effect == "elected" or _is_late_vote(step) else ""
+        # Beside a response, the count of another entry would seem to contradict it.
+        frame = frames.draw(animation, world, winner=winner, counts_copies=step.cause != "response")
+        before = animation.beats[-1].after if animation.beats else frame
+        frame = replace(frame, clients=frames.clients(world.requests, before.clients))
+        frame = with_earlier_commits(frame, before)
+        is_delivery = step.cause == "message" and not step.gate
+        delivered = [step.packet] if step.packet and is_delivery else []
+        flights = frames.message_flights(
+            before,
+            frame,
+            [frames.drawn(animation, packet) for packet in delivered],
+            [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine],
+        )
+        words = describe(step, [[frame.name(id_) for id_ in group] for group in frame.groups])
+        if step.cause == "start" and not step.failures and (note := _server_note(world)):
+            words = words._replace(caption="Three members start, but with our server.py.", why=note)
+        if frame.violation != before.violation:
+            words = words._replace(why=f"{frame.violation} {words.why}", label="violation")
+        animation.add(
+            step.effect or step.cause,
+            words.caption,
+            frame,
+            *flights,
+            *frames.client_flights(before, frame),
+            why=words.why,
+            label=words.label,
+            focus=step.name,
+        )
+        code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
+        occurrences = self.journal.end_beat()
+        beat = replace(animation.beats[-1], citation=cite(step), code=code, occurrences=occurrences)
+        return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
+
+
+def _landmarks(step: Step) -> tuple[object, ...]:
+    """A step's effect, and its cause. After an edit, another member may win an election."""
+    subject: object = step.request.label if step.request else ""
+    if step.packet:
+        subject = (step.packet.message.sender, type(step.packet.message.body).__name__)
+    cause = (step.cause, step.name, subject)
+    match step.effect:
+        case "" | "stop":
+            return (cause,)
+        case "timeout" | "elected":
+            return step.effect, cause
+        case _:
+            return (step.effect, step.name), cause
+
+
+def _is_late_vote(step: Step) -> bool:
+    """Whether a leader only handles a reply to its vote request."""
+    if step.cause != "message" or step.packet is None or step.effect:
+        return False
+    return step.new.role == "leader" and kind_of(step.packet) in ("ballot", "crossed-ballot")
+
+
+def _server_note(world: World) -> str:
+    for name in world.modules.missing_handlers:
+        return f"The simulator calls `{name}`, which your server.py lacks, so it runs ours instead."
+    return ""
+
+
+def _patience_ms(world: World) -> int:
+    """How long Next waits for something to happen."""
+    is_sleeping = any(machine.disk.waits for machine in world.machines.values())
+    if _is_healthy(world) and not is_sleeping:
+        return HEALTHY_TICKS * world.tick_ms
+    return _timeout_ticks(world) * max(world.tick_ms, TICK_MS)
+
+
+def _timeout_ticks(world: World) -> int:
+    """Enough ticks for an election timeout, also for one that a copy has made longer."""
+    timers = [state.timer for state in world.states.values() if state.timer]
+    return min(MAX_QUIET_STEPS, max([MAX_TICKS, *(ticks for _, ticks in timers)]))
+
+
+def _is_healthy(world: World) -> bool:
+    """Whether no timeout is to be expected."""
+    if any(request.response.state == "waiting" for request in world.requests):
+        return False
+    states = world.states
+    return all(
+        state.leader in states
+        and states[state.leader].role == "leader"
+        and {state.name, state.leader} not in world.cut_links
+        for state in states.values()
+        if state.is_up
+    )

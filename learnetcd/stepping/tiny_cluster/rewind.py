@@ -1,0 +1,47 @@
+"""Going back: trio's tasks cannot be copied, so a new world repeats the earlier commands."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from learnetcd.stepping.tiny_cluster.host import Host
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.recorder import Recorder
+from learnetcd.stepping.tiny_cluster.world import World
+from learnetcd.util.progress import checkpoint
+
+BATCH = 20
+"""The moments between two reports of progress."""
+
+
+def rebuild(host: Host, moments: Sequence[Moment]) -> Recorder:
+    """Bring a new host to the last of these moments."""
+    recorder = host.call(_new_recorder)
+    first_recorded = _start_of_unfinished_calls(moments)
+
+    async def repeat(first: int, _world: World) -> None:
+        for number, moment in enumerate(moments[first : first + BATCH], start=first):
+            starts_a_loop = moment.command.verb in ("start", "restart")
+            await recorder.repeat(moment, records_calls=starts_a_loop or number >= first_recorded)
+
+    for first in range(0, len(moments), BATCH):
+        checkpoint("Replaying", first, len(moments))
+        host.call(partial(repeat, first))
+    return recorder
+
+
+async def _new_recorder(world: World) -> Recorder:
+    return Recorder(world)
+
+
+def _start_of_unfinished_calls(moments: Sequence[Moment]) -> int:
+    """A later beat may show the handler of a waiting client, or the calls of a busy member."""
+    busy = set(NAMES)
+    for number in reversed(range(len(moments))):
+        busy &= moments[number].busy
+        responses = moments[-1].responses[: len(moments[number].responses)]
+        if not busy and all(response.state != "waiting" for response in responses):
+            return number
+    return 0

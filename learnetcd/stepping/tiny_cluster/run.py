@@ -1,0 +1,270 @@
+"""A run of the tiny edition, as the TUI and the notebook's stage see it: a `stage.run.Run`.
+
+Every moment is kept, so moving through the run executes nothing. Only a new action after going
+back needs a new world, in which the earlier commands are replayed.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from pathlib import Path
+from threading import current_thread
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.simulator.network import describe_cut, parse_cut
+from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop, partitions_in
+from learnetcd.stepping.stage.run import Action, Bookmark, Run, Topic
+from learnetcd.stepping.tiny_cluster.guard import Place
+from learnetcd.stepping.tiny_cluster.host import THREAD_NAME, BlockedError, Host
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command, Moment
+from learnetcd.stepping.tiny_cluster.recorder import Recorder
+from learnetcd.stepping.tiny_cluster.rewind import rebuild
+from learnetcd.stepping.tiny_cluster.sources import Sources, read_sources
+from learnetcd.stepping.tiny_cluster.world import Hook
+
+TITLE = "The tiny edition"
+LAYERS: tuple[Layer, ...] = ("timers", "votes", "logs", "client", "disks")
+MAX_OUTPUT_LINES = 10
+LOCAL_READ = " --consistency=s"
+
+
+def open_run(
+    folder: str | Path | None = None, seed: int = 1, snapshot_count: int | None = None
+) -> TinyRun:
+    """Start three members of the tiny edition, or of a copy of its folder."""
+    return TinyRun(read_sources(folder, snapshot_count=snapshot_count), seed, title_of(folder))
+
+
+def _execute(host: Host, recorder: Recorder, command: Command) -> Moment:
+    return host.call(lambda _: recorder.execute(command))
+
+
+def _with_output(moment: Moment, output: str) -> Moment:
+    """Add what the student's code has printed to the reason, because the TUI has no stdout."""
+    lines = (moment.beat.why, "The code printed:", *output.splitlines()[-MAX_OUTPUT_LINES:])
+    return replace(moment, beat=replace(moment.beat, why="\n".join(lines)))
+
+
+def title_of(folder: str | Path | None, replacement: type | None = None) -> str:
+    """Say whose code runs."""
+    if replacement:
+        return f"{TITLE}, with {replacement.__name__}"
+    return TITLE if folder is None else f"{TITLE} in {Path(folder).resolve().name}/"
+
+
+class TinyRun(Run):
+    """The moments of a run, and the current one."""
+
+    def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
+        self.title = title
+        self.hooks: list[Hook] = []
+        self.after_step: Callable[[], None] = lambda: None
+        self.moments: list[Moment] = []
+        self.number = -1
+        self._sources = sources
+        self._seed = seed
+        self._blocking: dict[Place, int] = {}
+        self._engine: tuple[Host, Recorder] | None = None
+        """A world that is at the last moment, if there is one."""
+        self.perform(Command("start"))
+
+    @property
+    def moment(self) -> Moment:
+        """The current moment."""
+        return self.moments[self.number]
+
+    def perform(self, command: Command) -> None:
+        """Execute a command after the current moment, in place of the moments ahead."""
+        if current_thread().name == THREAD_NAME:
+            raise UserError("A hook runs in the middle of a step, so it cannot change the cluster.")
+        while True:
+            try:
+                self._perform(command)
+            except BlockedError as error:
+                if self._blocking.get(error.place) == error.total_lines:
+                    where = f"{Path(error.place.path).name}, line {error.place.line}"
+                    raise UserError(f"The code near {where} never returns.") from None
+                self._blocking[error.place] = error.total_lines
+            else:
+                break
+        self.after_step()
+
+    def _perform(self, command: Command) -> None:
+        if self._engine is None or self.number < len(self.moments) - 1:
+            self._engine = self._replay()
+        host, recorder = self._engine
+        self._engine = None  # after an error, such as Ctrl+C, nobody knows where the world is
+        world = recorder.world
+        world.hooks = tuple(self.hooks)
+        try:
+            moment = _execute(host, recorder, command)
+        finally:
+            world.hooks = ()
+        self._engine = host, recorder
+        if host.output and not self.hooks:
+            moment = _with_output(moment, host.output)
+        self.number += 1
+        self.moments[self.number :] = [moment]
+        error, world.hook_error = world.hook_error, None
+        if error:
+            raise error
+
+    def _replay(self) -> tuple[Host, Recorder]:
+        """Bring a new world to the current moment."""
+        host = Host(self._sources, self._seed, self._blocking)
+        return host, rebuild(host, self.moments[: self.number + 1])
+
+    def forget_future(self) -> None:
+        """End the run at the current moment."""
+        if self.number < len(self.moments) - 1:
+            del self.moments[self.number + 1 :]
+            self._engine = None
+
+    # Looking and moving
+
+    def view(self) -> StageView:
+        """The current beat and its context."""
+        return StageView(
+            title=self.title,
+            layers=LAYERS,
+            beat=self.moment.beat,
+            number=self.number,
+            stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats()),
+            can_go_back=self.number > 0,
+            at_end=self.number == len(self.moments) - 1,
+            partitions=partitions_in(self.beats(last=self.number - 1)),
+        )
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`."""
+        end = None if last is None else last + 1
+        return tuple(moment.beat for moment in self.moments[first:end])
+
+    def code(self, beat: Beat) -> CodeView:
+        """The lines that ran in a beat."""
+        return beat.code or NO_CODE
+
+    def details(self, topic: Topic, member: int) -> Sequence[str]:
+        """The lines that describe a member's store, disk or tasks."""
+        return self.moment.details[NAMES[member - 1]][topic]
+
+    def next(self) -> StageView:
+        """Play one beat. At the end, run until something other than a heartbeat happens."""
+        if self.number < len(self.moments) - 1:
+            return self.seek(self.number + 1)
+        self.perform(Command("next"))
+        return self.view()
+
+    def back(self) -> StageView:
+        """Go back one beat."""
+        return self.seek(self.number - 1)
+
+    def seek(self, number: int) -> StageView:
+        """Go to a beat, or to the nearest one."""
+        self.number = max(0, min(number, len(self.moments) - 1))
+        return self.view()
+
+    def bookmark(self) -> Bookmark:
+        """The current place."""
+        return Bookmark(self.number, tuple(self.moments))
+
+    def return_to(self, bookmark: Bookmark) -> None:
+        """Go to a place, with the moments that were ahead of it."""
+        if bookmark.moments[-1] is not self.moments[-1]:
+            self._engine = None
+        self.moments[:] = bookmark.moments
+        self.number = bookmark.number
+
+    # Acting
+
+    def actions(self) -> Sequence[Action]:
+        """What is possible after the current beat. The leader's actions come first."""
+        frame = self.moment.beat.after
+        actions = [self._action("Take one step, even a heartbeat", Command("step"))]
+        for member in sorted(frame.members, key=lambda one: (one.role != "leader", -one.term)):
+            actions += self._member_actions(member)
+        seen: Counter[str] = Counter()
+        for message in frame.messages:
+            route = f"from {frame.name(message.sender)} to {frame.name(message.receiver)}"
+            what = f"{message.detail.partition('(')[0]} {route}"
+            seen[what] += 1
+            if seen[what] > 1:
+                what += f" ({seen[what]})"
+            actions.append(self._action(f"Deliver {what}", Command("deliver", message=message.id)))
+            actions.append(self._action(f"Drop {what}", Command("drop", message=message.id)))
+        text = "Partition the network"
+        question = "groups such as 1|23"
+        actions.append(Action("partition", text, self._cut, question=question, default="1|23"))
+        if frame.groups:
+            actions.append(self._action("Heal the network", Command("heal")))
+        return actions
+
+    def _member_actions(self, member: Member) -> Iterator[Action]:
+        name = member.name
+        if not member.up:
+            yield self._action(f"Restart {name}", Command("restart", name))
+            yield from self._isolation(name)
+            return
+        yield self._action(f"Crash {name}", Command("crash", name))
+        if member.role != "leader" and name not in self.moment.busy:
+            yield self._action(f"Time out {name}", Command("time_out", name))
+        yield from self._isolation(name)
+        if self.moment.can_take_snapshot(name):
+            yield self._action(f"Take a snapshot on {name}", Command("snapshot", name))
+        put = partial(self._put, name)
+        write = self._new_write()
+        yield Action("put", f"Write to {name}", put, member.id, question="key=value", default=write)
+        for text, is_local in (f"Read from {name}", False), (f"Read {name}'s own store", True):
+            get = partial(self._get, name, is_local)
+            yield Action("get", text, get, member.id, question="key", default="x")
+
+    def _new_write(self) -> str:
+        """A write that differs from all earlier ones, so that its entry can be told apart."""
+        commands = (moment.command for moment in self.moments[: self.number + 1])
+        used = {command.value for command in commands if command.key == "x"}
+        return next(f"x={value}" for value in count(1) if str(value) not in used)
+
+    def _isolation(self, name: str) -> Iterator[Action]:
+        """Cut off a member that still has a link. An earlier partition stays."""
+        side = self.moment.side_of(name)
+        if peers := tuple(other for other in side if other != name):
+            command = Command("partition", name, groups=((name,), peers))
+            yield self._action(f"Isolate {name}", command)
+
+    def _action(self, text: str, command: Command) -> Action:
+        assert command.verb not in ("start", "next")
+        member = NAMES.index(command.name) + 1 if command.name else 0
+        return Action(command.verb, text, lambda _: self.perform(command), member, command.message)
+
+    def _cut(self, answer: str) -> None:
+        names = dict(enumerate(NAMES, start=1))
+        sides = describe_cut(parse_cut(answer.strip(), names), names).split("|")
+        if sorted("".join(sides)) != [str(member) for member in names]:
+            raise UserError(
+                f"Expected groups of all members, such as 1|23, but got {answer!r}. "
+                "The tiny edition cannot cut a single link."
+            )
+        groups = tuple(tuple(names[int(digit)] for digit in side) for side in sides)
+        self.perform(Command("partition", groups=groups))
+
+    def _put(self, name: str, answer: str) -> None:
+        key, equals, value = answer.partition("=")
+        if not equals or not key.strip():
+            raise UserError(f"Expected key=value, such as x=1, but got {answer!r}.")
+        self.perform(Command("put", name, key=key.strip(), value=value.strip()))
+
+    def _get(self, name: str, is_local: bool, answer: str) -> None:
+        key = answer.strip()
+        if key.endswith(LOCAL_READ):
+            key = key.removesuffix(LOCAL_READ).strip()
+            is_local = True
+        if not key:
+            raise UserError("Expected a key, such as x.")
+        self.perform(Command("get", name, key=key, is_local=is_local))

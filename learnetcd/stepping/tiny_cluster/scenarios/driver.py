@@ -1,0 +1,152 @@
+"""The driver: the actions of which a scenario consists. Each yields the commands to perform.
+
+They wait for events, and not for a number of steps, so that they fit any correct design.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from learnetcd.stepping.tiny_cluster.client import TIMEOUT
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command, Moment
+from learnetcd.stepping.tiny_cluster.run import TinyRun
+
+Script = Iterator[Command]
+
+NEXT = Command("next")
+MAX_STEPS = 400
+MAX_IDLE_STEPS = 4
+"""Without a leader or a response, each idle step is longer than an election timeout."""
+SETTLING_MS = 2000
+ATTEMPTS = 3
+
+
+class ScenarioFailedError(Exception):
+    """The copy has done something wrong."""
+
+
+class ScenarioSkippedError(Exception):
+    """The simulator cannot run the copy, which may be correct."""
+
+
+class Promise(NamedTuple):
+    """What a member must still have after a restart."""
+
+    last_index: int = 0
+    term: int = 0
+    voted_for: str = ""
+
+
+class Driver:
+    """Acts on one run."""
+
+    def __init__(self, run: TinyRun) -> None:
+        self._run = run
+        self.promises = dict.fromkeys(NAMES, Promise())
+
+    @property
+    def moment(self) -> Moment:
+        """The run's current moment."""
+        return self._run.moment
+
+    @property
+    def followers(self) -> list[str]:
+        """All members but the leader."""
+        return [name for name in NAMES if name != self.moment.leader]
+
+    def voters(self) -> set[str]:
+        """The members that have sent a vote in the leader's term."""
+        term = self.moment.states[self.moment.leader].term
+        messages = [message for beat in self._run.beats() for message in beat.after.messages]
+        votes = [one for one in messages if one.kind == "ballot" and one.term == term]
+        return {NAMES[vote.sender - 1] for vote in votes}
+
+    def wait(
+        self, condition: Callable[[], object], problem: str = "", move: Command = NEXT
+    ) -> Script:
+        """Run until a condition holds. If it never does, fail with the problem, if there is one."""
+        idle_steps = 0
+        for _ in range(MAX_STEPS):
+            if condition() or idle_steps == MAX_IDLE_STEPS:
+                break
+            yield move
+            if self.moment.beat.kind == "idle":
+                idle_steps += 1
+        if problem and not condition():
+            raise ScenarioFailedError(f"Liveness: {problem}.")
+
+    def elect(self) -> Script:
+        """Wait for a leader, and for the messages of its election."""
+        yield from self.wait(lambda: self.moment.lasting_leader, "no leader was elected")
+        yield from self.wait(lambda: self.moment.is_quiet)
+        yield from self.wait(lambda: self.moment.lasting_leader, "no leader has lasted")
+
+    def settle(self) -> Script:
+        """Wait until nothing happens any more. An idle member has saved all that it knows."""
+        deadline_ms = self.moment.beat.after.now_ms + SETTLING_MS
+
+        def is_idle() -> bool:
+            return self.moment.beat.kind == "idle"
+
+        yield from self.wait(lambda: is_idle() or self.moment.beat.after.now_ms > deadline_ms)
+        if is_idle():
+            for name, state in self.moment.states.items():
+                self.promises[name] = Promise(state.commit_index, state.term, state.voted_for)
+
+    def put(self, key: str, value: str) -> Script:
+        """Write at the leader, and stop as soon as the client has its response."""
+        yield from self._request(key, value)
+
+    def get(self, key: str, expected: str) -> Script:
+        """Make a quorum read at the leader."""
+        yield from self._request(key, None)
+        response = self.moment.responses[-1]
+        if response.value != expected:
+            raise ScenarioFailedError(
+                f"A quorum read of {key} returned {response.text!r} instead of {expected!r}."
+            )
+
+    def crash(self, *names: str) -> Script:
+        """Cut the power of those of these members that are running."""
+        for name in names:
+            if self.moment.states[name].is_up:
+                yield Command("crash", name)
+
+    def restart(self, *names: str) -> Script:
+        """Start members, and check what they recover."""
+        for name in names:
+            yield Command("restart", name)
+            state = self.moment.states[name]
+            last_index, term, voted_for = self.promises[name]
+            if state.log.last_index < last_index:
+                lost = f"entry {state.log.last_index + 1}, which it had acknowledged"
+            elif state.term < term:
+                lost = f"its term: it was in term {term}, and is now in term {state.term}"
+            elif state.term == term and voted_for and not state.voted_for:
+                lost = f"its vote for {voted_for}, so it could vote twice in term {term}"
+            else:
+                continue
+            raise ScenarioFailedError(f"{name} restarted without {lost}.")
+
+    def power_cycle(self) -> Script:
+        """Cut all power, and start all members."""
+        yield from self.crash(*NAMES)
+        yield from self.restart(*NAMES)
+
+    def _request(self, key: str, value: str | None) -> Script:
+        for _ in range(ATTEMPTS):  # an election may interrupt a request
+            yield from self.elect()
+            yield Command("put" if value else "get", self.moment.leader, key=key, value=value)
+            yield from self.wait(
+                lambda: self.moment.responses[-1].state != "waiting", "a request got no response"
+            )
+            response = self.moment.responses[-1]
+            if response.state == "ok":
+                return
+        if response == TIMEOUT:
+            raise ScenarioFailedError(f"Liveness: {ATTEMPTS} requests in a row timed out.")
+        raise ScenarioSkippedError(
+            f"The simulator's client cannot use the server: {response.text}."
+        )

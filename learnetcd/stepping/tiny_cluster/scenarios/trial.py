@@ -1,0 +1,75 @@
+"""A trial: one scenario on one copy. Its run ends at the step in which something goes wrong."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.guard import LoadError
+from learnetcd.stepping.tiny_cluster.run import TinyRun, open_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import Scenario
+from learnetcd.stepping.tiny_cluster.scenarios.driver import (
+    Driver,
+    ScenarioFailedError,
+    ScenarioSkippedError,
+)
+
+
+class Verdict(NamedTuple):
+    """The result of a trial."""
+
+    outcome: Literal["passed", "failed", "skipped"]
+    reason: str = ""
+    has_run: bool = True
+    """Whether there is a run to watch. There is none if the modules cannot be imported."""
+
+
+class Trial:
+    """Plays a scenario on a run that has just started."""
+
+    def __init__(self, scenario: Scenario, run: TinyRun) -> None:
+        self.run = run
+        self.verdict = Verdict("passed")
+        self._scenario = scenario
+
+    def play(self) -> Iterator[int]:
+        """Yield the number of each step."""
+        try:
+            self._check()
+            for command in self._scenario.script(Driver(self.run)):
+                self.run.perform(command)
+                self._check()
+                yield self.run.number
+        except ScenarioFailedError as error:
+            self.verdict = Verdict("failed", str(error))
+        except ScenarioSkippedError as error:
+            self.verdict = Verdict("skipped", str(error))
+
+    def finish(self) -> Verdict:
+        """Play the whole scenario."""
+        for _ in self.play():
+            pass
+        return self.verdict
+
+    def _check(self) -> None:
+        moment = self.run.moment
+        for name, failure in moment.failures.items():
+            if failure.is_limitation:
+                raise ScenarioSkippedError(str(failure))
+            raise ScenarioFailedError(f"{name} stopped: {failure}")
+        if moment.beat.after.violation:
+            raise ScenarioFailedError(moment.beat.after.violation)
+
+
+def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
+    """Run a scenario on a copy. The reason of one that passes names any code that did not run."""
+    try:
+        run = open_run(folder, snapshot_count=scenario.snapshot_count)
+        verdict = Trial(scenario, run).finish()
+    except LoadError as error:
+        return Verdict("skipped" if error.is_limitation else "failed", str(error), has_run=False)
+    except UserError as error:
+        return Verdict("skipped", str(error), has_run=False)
+    return verdict._replace(reason=verdict.reason or run.moment.note)

@@ -1,0 +1,125 @@
+"""The code that runs: the text of a folder, and any classes that replace its `Raft` or `Member`.
+
+The text is read once, so editing a file does not change a run that has begun.
+"""
+
+from __future__ import annotations
+
+import ast
+import linecache
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import lru_cache
+from inspect import isclass, isfunction
+from pathlib import Path
+from types import CodeType, FunctionType
+
+from learnetcd import tiny
+from learnetcd.errors import UserError
+from learnetcd.stepping.code_view.tracer import parse_source
+from learnetcd.stepping.tiny_cluster.folds import Fold, read_folds
+from learnetcd.util.text import read_text
+
+FOLDER = Path(tiny.__file__).parent
+
+
+@dataclass(frozen=True)
+class Sources:
+    """What a cluster runs."""
+
+    paths: Mapping[str, str]
+    """The file of each module, by the module's name."""
+    texts: Mapping[str, str]
+    """The text of each file or cell. It is empty if Python has not kept it."""
+    raft: type | None = None
+    member: type | None = None
+    snapshot_count: int | None = None
+    """What replaces the modules' `SNAPSHOT_COUNT`."""
+    folds: tuple[Fold, ...] = ()
+
+    def line(self, path: str, number: int) -> str:
+        """One line, without its indentation and its comment."""
+        lines = parse_source(self.texts[path]).lines[number - 1 : number]
+        return "".join(lines).partition("  # ")[0].strip()
+
+
+def read_sources(
+    folder: str | Path | None = None,
+    raft: type | None = None,
+    member: type | None = None,
+    snapshot_count: int | None = None,
+) -> Sources:
+    """Read a copy of the tiny edition. Our modules stand in for any that it lacks."""
+    files = {file.stem: file for file in FOLDER.glob("[!_]*.py")}
+    if folder is not None:
+        if not Path(folder, "raft.py").is_file():
+            raise UserError(f"{folder} has no raft.py. Expected a copy of {FOLDER}.")
+        files |= {file.stem: file for file in Path(folder).resolve().glob("[!.]*.py")}
+        files.pop("__main__", None)
+    texts = {str(file): read_text(file, "Python file") for file in files.values()}
+    for path, text in texts.items():
+        try:
+            compile_text(text, path)
+        except SyntaxError as error:
+            raise UserError(f"{Path(path).name}, line {error.lineno}: {error.msg}.") from None
+        except ValueError as error:  # a null byte
+            raise UserError(f"{Path(path).name}: {error}.") from None
+    for keyword, given in ("raft", raft), ("member", member):
+        if given is not None and not isclass(given):
+            raise UserError(f"Expected a class for `{keyword}`, but got {given!r}.")
+    for path in _files_of(raft) | _files_of(member):
+        texts.setdefault(path, _cached_text(path))
+    if snapshot_count and member:
+        raise UserError(
+            "snapshot_count= cannot change a class that is given as member=. "
+            "Set the count in that class's `take_snapshot`."
+        )
+    if snapshot_count and not any("SNAPSHOT_COUNT" in text for text in texts.values()):
+        raise UserError(f"{folder} has no SNAPSHOT_COUNT to change. Define it in member.py.")
+    paths = {name: str(file) for name, file in files.items()}
+    folds = () if folder is None else read_folds(Path(folder), texts)
+    return Sources(paths, texts, raft, member, snapshot_count, folds)
+
+
+def file_name(path: str) -> str:
+    """How to refer to a file. IPython names a cell by a number, or as `<ipython-input-1>`."""
+    stem = Path(path).stem
+    return "your cell" if stem.isdigit() or stem.startswith("<") else Path(path).name
+
+
+@lru_cache(maxsize=32)
+def compile_text(text: str, path: str) -> CodeType:
+    """Compile a module."""
+    return compile(text, path, "exec", dont_inherit=True)
+
+
+def methods_of(given: type | None) -> list[FunctionType]:
+    """The methods of a class, starting with those of its furthest base."""
+    bases = reversed(given.__mro__) if given else ()
+    return [value for base in bases for value in vars(base).values() if isfunction(value)]
+
+
+def _files_of(given: type | None) -> set[str]:
+    """The files or cells with a class's methods, and with the code of ours or its that they use."""
+    functions = methods_of(given)
+    for method in methods_of(given):
+        for name in method.__code__.co_names:
+            used = method.__globals__.get(name)
+            home = getattr(used, "__module__", None) or ""
+            is_near = home == method.__module__ or name in ("Raft", "Store")
+            if is_near and isclass(used):
+                functions += methods_of(used)
+            elif is_near and isfunction(used):
+                functions.append(used)
+    # A dataclass's generated methods have no text, or are wrappers from the standard library.
+    written = [function for function in functions if function.__name__ != "__repr__"]
+    return {function.__code__.co_filename for function in written} - {"<string>"}
+
+
+def _cached_text(path: str) -> str:
+    text = "".join(linecache.getlines(path))  # IPython keeps its cells there
+    try:
+        ast.parse(text)
+    except SyntaxError:  # the file has changed since it was imported
+        return ""
+    return text

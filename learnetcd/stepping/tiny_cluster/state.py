@@ -1,0 +1,168 @@
+"""A member's state, copied out of its objects.
+
+It depends only on the Raft lab's interface, so any correct design can be shown. The timer and the
+count toward a majority are added if the class keeps them as the tiny edition does.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum
+from functools import lru_cache
+from operator import attrgetter
+from typing import Any
+
+from learnetcd.stepping.tiny_cluster.guard import InterfaceError, OtherDesignError
+from learnetcd.tiny.raft import Entry, Snapshot
+
+ROLES = ("follower", "candidate", "leader")
+
+_entry = lru_cache(maxsize=4096)(Entry)
+"""Each step copies and compares whole logs, which is quick if equal entries are one object."""
+
+
+@dataclass(frozen=True)
+class Log:
+    """A snapshot, and the entries after it."""
+
+    snapshot: Snapshot
+    entries: tuple[Entry, ...]
+
+    @property
+    def last_index(self) -> int:
+        """The index of its last entry, which may be in the snapshot."""
+        return self.snapshot.index + len(self.entries)
+
+    def with_compacted(self, earlier: Log) -> tuple[Entry, ...]:
+        """Its entries, after those that its snapshot has taken from an earlier log."""
+        count = self.snapshot.index - earlier.snapshot.index
+        if 0 < count <= len(earlier.entries):
+            compacted = earlier.entries[:count]
+            if compacted[-1].term == self.snapshot.term:
+                return compacted + self.entries
+        return self.entries
+
+    def holds(self, entry: Entry) -> bool:
+        """Whether an entry is in the log, or covered by the snapshot."""
+        position = entry.index - self.snapshot.index - 1
+        return position < 0 or entry in self.entries[position : position + 1]
+
+
+EMPTY_LOG = Log(Snapshot(0, 0, ""), ())
+
+
+@dataclass(frozen=True)
+class State:
+    """One member. Two states are equal if nothing but a timer or a count has changed."""
+
+    name: str
+    role: str = "down"
+    """One of `ROLES`, or "down". A member that is down has what it would recover."""
+    term: int = 0
+    voted_for: str = ""
+    log: Log = EMPTY_LOG
+    durable: Log = EMPTY_LOG
+    """The log that it would recover from what is durable."""
+    durable_vote: tuple[int, str] = field(default=(0, ""), compare=False)
+    """The term and the vote that a running member would recover."""
+    leader: str = ""
+    commit_index: int = 0
+    applied_index: int = 0
+    store: dict[str, str] = field(default_factory=dict)
+    versions: dict[str, object] = field(default_factory=dict, compare=False)
+    """The `modified_index` of each key, which a compare-and-swap depends on."""
+    timer: tuple[int, int] | None = field(default=None, compare=False)
+    """The ticks that are left of its election timeout, and its whole length."""
+    voters: frozenset[str] | None = field(default=None, compare=False)
+    """The members whose votes a candidate or a leader has counted."""
+    match_index: Mapping[str, int] | None = field(default=None, compare=False)
+    """How far a leader knows each peer's log to match its own."""
+
+    @property
+    def is_up(self) -> bool:
+        """Whether it is running."""
+        return self.role != "down"
+
+    def looks_like(self, other: State) -> bool:
+        """Whether Raft is at the same point in both. A value may hold a timestamp."""
+        outline = attrgetter("role", "term", "voted_for", "commit_index", "log.last_index", "timer")
+        return outline(self) == outline(other)
+
+
+def log_of(raft: Any) -> Log:  # noqa: ANN401 (a student's class)
+    """Copy a Raft's log."""
+    snapshot = raft.log.snapshot
+    entries = [
+        _entry(int(entry.index), int(entry.term), str(entry.command))
+        for entry in raft.log.after(snapshot.index)
+    ]
+    return Log(Snapshot(int(snapshot.index), int(snapshot.term), ""), tuple(entries))
+
+
+def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # noqa: ANN401 (a student's class)
+    """The state of a running member. This runs the student's code, which may raise anything."""
+    raft = member.raft
+    role = raft.role.name.lower() if isinstance(raft.role, Enum) else raft.role
+    if role not in ROLES:
+        raise OtherDesignError(f"`role` is {raft.role!r}. The simulator knows {', '.join(ROLES)}.")
+    if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
+        raise InterfaceError("`term` and `commit_index` must be integers.")
+    log = log_of(raft)
+    vote = getattr(raft, "voted_for", None)
+    if not isinstance(vote, str):
+        vote = saved.voted_for if saved and saved.term == raft.term else ""
+    nodes = _nodes(member.store)
+    return State(
+        name,
+        role,
+        raft.term,
+        vote,
+        log,
+        saved.log if saved else log,
+        durable_vote=(saved.term, saved.voted_for) if saved else (0, ""),
+        leader=str(raft.leader or ""),
+        commit_index=raft.commit_index,
+        applied_index=getattr(member, "applied_index", raft.commit_index),
+        store={key: str(node.value) for key, node in nodes.items()},
+        versions={key: getattr(node, "modified_index", None) for key, node in nodes.items()},
+        timer=None if role == "leader" else _timer(raft),
+        voters=_voters(raft),
+        match_index=_match_index(raft),
+    )
+
+
+def _timer(raft: Any) -> tuple[int, int] | None:  # noqa: ANN401
+    elapsed = getattr(raft, "election_elapsed", None)
+    timeout = getattr(raft, "election_timeout", None)
+    if not isinstance(elapsed, int) or not isinstance(timeout, int):
+        return None
+    return (timeout - elapsed, timeout) if 0 <= elapsed < timeout else None
+
+
+def _voters(raft: Any) -> frozenset[str] | None:  # noqa: ANN401
+    votes = getattr(raft, "votes", None)
+    return frozenset(votes) if raft.role != "follower" and isinstance(votes, set) else None
+
+
+def _match_index(raft: Any) -> dict[str, int] | None:  # noqa: ANN401
+    matches = getattr(raft, "match_index", None)
+    if raft.role != "leader" or not isinstance(matches, dict):
+        return None
+    return {peer: index for peer, index in matches.items() if isinstance(index, int)}
+
+
+def _nodes(store: object) -> dict[str, Any]:
+    """The nodes by key, from the attribute `nodes`, or else from the store's only mapping."""
+    nodes = getattr(store, "nodes", None)
+    if not isinstance(nodes, Mapping):
+        attributes = getattr(store, "__dict__", {}).values()
+        mappings = [value for value in attributes if isinstance(value, Mapping)]
+        if len(mappings) != 1:
+            return {}
+        nodes = mappings[0]
+    return {
+        str(key).removeprefix("/"): node
+        for key, node in nodes.items()
+        if getattr(node, "value", None) is not None
+    }

@@ -1,0 +1,164 @@
+"""A step: one cause, and the cluster before and after it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import Literal
+
+from learnetcd.stepping.tiny_cluster.client import Request
+from learnetcd.stepping.tiny_cluster.guard import Failure
+from learnetcd.stepping.tiny_cluster.machine import Gate
+from learnetcd.stepping.tiny_cluster.safety import Violation
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_cluster.world import Packet
+from learnetcd.tiny.raft import Entry
+
+Cause = Literal[
+    "start",
+    "tick",
+    "idle",
+    "wait",
+    "message",
+    "request",
+    "proposal",
+    "fsync",
+    "response",
+    "drop",
+    "crash",
+    "restart",
+    "partition",
+    "heal",
+]
+Effect = Literal[
+    "stop", "elected", "timeout", "deposed", "snapshot", "stored", "commit", "vote", "follow", ""
+]
+
+
+@dataclass
+class Step:
+    """What the captions, the flights and the code of a beat are derived from."""
+
+    cause: Cause
+    name: str = ""
+    """The member that it is about, if any."""
+    packet: Packet | None = None
+    gate: Gate | None = None
+    request: Request | None = None
+    before: dict[str, State] = field(default_factory=dict)
+    after: dict[str, State] = field(default_factory=dict)
+    sent: list[Packet] = field(default_factory=list)
+    failures: dict[str, Failure] = field(default_factory=dict)
+    """The members that have stopped in this step."""
+    violations: list[Violation] = field(default_factory=list)
+    lost: list[Packet] = field(default_factory=list)
+    taken: dict[str, list[object]] = field(default_factory=dict)
+    """By member: the packets, requests and ticks that its loop has taken from its inbox."""
+    finished: list[Request] = field(default_factory=list)
+    is_syncing: bool = False
+    """The member now waits for an fsync."""
+    risk: str = ""
+    """Why a power failure would have done harm before the step, if it would."""
+    is_unsynced: bool = False
+    """Whether one would do harm after the step."""
+
+    def by_member(self) -> list[Step]:
+        """The same step, once about each member. A tick can change all of them."""
+        return [replace(self, name=name) for name in self.after]
+
+    @property
+    def received(self) -> list[Packet]:
+        """The messages that the member's loop has taken."""
+        taken = [item for item in self.taken[self.name] if isinstance(item, Packet)]
+        if taken or self.cause != "message" or not self.packet:
+            return taken
+        # Another design may have no inbox, but a change shows that it has handled the message.
+        has_acted = bool(self.sent) or self.old != self.new
+        return [self.packet] if has_acted and self.packet.message.receiver == self.name else []
+
+    @property
+    def is_queued(self) -> bool:
+        """Whether a message has arrived while the member's loop was busy."""
+        return self.cause == "message" and not self.received
+
+    @property
+    def saved(self) -> list[Entry]:
+        """The entries that have become durable."""
+        return [entry for entry in self.new.durable.entries if not self.old.durable.holds(entry)]
+
+    @property
+    def synced(self) -> str:
+        """What an fsync has made durable, if that is no entry."""
+        if self.new.durable.snapshot != self.old.durable.snapshot:
+            return "its snapshot"
+        if self.gate and self.gate.is_directory:
+            return "its directory"
+        if self.is_syncing or self.new.durable != self.new.log:
+            return "a file"
+        return "its vote" if self.new.voted_for else "its term"
+
+    @property
+    def old(self) -> State:
+        """The member before the step."""
+        return self.before[self.name]
+
+    @property
+    def new(self) -> State:
+        """The member after the step."""
+        return self.after[self.name]
+
+    @property
+    def shown(self) -> list[Packet]:
+        """The packets that the member has sent, except for routine ones."""
+        own = [packet for packet in self.sent if packet.message.sender == self.name]
+        return [packet for packet in own if not packet.is_routine]
+
+    @property
+    def sends_before_saving(self) -> bool:
+        """Whether a vote or an acknowledgment has left before the fsync of what it promises.
+
+        A leader may send entries before its own fsync, as etcd does.
+        """
+        is_promise = self.effect in ("stored", "vote") and self.new.role == "follower"
+        return is_promise and self.is_syncing and bool(self.shown) and self.cause == "message"
+
+    @property
+    def appended(self) -> list[Entry]:
+        """The entries that are new in the member's log."""
+        return [entry for entry in self.new.log.entries if not self.old.log.holds(entry)]
+
+    @property
+    def committed(self) -> list[Entry]:
+        """The entries that the member has learned to be committed."""
+        return self._entries_between(self.old.commit_index, self.new.commit_index)
+
+    @property
+    def applied(self) -> list[Entry]:
+        """The entries that the member has applied to its store."""
+        return self._entries_between(self.old.applied_index, self.new.applied_index)
+
+    def _entries_between(self, after: int, last: int) -> list[Entry]:
+        entries = self.new.log.with_compacted(self.old.log)
+        return [entry for entry in entries if after < entry.index <= last]
+
+    @property
+    def effect(self) -> Effect:
+        """The most important change to the member."""
+        if self.failures:
+            return "stop"
+        if not self.name or not (self.old.is_up and self.new.is_up):
+            return ""
+        old = self.old
+        new = self.new
+        has_new_role = (old.role, old.term) != (new.role, new.term)
+        has_voted = (old.voted_for, old.term) != (new.voted_for, new.term) and bool(new.voted_for)
+        changes: dict[Effect, bool] = {
+            "elected": has_new_role and new.role == "leader",
+            "timeout": has_new_role and new.role == "candidate",
+            "deposed": has_new_role and old.role == "leader",
+            "snapshot": new.log.snapshot != old.log.snapshot,
+            "stored": bool(self.appended),
+            "commit": bool(self.committed),
+            "vote": has_voted,
+            "follow": has_new_role or old.leader != new.leader,
+        }
+        return next((effect for effect, has_happened in changes.items() if has_happened), "")

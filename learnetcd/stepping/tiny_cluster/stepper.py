@@ -1,0 +1,160 @@
+"""The stepper: lets one thing happen in the world, and notes what it has changed as a step."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from functools import partial
+from itertools import permutations
+
+from learnetcd.stepping.stage.animation.journal import Journal, Status
+from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.client import CONNECTION_LOST, Request
+from learnetcd.stepping.tiny_cluster.machine import NAMES, Gate
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_cluster.step import Step
+from learnetcd.stepping.tiny_cluster.world import Packet, World
+
+CLIENT = "client"
+
+
+class Stepper:
+    """Takes the steps of one world, and enters them in a journal."""
+
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.animation = Animation(NAMES)
+        self.journal = Journal(self.animation.ids)
+
+    async def advance(self, item: Packet | Gate) -> Step:
+        """Deliver a packet, or open a gate."""
+        if isinstance(item, Gate):
+            step = Step(item.kind, item.name, item.packet, item, item.request)
+        else:
+            step = Step("message", item.message.receiver, packet=item)
+        return await self.take(step, partial(self.world.advance, item))
+
+    async def take(self, step: Step, cause: Callable[[], Awaitable[object]] | None = None) -> Step:
+        """Let something happen, and fill in a step with what has changed."""
+        world = self.world
+        world.sent = step.sent
+        world.lost = step.lost
+        step.before = world.states
+        earlier_failures = {name: machine.failure for name, machine in world.machines.items()}
+        earlier_violations = len(world.safety.violations)
+        waiting = [request for request in world.requests if request.response.state == "waiting"]
+        for name, machine in world.machines.items():
+            machine.calls = []
+            machine.taken = step.taken[name] = []
+        step.risk = self._risk(step.name)
+        if cause:
+            await cause()
+        step.after = world.states
+        step.violations = world.safety.violations[earlier_violations:]
+        if step.cause == "request":
+            step.request = world.requests[-1]
+            waiting.append(step.request)
+        step.finished = [request for request in waiting if request.response.state != "waiting"]
+        for name, machine in world.machines.items():
+            if machine.failure and machine.failure is not earlier_failures[name]:
+                step.failures[name] = machine.failure
+        for packet in step.sent:
+            _classify(packet, step)
+        if step.failures or step.cause == "tick":
+            changed = [name for name in NAMES if step.before[name] != step.after[name]]
+            senders = sorted(step.sent, key=lambda packet: packet.is_routine)
+            names = [*step.failures, *changed, *(packet.message.sender for packet in senders)]
+            step.name = names[0] if names else step.name
+        step.is_syncing = bool(world.gates(step.name, "fsync"))
+        step.is_unsynced = bool(self._risk(step.name))
+        return step
+
+    def report(self, step: Step, *, is_skipped: bool = False) -> None:
+        """Enter the latest step in the journal. All messages of a skipped step are routine."""
+        journal = self.journal
+        journal.now_ms = self.world.now_ms
+        self._report_cause(step)
+        for own in step.by_member():
+            self._report_member(own)
+        for packet in step.sent:
+            drawn = frames.drawn(self.animation, packet)
+            journal.send(packet.message, drawn, is_routine=is_skipped or packet.is_routine)
+        for name in step.failures:
+            journal.stop(name, "stopped")
+            journal.observe(name, _status(step.after[name]))
+        for packet in step.lost:
+            journal.lose(self._id(packet), is_routine=is_skipped or packet.is_routine)
+        for request in step.finished:
+            if request.response == CONNECTION_LOST:
+                journal.abandon(self._id(request))
+            else:
+                id_ = f"response-{request.id}"
+                journal.respond(id_, self._id(request), request.response.text, request.command)
+                journal.arrive(id_)
+
+    def _report_cause(self, step: Step) -> None:
+        journal = self.journal
+        match step.cause:
+            case "message" if step.packet and not step.gate:
+                journal.arrive(self._id(step.packet), is_routine=step.packet.is_routine)
+                if step.is_queued and not step.packet.is_routine:
+                    journal.queue(self._id(step.packet))
+            case "request" if step.request:
+                journal.request(self._id(step.request), CLIENT, step.name, step.request.label)
+            case "crash":
+                journal.stop(step.name)
+            case "partition" | "heal":
+                journal.cut((a, b) for link in self.world.cut_links for a, b in permutations(link))
+
+    def _report_member(self, step: Step) -> None:
+        journal = self.journal
+        name = step.name
+        taken = step.taken[name]
+        if taken or step.received:
+            inputs = [*step.received, *(item for item in taken if isinstance(item, Request))]
+            journal.handle(name, *map(self._id, inputs))
+        if name in step.failures or step.cause == "start":
+            return
+        if step.cause == "fsync" and step.gate and step.gate.name == name and not step.saved:
+            journal.note(name, "saved", step.synced)
+        journal.observe(name, _status(step.new))
+
+    def _id(self, item: object) -> str:
+        if isinstance(item, Request):
+            return f"request-{item.id}"
+        assert isinstance(item, Packet)
+        return frames.drawn(self.animation, item).id
+
+    def _risk(self, name: str) -> str:
+        return self.world.machines[name].disk.risk() if name else ""
+
+
+def _status(state: State) -> Status:
+    return Status(
+        state.role,
+        state.term,
+        state.voted_for,
+        state.leader,
+        state.commit_index,
+        state.log.snapshot.index,
+        state.log.entries,
+        state.durable.entries,
+    )
+
+
+def _classify(packet: Packet, step: Step) -> None:
+    """Recognize heartbeats by who sends them and why, since each design has its own messages."""
+    sender = packet.message.sender
+    is_leader = step.after[sender].role == "leader"
+    body = packet.message.body
+    is_empty = not any(name in repr(body) for name in ("Entry(", "Snapshot("))
+    is_vote = type(body).__name__ == "RequestVoteReply"
+    packet.is_heartbeat = is_leader and is_empty and not is_vote
+    if packet.is_heartbeat:
+        is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
+        packet.is_routine = is_idle and step.before[sender] == step.after[sender]
+    elif step.packet and not is_leader:
+        packet.answers_heartbeat = step.packet.is_heartbeat
+        packet.is_routine = (
+            step.packet.is_heartbeat and step.packet.message.term == packet.message.term
+        )

@@ -1,0 +1,149 @@
+"""The watcher: notices that a file has been saved, and plays the run again on the new code.
+
+Its caller polls it, and it does little work each time, so that a view stays responsive.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.moment import Moment
+from learnetcd.stepping.tiny_cluster.replay import Replay, first_difference
+from learnetcd.stepping.tiny_cluster.run import TinyRun, open_run
+from learnetcd.stepping.tiny_cluster.sources import FOLDER
+from learnetcd.util.text import join_with_and
+
+
+class Watcher:
+    """A folder, and the run of its latest code that could be loaded."""
+
+    def __init__(self, folder: Path, seed: int = 1, snapshot_count: int | None = None) -> None:
+        self._folder = folder
+        self._open_run = partial(open_run, folder, seed, snapshot_count)
+        self._seen = self._tried = self._running = self._read()
+        self.run = self._open_run()
+        self.difference: int | None = None
+        """The step at which the latest replay first differs from the run before it."""
+        self.problem = ""
+        """Why the run is not that of the saved code, if it is not."""
+        self._script: list[Moment] = []
+        self._replayed: list[Moment] = []
+        """What the latest replay has made of `_script`."""
+        self._work: Iterator[str] | None = None
+
+    @property
+    def is_replaying(self) -> bool:
+        """Whether `poll` has more work to do."""
+        return self._work is not None
+
+    @property
+    def notice(self) -> str:
+        """What to keep telling the user at the current step, or ""."""
+        return self.problem
+
+    def poll(self) -> str:
+        """Look for an edit, or take one step of a replay. Return what to tell the user, or ""."""
+        if self._work is None:
+            previous = self._seen
+            self._seen = self._read()
+            # An editor may save in several writes, so wait until two polls agree.
+            if self._seen == self._tried or self._seen != previous:
+                return ""
+            self._tried = self._seen
+            self._work = self._replay()
+        try:
+            return next(self._work)
+        except UserError as error:
+            return self._keep_old_run(str(error).partition("\n")[0].removesuffix("."))
+
+    def cancel(self) -> str:
+        """Abandon the replay, and return what to tell the user."""
+        return self._keep_old_run("The replay was cancelled")
+
+    def _keep_old_run(self, reason: str) -> str:
+        self._work = None
+        self.problem = f"{reason}. This run still has your earlier code."
+        return self.problem
+
+    def _read(self) -> dict[str, bytes]:
+        files = {}
+        with suppress(OSError):
+            for file in sorted(self._folder.glob("[!.]*.py")):
+                files[file.name] = file.read_bytes()
+        return files
+
+    def _replay(self) -> Iterator[str]:
+        old = self.run
+        last = None
+        while last is not old.moments[-1]:  # the user may go on with the old run meanwhile
+            last = old.moments[-1]
+            script = self._current_script()
+            replay = Replay(script, self._open_run())
+            for done in replay.play():
+                yield f"Replaying your run on the new code: step {done} of {len(script)}."
+        self._switch_to(replay.run)
+        summary = self._summary(last, replay.skipped)
+        if old.moment is not last:
+            self.run.seek(old.number)
+        self._finish_replay(script)
+        yield summary
+
+    def _switch_to(self, new: TinyRun) -> None:
+        old = self.run
+        self.run = new
+        self.difference = first_difference(old.moments, new.moments)
+        self._mark_difference(old.moments)
+
+    def _finish_replay(self, script: list[Moment]) -> None:
+        self._script = script
+        self._replayed = list(self.run.moments)
+        self._running = self._tried
+        self._work = None
+        self.problem = ""
+
+    def _current_script(self) -> list[Moment]:
+        """Keep the actions that a broken edit has skipped, until the user changes the past."""
+        moments = self.run.moments
+        count = len(self._replayed)
+        if 0 < count <= len(moments) and moments[count - 1] is self._replayed[-1]:
+            return [*self._script, *moments[count:]]
+        return list(moments)
+
+    def _mark_difference(self, old: list[Moment]) -> None:
+        if self.difference is None or self.difference >= len(old):
+            return
+        moment = self.run.moments[self.difference]
+        caption = old[self.difference].beat.caption
+        if caption == moment.beat.caption:
+            caption = "the same step left a timer, a log, a disk or a store in another state."
+        why = f"Before your edit: {caption}\n{moment.beat.why}"
+        self.run.moments[self.difference] = replace(moment, beat=replace(moment.beat, why=why))
+
+    def _describe_edits(self, edited: list[str]) -> str:
+        saved = [name for name in edited if name in self._tried]
+        phrases = [f"with the new {join_with_and(saved)}"] if saved else []
+        for name in sorted(self._running.keys() - self._tried.keys()):
+            if (FOLDER / name).exists():
+                phrases.append(f"with our {name} in place of the deleted one")
+            else:
+                phrases.append(f"without {name}")
+        return ", and ".join(phrases)
+
+    def _summary(self, old_end: Moment, skipped: list[str]) -> str:
+        edited = sorted({name for name, _ in self._running.items() ^ self._tried.items()})
+        if edited == ["__main__.py"]:
+            return "The simulator does not run __main__.py, so the run is the same."
+        start = f"Replayed {self._describe_edits(edited)}".rstrip()
+        if self.difference is None:
+            return " ".join([f"{start}: the run is the same.", *skipped[:1]])
+        end = self.run.moments[-1]
+        stops = [beat.caption for beat in self.run.beats() if beat.kind == "stop"]
+        findings = [*stops, *skipped]
+        if old_end.beat.after.violation and not end.beat.after.violation:
+            findings.append("The violation is gone.")
+        return " ".join([f"{start}: it first differs at step {self.difference}.", *findings[:1]])

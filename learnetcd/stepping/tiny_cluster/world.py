@@ -1,0 +1,253 @@
+"""The world: three machines, the network between them, the clients and the clock.
+
+Nothing happens by itself. Each coroutine causes one thing, and returns once every task waits again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from itertools import count
+from typing import Any
+
+import trio
+from trio.testing import MockClock, wait_all_tasks_blocked
+
+from learnetcd.stepping.tiny_cluster.client import (
+    CONNECTION_LOST,
+    Request,
+    serve_message,
+    serve_request,
+)
+from learnetcd.stepping.tiny_cluster.guard import Guard, InterfaceError, LoadError
+from learnetcd.stepping.tiny_cluster.machine import NAMES, Gate, Machine, current_machine
+from learnetcd.stepping.tiny_cluster.modules import Modules
+from learnetcd.stepping.tiny_cluster.outside.hiding import hidden
+from learnetcd.stepping.tiny_cluster.safety import Safety
+from learnetcd.stepping.tiny_cluster.sources import Sources
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.tiny.member import TICK_SECONDS
+
+TICK_MS = round(1000 * TICK_SECONDS)
+ROUNDING_S = 1e-9
+"""Keeps a sum of floats from falling just short of a deadline."""
+
+Hook = Callable[[Any, str, Any], object]
+
+
+@dataclass(eq=False)
+class Packet:
+    """A message on the network."""
+
+    number: int
+    message: Any
+    """A copy, which its sender cannot change."""
+    data: bytes
+    is_heartbeat: bool = False
+    answers_heartbeat: bool = False
+    is_routine: bool = False
+    """It is an idle heartbeat or the reply to a heartbeat, and has not been shown."""
+
+
+def time_to_wakeup_ms(limit_ms: int) -> int:
+    """How long all tasks will sleep, up to a limit."""
+    seconds = trio.lowlevel.current_statistics().seconds_to_next_deadline
+    return max(1, round(min(limit_ms, 1000 * seconds)))
+
+
+class World:
+    """A cluster inside a trio run that has a mock clock."""
+
+    def __init__(
+        self, sources: Sources, seed: int, guard: Guard, nursery: trio.Nursery, clock: MockClock
+    ) -> None:
+        self.sources = sources
+        self.seed = seed
+        self.guard = guard
+        self.nursery = nursery
+        self.modules = Modules(sources, seed)
+        self.machines = {name: Machine(name, self) for name in NAMES}
+        self.pending: list[Packet | Gate] = []
+        """What can happen next, in the order in which it would."""
+        self.sent: list[Packet] = []
+        """The packets that were sent since this list was last replaced, including lost ones."""
+        self.arriving: Packet | None = None
+        self.has_accepted_message = False
+        self.lost: list[Packet] = []
+        self.cut_links: set[frozenset[str]] = set()
+        self.requests: list[Request] = []
+        self.safety = Safety()
+        self.now_ms = 0
+        self.tick_ms = TICK_MS
+        """The interval of the members' timers."""
+        self.records_calls = True
+        """Whether the machines keep the lines that run, with their values."""
+        self.hooks: Sequence[Hook] = ()
+        self.hook_error: BaseException | None = None
+        self._clock = clock
+        self._packet_numbers = count(1)
+
+    @property
+    def states(self) -> dict[str, State]:
+        """Each member's state, by its name."""
+        return {name: machine.state for name, machine in self.machines.items()}
+
+    @property
+    def packets(self) -> list[Packet]:
+        """The messages in flight."""
+        return [item for item in self.pending if isinstance(item, Packet)]
+
+    def gates(self, name: str, *kinds: str) -> list[Gate]:
+        """The gates of these kinds at which a member waits."""
+        gates = [item for item in self.pending if isinstance(item, Gate)]
+        return [gate for gate in gates if gate.name == name and gate.kind in kinds]
+
+    async def load(self) -> None:
+        """Execute the modules, or raise `LoadError`."""
+        try:
+            with self.guard.watching(self.guard.trace):
+                self.modules.load()
+        except BaseException as error:  # a student's code may raise anything
+            raise LoadError(self.guard.describe(error)) from None
+
+    # What can happen
+
+    async def start(self, name: str) -> None:
+        """Start a member from its disk."""
+        self.machines[name].start()
+        await self._settle()
+
+    async def crash(self, name: str) -> None:
+        """Cut a member's power."""
+        self.machines[name].stop(loses_power=True)
+        with hidden():  # a real `finally` would not run
+            await self._settle()
+
+    def close(self) -> None:
+        """End every task."""
+        for machine in self.machines.values():
+            machine.stop()
+            machine.log_handlers.added.clear()  # another world may be running by now
+        self.nursery.cancel_scope.cancel()
+        self._clock.autojump_threshold = 0  # for the workers that still sleep
+        self.modules.unload()
+
+    async def tick(self, limit_ms: int = TICK_MS) -> None:
+        """Let time pass until a task wakes up, but no longer than a limit."""
+        passed_ms = time_to_wakeup_ms(limit_ms)
+        self.now_ms += passed_ms
+        self._clock.jump(passed_ms / 1000 + ROUNDING_S)
+        await self._settle()
+
+    async def hurry(self, name: str) -> None:
+        """Give one member an extra tick, as if its clock were fast."""
+        machine = self.machines[name]
+        machine.spawn(machine.send_tick)
+        await self._settle()
+
+    async def snapshot(self, name: str) -> None:
+        """Let a member's own code find that a snapshot is due, after an extra tick."""
+        with self.machines[name].modules.snapshot_due():
+            await self.hurry(name)
+
+    async def advance(self, item: Packet | Gate) -> None:
+        """Deliver a packet, or open a gate."""
+        self.pending.remove(item)
+        if isinstance(item, Gate):
+            item.opened.set()
+        else:
+            machine = self.machines[item.message.receiver]
+            machine.inbox.append(item)
+            self.arriving = item
+            machine.spawn(serve_message, machine, item.data)
+        await self._settle()
+        self.arriving = None
+
+    async def drop(self, packet: Packet) -> None:
+        """Lose a packet."""
+        self._lose(packet)
+
+    async def request(self, name: str, key: str, value: str | None, is_local: bool) -> Request:
+        """Send a member a client's put or get."""
+        request = Request(len(self.requests) + 1, name, key, value, is_local)
+        self.requests.append(request)
+        self.machines[name].spawn(serve_request, self.machines[name], request)
+        await self._settle()
+        return request
+
+    async def cut(self, links: set[frozenset[str]]) -> None:
+        """Cut exactly these links, and lose the messages on them."""
+        self.cut_links = links
+        for packet in self.packets:
+            if not self._can_arrive(packet):
+                self._lose(packet)
+
+    async def _settle(self) -> None:
+        self.guard.renew()
+        await wait_all_tasks_blocked()
+        while stale := [machine for machine in self.machines.values() if machine.has_run]:
+            for machine in stale:
+                machine.observe()
+            if any(machine.has_run for machine in stale):  # looking at a member has stopped it
+                await wait_all_tasks_blocked()
+        self.safety.check(list(self.states.values()))
+
+    # What the machines call
+
+    def send(self, message: Any) -> None:  # noqa: ANN401 (a student's code may pass anything)
+        """Put a message on the network. If its receiver could not read it, stop its sender."""
+        if not current_machine.get().is_caller_alive():
+            return
+        name = current_machine.get().name
+        codec = self.modules.codec
+        if not isinstance(message, self.modules.raft.Message):
+            raise InterfaceError(f"`outbox` holds {message!r}. Wrap it in a Message.")
+        if message.sender != name or message.receiver == name or message.receiver not in NAMES:
+            raise InterfaceError(f"`outbox` holds {message!r}, which is not from {name} to a peer.")
+        try:
+            with self.guard.watching(self.guard.trace):
+                data = codec.encode(message)
+                copy = codec.decode(data)
+        except (TypeError, ValueError) as error:
+            raise InterfaceError(f"the network cannot carry {message.body!r}: {error}.") from None
+        if type(copy.body) is not type(message.body):
+            kind = type(message.body).__name__
+            raise InterfaceError(f"two classes are named {kind}. Define it once, and start again.")
+        packet = Packet(next(self._packet_numbers), copy, data)
+        self.sent.append(packet)
+        if self._can_arrive(packet):
+            self.pending.append(packet)
+        else:
+            self.lost.append(packet)
+
+    def trace(self, member: object, verb: str, subject: object) -> None:
+        """Call the hooks. Their errors are not the member's, so they do not stop it."""
+        if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive():
+            return
+        with self.guard.watching(None):
+            try:
+                for hook in self.hooks:
+                    hook(member, verb, subject)
+            except BaseException as error:  # the caller's thread raises it again
+                self.hook_error = error
+
+    def disconnect(self, name: str) -> None:
+        """Forget what was waiting for a member that has gone down."""
+        for item in list(self.pending):
+            if isinstance(item, Gate) and item.name == name:
+                self.pending.remove(item)
+                item.opened.set()
+            elif isinstance(item, Packet) and item.message.receiver == name:
+                self._lose(item)
+        for request in self.requests:
+            if request.name == name and request.response.state == "waiting":
+                request.response = CONNECTION_LOST
+
+    def _lose(self, packet: Packet) -> None:
+        self.pending.remove(packet)
+        self.lost.append(packet)
+
+    def _can_arrive(self, packet: Packet) -> bool:
+        message = packet.message
+        is_cut = {message.sender, message.receiver} in self.cut_links
+        return not is_cut and self.machines[message.receiver].member is not None

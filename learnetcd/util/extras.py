@@ -1,0 +1,88 @@
+"""Extras: the command that installs the optional dependencies of a feature.
+
+    install_command("tls")     in a clone      /venv/bin/python -m pip install -e '/src[tls]'
+                          from a wheel    /venv/bin/python -m pip install 'cryptography>=42'
+
+learnetcd is not on a package index, so the command never asks an installer for it by name: that
+would fail, or install an unrelated package. `pyproject.toml` lists the extras.
+"""
+
+import json
+import platform
+import re
+import sys
+from importlib.util import find_spec
+from pathlib import Path
+
+from learnetcd.util.platforms import shell_command
+
+REPOSITORY_ROOT = Path(__file__).parents[2]
+"""The root of the repository, if learnetcd runs from a clone."""
+CONDITION = re.compile(r"""(\w+) == ['"]([^'"]*)['"]""")
+"""One comparison in a requirement's marker. Those of our extras are joined only by `and`."""
+
+
+def install_command(extra: str) -> str:
+    """Return the shell command that installs an extra into the running environment.
+
+    The environment of `uvx` or `pipx run` is temporary, so there it runs learnetcd again.
+    """
+    if _is_in_cache():
+        runner = ["pipx", "run", "--spec"] if _is_from_pipx() else ["uvx", "--from"]
+        return shell_command(*runner, _source_with(extra), "learnetcd", *sys.argv[1:])
+    return shell_command(*detect_install_command(), *install_arguments(extra))
+
+
+def detect_install_command() -> list[str]:
+    """Return the install command that manages this environment."""
+    if _is_from_pipx():
+        return ["pipx", "runpip", Path(sys.prefix).name, "install"]
+    if find_spec("pip"):
+        return [sys.executable, "-m", "pip", "install"]
+    return ["uv", "pip", "install", "--python", sys.executable]
+
+
+def install_arguments(extra: str) -> list[str]:
+    """Name the clone if there is one, and otherwise the packages that the extra consists of."""
+    if (REPOSITORY_ROOT / "packaging/build_hook.py").is_file():
+        return ["-e", f"{REPOSITORY_ROOT}[{extra}]"]
+    return requirements(extra) or [f".[{extra}]"]
+
+
+def requirements(extra: str) -> list[str]:
+    """Return the requirements of an extra; none if learnetcd was copied instead of installed."""
+    from importlib import metadata  # slow to import, and needed only for an error message
+
+    try:
+        declared = metadata.requires("learnetcd") or []
+    except metadata.PackageNotFoundError:
+        return []
+    facts = {"extra": extra, "sys_platform": sys.platform, "platform_machine": platform.machine()}
+    found = []
+    for line in declared:
+        requirement, _, marker = line.partition(";")
+        conditions = dict(CONDITION.findall(marker))
+        if "extra" in conditions and conditions.items() <= facts.items():
+            found.append(requirement.strip())
+    return found
+
+
+def _is_from_pipx() -> bool:
+    return Path(sys.prefix, "pipx_metadata.json").exists()
+
+
+def _is_in_cache() -> bool:
+    """Whether the environment is in a cache. uv and pipx mark theirs with a standard file."""
+    return any((folder / "CACHEDIR.TAG").exists() for folder in Path(sys.prefix).parents[:2])
+
+
+def _source_with(extra: str) -> str:
+    """Name the folder, wheel or repository from which learnetcd was installed, with an extra."""
+    from importlib import metadata
+
+    record = metadata.distribution("learnetcd").read_text("direct_url.json")  # PEP 610
+    origin = json.loads(record or '{"url": "URL"}')
+    url = origin["url"]
+    if repository := origin.get("vcs_info"):
+        url = f"{repository['vcs']}+{url}@{repository['commit_id']}"
+    return f"learnetcd[{extra}] @ {url}"

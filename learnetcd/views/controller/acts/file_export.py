@@ -1,0 +1,115 @@
+"""Exports a figure, screencast, log or share code to a file in the current directory.
+
+x, space-time.svg   ->   first-leader-25-space-time.svg: recent steps, up to the current one
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError, unknown_name_error
+
+if TYPE_CHECKING:
+    from learnetcd.views.controller.controller import Controller
+
+RECENT_STEPS = 60
+"""How many recent steps a figure includes."""
+
+SCREENCAST = "run.cast"
+SHARE_CODE = "share.code"
+
+DESCRIPTIONS = {
+    "space-time.svg": f"a space-time diagram of the last {RECENT_STEPS} steps",
+    "space-time.txt": "the same as text, with a preview",
+    "now.svg": "the members, messages and logs at this step",
+    "now.txt": "the same as text, with a preview",
+    "causes.svg": "the causes of the selected event, or of the last mark on the timeline",
+    "causes.txt": "the same as text, with a preview",
+    "causes.dot": "the same for Graphviz",
+    "path.svg": "the components that handled the last request, in order",
+    "path.txt": "the same as text, with a preview",
+    "operations.svg": "the clients' operations on a key, and whether they are linearizable",
+    "operations.txt": "the same as text, with a preview",
+    "roles.svg": "the roles, their transitions, and each member's current role",
+    "quorums.svg": "the members that any two majorities share",
+    "run.shiviz": "all steps with vector clocks, for ShiViz",
+    SCREENCAST: "an asciinema screencast of the last 200 steps",
+    SHARE_CODE: "the whole run as a one-line share code",
+}
+"""A short description of each export. A name consists of a figure and its format."""
+
+
+def export(controller: Controller, text: str) -> None:
+    """Write an export to a file and report its name."""
+    name = text.strip()
+    view = controller.session.view()
+    if name not in available_exports(controller):
+        raise unknown_name_error("export", name, available_exports(controller))
+    content = render_export(controller, name, view.step)
+    title = re.sub(r"[^\w.]+", "-", view.scene).strip("-") or "run"
+    path = unused_path(controller, f"{title}-{view.step}-{name}")
+    try:
+        Path(path).write_text(content, encoding="utf-8")
+    except OSError as error:
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
+    controller.overwritable_files.add(path)
+    controller.notice = f"Wrote {path}"
+    if name == SHARE_CODE and (warning := controller.session.full().sharing_warning()):
+        controller.notice += f". {warning}"
+
+
+def available_exports(controller: Controller) -> list[str]:
+    """List the available exports; a screencast requires the TUI."""
+    return [
+        name
+        for name in DESCRIPTIONS
+        if name != SCREENCAST or controller.render_screencast is not None
+    ]
+
+
+def render_export(controller: Controller, name: str, step: int) -> str:
+    """Return the contents of the exported file."""
+    session = controller.session
+    if name == SHARE_CODE:
+        return session.full().share_code() + "\n"
+    if step == 0:
+        raise UserError("There is nothing to draw yet. Take a step first.")
+    if name == SCREENCAST:
+        assert controller.render_screencast is not None, "only offered in the TUI"
+        return controller.render_screencast(session.full(), step)
+    return _render_figure(controller, name, step)
+
+
+def _render_figure(controller: Controller, name: str, step: int) -> str:
+    """Render the whole run, the causes of the selected event, or else the recent steps."""
+    from learnetcd.views.figures import exports  # lazy: not needed to start
+
+    picture, _, suffix = name.partition(".")
+    form = "text" if suffix == "txt" else suffix
+    selected = controller.selected
+    if picture == "run":
+        request = exports.ExportRequest(form, first=1, last=step)
+    elif picture == "causes" and selected is not None and selected.kind == "event":
+        event_step = selected.index
+        request = exports.ExportRequest(
+            form, picture, first=event_step, last=event_step, subject=str(event_step)
+        )
+    else:
+        first = max(1, step - RECENT_STEPS + 1)
+        request = exports.ExportRequest(form, picture, first=first, last=step)
+    return exports.export(controller.session, request)
+
+
+def unused_path(controller: Controller, path: str) -> str:
+    """Return `path`, or a numbered variant if that would overwrite a file that isn't ours."""
+    number = 1
+    free = path
+    while free not in controller.overwritable_files and Path(free).exists():
+        number += 1
+        free = f"{number}-{path}"
+    return free
+
+
+ACTIONS = {export.__name__: export}

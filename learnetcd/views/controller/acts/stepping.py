@@ -1,0 +1,190 @@
+"""Actions that move through a run: four step sizes, playback, timeline landmarks and undo."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.simulator.step_sizes import StepSize
+from learnetcd.views.controller import idle_time, playback
+from learnetcd.views.controller.arguments import parse_number
+
+if TYPE_CHECKING:
+    from learnetcd.views.controller.controller import Controller
+
+MAX_WAIT_MS = 60_000
+"""The maximum cluster time to wait for a condition."""
+
+
+def step_forward(controller: Controller, step_size: StepSize) -> None:
+    """Pause, and take one step of the given size."""
+    controller.pause()
+    controller.session.forward(step_size)
+
+
+def step(controller: Controller, text: str) -> None:
+    """Step through one message or timer, and the member's reaction to it."""
+    step_forward(controller, StepSize.MESSAGE)
+
+
+def effect(controller: Controller, text: str) -> None:
+    """Take the smallest possible step."""
+    step_forward(controller, StepSize.EFFECT)
+
+
+def turn(controller: Controller, text: str) -> None:
+    """Step through everything that is due at one member."""
+    step_forward(controller, StepSize.TURN)
+
+
+def next_change(controller: Controller, text: str) -> None:
+    """Run to the next change of role, term, vote, disk or commit index, or explain its absence."""
+    controller.pause()
+    outcome = controller.session.next_change()
+    if not outcome.came_true:
+        controller.notice = outcome.sentence
+
+
+def next_event(controller: Controller, text: str) -> None:
+    """Run to the next major event: an election, a new leader, a commit or a fault."""
+    step_forward(controller, StepSize.CHANGE)
+
+
+def next_beat(controller: Controller, words: str) -> None:
+    """Play the next beat of the stage, or skip recorded idle time."""
+    controller.pause()
+    stage = controller.stage
+    view = stage.view()
+    if not view.at_end and (number := idle_time.beat_beyond_fold(view, +1)):
+        stage.seek(number)
+    else:
+        stage.next()
+
+
+def back(controller: Controller, text: str) -> None:
+    """Go back one step."""
+    controller.pause()
+    controller.session.back(StepSize.MESSAGE)
+
+
+def take(controller: Controller, text: str) -> None:
+    """Take the selected next step."""
+    choices = controller.session.choices()
+    if controller.cursor >= len(choices):
+        raise UserError("Nothing can happen next.")
+    choice = choices[controller.cursor]
+    controller.pause()
+    controller.session.choose(choice)
+
+
+def run(controller: Controller, text: str) -> None:
+    """Run or pause."""
+    controller.running = not controller.running
+    controller.goal = ""
+
+
+def faster(controller: Controller, text: str) -> None:
+    """Increase the speed by one level."""
+    controller.pace.change(+1)
+
+
+def slower(controller: Controller, text: str) -> None:
+    """Decrease the speed by one level."""
+    controller.pace.change(-1)
+
+
+def until(controller: Controller, text: str) -> None:
+    """Run until a condition holds, or an event occurs."""
+    controller.pause()
+    session = controller.session.full()
+    if not (controller.is_interactive and session.is_live):
+        controller.notice = playback.run_until(controller, text, MAX_WAIT_MS).sentence
+        return
+    # Real members run toward the goal frame by frame, so that the interface stays responsive.
+    outcome = playback.run_until(controller, text, limit_ms=0)  # it may be invalid, or hold already
+    if outcome.came_true:
+        controller.notice = outcome.sentence
+        return
+    controller.running = True
+    controller.goal = text
+    controller.goal_left_ms = MAX_WAIT_MS
+    controller.notice = f"Running until {text}. Press space to stop."
+
+
+def undo(controller: Controller, text: str) -> None:
+    """Undo the last action of any kind."""
+    controller.pause()
+    controller.session.full().undo(resumes=True)
+
+
+def redo(controller: Controller, text: str) -> None:
+    """Redo the last undone action."""
+    controller.pause()
+    controller.session.full().redo()
+
+
+def seek(controller: Controller, text: str) -> None:
+    """Go to a step on the current branch."""
+    controller.pause()
+    session = controller.session
+    target_step = parse_number(text, "The step")
+    if controller.is_loading and session.full().replayed_to < target_step <= session.view().length:
+        seek_when_loaded(controller, target_step)
+    else:
+        session.seek(target_step)
+
+
+def seek_when_loaded(controller: Controller, target_step: int) -> None:
+    """Stay at the current step until a long recording has loaded as far as `target_step`."""
+    controller.pending_seek = target_step
+    controller.notice = f"Loading step {target_step:,}. Take any action to stay here instead."
+
+
+def first(controller: Controller, text: str) -> None:
+    """Go to the first step."""
+    seek(controller, "0")
+
+
+def last(controller: Controller, text: str) -> None:
+    """Go to the last step."""
+    seek(controller, str(controller.session.view().length))
+
+
+def landmark_before(controller: Controller, text: str) -> None:
+    """Go to the previous landmark."""
+    here = controller.session.view().step
+    before = (mark.step for mark in controller.session.landmarks() if mark.step < here)
+    seek(controller, str(max(before, default=0)))
+
+
+def landmark_after(controller: Controller, text: str) -> None:
+    """Go to the next landmark."""
+    view = controller.session.view()
+    after = (mark.step for mark in controller.session.landmarks() if mark.step > view.step)
+    seek(controller, str(min(after, default=view.length)))
+
+
+ACTIONS = {
+    action.__name__: action
+    for action in (
+        step,
+        effect,
+        turn,
+        next_change,
+        next_event,
+        next_beat,
+        back,
+        take,
+        run,
+        faster,
+        slower,
+        until,
+        undo,
+        redo,
+        seek,
+        first,
+        last,
+        landmark_before,
+        landmark_after,
+    )
+}

@@ -1,0 +1,109 @@
+"""What a key on the stage does by default: the member that it acts on, and its argument."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from learnetcd.stepping.stage import Frame, Member
+from learnetcd.stepping.stage.pictures.catalog import ABOUT_A_MEMBER
+from learnetcd.stepping.stage.pictures.disk import DISK
+from learnetcd.views.controller.controller import CLUSTER_ACTIONS, Controller
+from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
+
+
+def default_member(members: tuple[Member, ...]) -> int:
+    """The latest leader, or else preferably a running member of the cluster."""
+
+    def rank(member: Member) -> tuple[bool, bool, bool, int]:
+        return member.role == "leader", member.up, not member.membership, member.term
+
+    return max(members, key=rank).id
+
+
+def target_member(controller: Controller, members: tuple[Member, ...]) -> int:
+    """The member that keys act on, which is the leader unless the user has selected another."""
+    return default_member(members) if controller.follows_leader else controller.member
+
+
+def aim(controller: Controller, action: str, members: tuple[Member, ...]) -> None:
+    """Select a member for which an action makes sense."""
+    if action in CLUSTER_ACTIONS:
+        controller.member = target_member(controller, members)
+    suitable = _suitable_members(action, members)
+    may_redirect = controller.follows_leader or action == "restart"  # the footer names whom
+    if suitable and controller.member not in suitable and may_redirect:
+        controller.member = suitable[0]
+        controller.deselect()
+
+
+def show_picture(controller: Controller, name: str) -> None:
+    """Show a picture. One about a member shows the selected one, or else one that recovers."""
+    if controller.selected and controller.selected.kind == "stage":
+        controller.deselect()  # its tile is in the picture that is being left
+    stage = controller.stage
+    stage.chosen_member = 0
+    if name in ABOUT_A_MEMBER and not controller.follows_leader:
+        stage.chosen_member = controller.member
+    elif name == DISK.name and not controller.session.view().scene:
+        stage.chosen_member = stage.recovering_member() or controller.member
+    stage.show(name)
+
+
+def follow_move(controller: Controller, before: Frame, after: Frame) -> None:
+    """Deselect a member that is still down after a move, a message that has left, and any row."""
+    selected = controller.selected
+    if selected and selected.kind in ("row", "stage"):
+        controller.deselect()
+    running = [member.id for member in (*before.members, *after.members) if member.up]
+    if selected and selected.member and selected.member not in running:
+        controller.deselect()
+    if selected and selected.kind == "message" and not controller.selected_packet:
+        controller.deselect()
+
+
+def isolating_groups(isolated: int, members: tuple[Member, ...]) -> str:
+    """The partition that cuts one member off: `2|13`."""
+    others = "".join(str(member.id) for member in members if member.id != isolated)
+    return f"{isolated}|{others}"
+
+
+def with_default(key: Key, controller: Controller, members: tuple[Member, ...]) -> Key:
+    """Make a key's prompt name the selected member, and offer an argument."""
+    name = controller.stage.view().beat.after.name(controller.member)
+    if key is KEYS_BY_NAME["P"]:
+        return _with_default_write(key, name, _highest_value_of_x(controller) + 1)
+    if key.action in ("get", "compare_reads"):
+        return replace(key, prompt=key.prompt.replace("the selected member", name))
+    if key is KEYS_BY_NAME["C"] and len(members) > 1:
+        return _with_default_partition(key, controller.member, members)
+    return key
+
+
+def _highest_value_of_x(controller: Controller) -> int:
+    highest = 0
+    for client in controller.session.view().clients:
+        if match := re.match(r"put x=(\d{1,9}) ", client.text):
+            highest = max(highest, int(match[1]))
+    return highest
+
+
+def _suitable_members(action: str, members: tuple[Member, ...]) -> list[int]:
+    """Return the members that an action prefers. Most actions prefer none."""
+    if action == "restart":
+        crashed = [member.id for member in members if member.status == "crashed"]
+        return crashed or [member.id for member in members if not member.up]
+    if action == "time_out":
+        return [member.id for member in members if member.timer is not None]
+    return []
+
+
+def _with_default_write(key: Key, member_name: str, value: int) -> Key:
+    write = f"x={value}"
+    prompt = f"put at {member_name}: type key=value, or just Enter for {write}"
+    return replace(key, argument=write, prompt=prompt)
+
+
+def _with_default_partition(key: Key, isolated: int, members: tuple[Member, ...]) -> Key:
+    prompt = f"type groups such as 1|23, or just Enter to isolate S{isolated}"
+    return replace(key, argument=isolating_groups(isolated, members), prompt=prompt)

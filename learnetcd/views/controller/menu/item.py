@@ -1,0 +1,67 @@
+"""The items of the menu, and their groups."""
+
+from __future__ import annotations
+
+from dataclasses import KW_ONLY, dataclass
+from enum import Enum
+
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.world import World
+from learnetcd.views.controller.keys import Key
+
+
+class Group(Enum):
+    """The menu's headings, in order."""
+
+    SELECTION = "The selected message"
+    MESSAGES = "Messages"
+    REQUESTS = "Requests"
+    MEMBER = "Members"
+    NETWORK = "Network"
+    MEMBERSHIP = "Membership"
+    SNAPSHOTS = "Snapshots"
+    DISK = "Disk"
+    STEPPING = "Step and rewind"
+    TIMING = "Clocks and delays"
+    SETTINGS = "Rules and settings"
+    QUESTIONS = "Explanations"
+    VIEWS = "Scenes, views and files"
+
+
+@dataclass(frozen=True, slots=True)
+class MenuItem:
+    """One action."""
+
+    group: Group
+    command: str
+    """What to type instead: a command (see `acts.commands`), or the label of `key`."""
+    text: str
+    """What it does, starting with a verb."""
+    keywords: str = ""
+    """Other words that people try for it, separated by spaces."""
+    _: KW_ONLY
+    detail: str = ""
+    """More about it, which is shown only while it is highlighted."""
+    key: Key | None = None
+    member: int = 0
+    """The member that it acts on, or 0 if it concerns the whole cluster."""
+    is_listed: bool = True
+    """If not, only a search finds it."""
+    needs_simulation: bool = False
+    only_shows: bool = False
+    """If so, its keywords find it before any item that changes the run."""
+
+    def concerns(self, member: int) -> bool:
+        """Whether it acts on this member, or on the whole cluster."""
+        return self.member in (0, member)
+
+
+def member_phrase(world: World, member: int) -> str:
+    """Name a running member with its role, so that a search finds both: `the leader S2`."""
+    name = member_name(member)
+    if not world.alive(member):
+        return name
+    if member not in world_queries.current_members(world):
+        return name
+    return f"the {world_queries.displayed_role(world, member)} {name}"

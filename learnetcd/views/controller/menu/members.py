@@ -1,0 +1,117 @@
+"""The menu's items for one member: its process, its disk and its clock."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from functools import partial
+
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator import world_queries
+from learnetcd.stepping.simulator.disks import disk_faults
+from learnetcd.stepping.simulator.machine import GATES
+from learnetcd.stepping.simulator.setup import FILES
+from learnetcd.stepping.simulator.world import World
+from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+
+DISK_ACTIONS = {
+    disk_faults.SOUND: ("repair the disk of {who}", "fix heal free space"),
+    disk_faults.FULL: ("fill the disk of {who}", "full space fail fault break"),
+    disk_faults.TORN: ("tear the next disk write of {who}", "torn power fail fault"),
+    disk_faults.LYING: ("make the disk of {who} lie about fsync", "lying lie fail fault"),
+    disk_faults.FLIPPED: ("corrupt the disk of {who}", "corruption flip bit wal fail fault"),
+}
+"""The text and the keywords for each state of a disk."""
+
+SLOW_DISK_MS = 400
+
+
+def member_items(world: World, member: int) -> Iterator[MenuItem]:
+    """Everything that can be done to a member in its current state."""
+    machine = world.machine(member)
+    if machine.is_lost or (member in world.removed_ids and not world.alive(member)):
+        return
+    if world.alive(member):
+        yield from _running_items(world, member)
+        yield from _clock_items(world, member)
+        yield from gate_items(member, machine.held)
+    else:
+        yield from _stopped_items(world, member)
+    if machine.has_data:
+        yield from _disk_items(world, member)
+
+
+def _running_items(world: World, member: int) -> Iterator[MenuItem]:
+    name = member_name(member)
+    who = member_phrase(world, member)
+    item = partial(MenuItem, Group.MEMBER, member=member)
+    yield item(f"crash {name}", f"crash {who}", "kill stop fail failover shut shutdown down")
+    if world.paused(member):
+        yield MenuItem(Group.MEMBER, f"resume {name}", f"resume {who}", "unpause unfreeze wake")
+    else:
+        yield item(f"pause {name}", f"pause {who}", "freeze suspend hang stall process")
+    if _has_election_timer(world, member):
+        keywords = "timeout elect election campaign candidate trigger new term"
+        yield item(f"time out {name}", f"time out {who}, to start an election", keywords)
+    if world.machine(member).sync:
+        yield item(f"crash {name} keep 1", f"crash {who}, keeping one unsynced record")
+        if world.setup.disks == FILES:
+            yield item(f"crash {name} torn 3", f"crash {who} in the middle of its write")
+
+
+def _stopped_items(world: World, member: int) -> Iterator[MenuItem]:
+    """These are listed whichever member is selected."""
+    name = member_name(member)
+    machine = world.machine(member)
+    item = partial(MenuItem, Group.MEMBER)
+    if machine.has_data and machine.disk_fault not in disk_faults.STARTUP_FAULTS:
+        keywords = "start recover revive reboot bring up crashed dead old leader follower"
+        yield item(f"restart {name}", f"restart {name}: bring it back from its disk", keywords)
+    text = f"start {name} with an empty disk"
+    yield item(f"start {name}", text, "restart replace amnesia", needs_simulation=True)
+
+
+def _disk_items(world: World, member: int) -> Iterator[MenuItem]:
+    name = member_name(member)
+    who = member_phrase(world, member)
+    machine = world.machine(member)
+    item = partial(MenuItem, Group.DISK, member=member, needs_simulation=True)
+    for fault, (text, keywords) in DISK_ACTIONS.items():
+        if machine.disk_fault not in (fault, disk_faults.FLIPPED):  # corruption is permanent
+            detail = disk_faults.describe_fault(member, fault)
+            yield item(f"disk {name} {fault}", text.format(who=who), keywords, detail=detail)
+    if machine.disk_ms == world.setup.disk_ms:
+        command = f"disk {name} slow {SLOW_DISK_MS}"
+        yield item(command, f"slow down the disk of {who}", "fsync latency")
+    else:
+        command = f"disk {name} slow {max(world.setup.disk_ms)}"
+        yield item(command, f"restore the disk speed of {who}", "repair fix fast")
+    yield item(f"lose disk {name}", f"wipe the disk of {who}", "erase destroy data")
+
+
+def _clock_items(world: World, member: int) -> Iterator[MenuItem]:
+    name = member_name(member)
+    who = member_phrase(world, member)
+    item = partial(MenuItem, Group.TIMING, member=member)
+    yield item(f"skew {name} 500", f"run the clock of {who} at half speed", "skew drift slow down")
+    yield item(f"skew {name} 1500", f"run the clock of {who} 50% faster", "skew drift speed up")
+    if _has_election_timer(world, member):
+        yield item(f"timer {name} 12", f"set the election timer of {who}, in ticks")
+
+
+def _has_election_timer(world: World, member: int) -> bool:
+    if world.paused(member) or world_queries.role_name(world, member) == "leader":
+        return False
+    return world_queries.raft_of(world, member).configuration.is_voter(member)
+
+
+def gate_items(member: int, held: Collection[str] | None = None) -> Iterator[MenuItem]:
+    """Close each open gate, and open each held one. Attached servers do not say which is which."""
+    name = member_name(member)
+    item = partial(MenuItem, Group.TIMING, member=member)
+    for gate, effect in GATES.items():
+        if held is None or gate not in held:
+            yield item(f"hold {gate} {name}", f"hold up {name}: {effect}", "gate")
+        if held is None or gate in held:
+            yield item(
+                f"open {gate} {name}", f"stop holding up {name}'s '{gate}' inputs", "release"
+            )

@@ -1,0 +1,118 @@
+"""The menu's items for keys, other than those that another item offers for each member."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.keys import KEYS_BY_NAME, key_of_label
+from learnetcd.views.controller.menu.item import Group, MenuItem, member_phrase
+
+if TYPE_CHECKING:
+    from learnetcd.views.controller.controller import Controller
+
+LABELS = {
+    Group.MESSAGES: ". l",
+    Group.REQUESTS: "$ R",
+    Group.NETWORK: "H C",
+    Group.STEPPING: "space , z y n N e m u + - r home end [ ]",
+    Group.TIMING: "V W",
+    Group.SETTINGS: "O F",
+    Group.QUESTIONS: "? Q Y A E p g !",
+    Group.VIEWS: "s S J 0 B w x o v d b h k i j t F1 q",
+}
+
+KEYWORDS = {
+    ".": "deliver single next",
+    "e": "crash before fsync unsynced",
+    "l": "lose vote heartbeat AppendEntries ack",
+    "$": "prompt shell terminal endpoint status alarm auth backup",
+    "H": "reconnect rejoin repair fix restore network",
+    "C": "partition network split brain minority majority lose quorum",
+    "space": "play continue",
+    ",": "rewind go back previous",
+    "u": "breakpoint wait event",
+    "+": "speed up",
+    "home": "rewind beginning",
+    "V": "split vote tie",
+    "O": "rule break turn off",
+    "F": "CheckQuorum check quorum version settings",
+    "?": "why reason code source",
+    "A": "quiz",
+    "!": "safety violation check",
+    "s": "lesson tour tutorial course incident",
+    "J": "paste figure",
+    "0": "reset over size five seven 3 5",
+    "w": "run file",
+    "o": "load file",
+    "k": "store list value revision",
+    "t": "theme mode",
+    "F1": "help shortcut legend",
+    "q": "exit",
+}
+
+MESSAGE_ACTIONS = {"enter": "deliver", "X": "drop", "L": "delay", "D": "duplicate"}
+
+NEED_SIMULATION = ("$", ",", "z", "y", "home", "end", "[", "]", "O", "F", "B", "Y")
+NEED_CONTROL = ("l", "R", "C", "V", "W", "u", "E", "Q", "w")
+"""The keys that do not work on real members, and those that do not work on attached servers."""
+
+
+def key_items(controller: Controller) -> Iterator[MenuItem]:
+    """The keys that would do something now."""
+    yield from _selected_message_items(controller)
+    if isinstance(controller.session, Session):
+        yield from _request_items(controller.session)
+    for group, labels in LABELS.items():
+        for label in labels.split():
+            key = key_of_label(label)
+            assert key is not None, label
+            if _is_possible(label, controller):
+                yield MenuItem(group, label, key.help, KEYWORDS.get(label, ""), key=key)
+
+
+def _is_possible(label: str, controller: Controller) -> bool:
+    session = controller.session
+    if session.is_live and label in NEED_SIMULATION:
+        return False
+    match label:
+        case "H":
+            return bool(session.view().cuts)
+        case "b":
+            return bool(session.view().packets)
+        case "r":
+            return bool(session.script())
+        case "v" | "i":
+            return session.is_live or controller.live_session is not None
+        case _:
+            return isinstance(session, Session) or label not in NEED_CONTROL
+
+
+def _selected_message_items(controller: Controller) -> Iterator[MenuItem]:
+    packet = controller.selected_packet
+    if packet is None:
+        return
+    verbs = MESSAGE_ACTIONS | {"L": "release"} if packet.held else MESSAGE_ACTIONS
+    for label, verb in verbs.items():
+        key = KEYS_BY_NAME[label]
+        if label == "enter":  # without a selected message, it steps
+            key = replace(key, action="deliver")
+        text = f"{verb} the selected message"
+        yield MenuItem(Group.SELECTION, label, text, "message", detail=packet.text, key=key)
+
+
+def _request_items(session: Session) -> Iterator[MenuItem]:
+    """`P` and `G` for each running member. They go on to ask for the key."""
+    world = session.history.timeline.world
+    for member in world.alive_ids:
+        if world.paused(member):
+            continue
+        who = member_phrase(world, member)
+        for label, text, keywords in (
+            ("P", f"write a key at {who}", "put x set update value send client request"),
+            ("G", f"read a key at {who}", "get x value linearizable ReadIndex client request"),
+        ):
+            key = KEYS_BY_NAME[label]
+            yield MenuItem(Group.REQUESTS, label, text, keywords, key=key, member=member)

@@ -1,0 +1,66 @@
+"""The menu of a run without a session: its actions and its keys, with the search of `menu/`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.stepping.stage.run import Action
+from learnetcd.views.controller.keys import key_of_label
+from learnetcd.views.controller.menu import shortcuts
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.search import find_items
+from learnetcd.views.controller.run_controller import VERB_KEYS, RunController
+
+KINDS: dict[str, tuple[Group, str]] = {
+    "deliver": (Group.MESSAGES, "message reorder"),
+    "drop": (Group.MESSAGES, "message lose discard"),
+    "put": (Group.REQUESTS, "put set update key value client request"),
+    "get": (Group.REQUESTS, "get key value client request"),
+    "crash": (Group.MEMBER, "kill stop fail failover shut shutdown down"),
+    "restart": (Group.MEMBER, "start recover revive reboot bring up"),
+    "time_out": (Group.MEMBER, "timeout elect election campaign"),
+    "partition": (Group.NETWORK, "cut off disconnect unplug"),
+    "snapshot": (Group.SNAPSHOTS, "create compact compaction truncate log"),
+    "heal": (Group.NETWORK, ""),
+}
+"""The group of each kind of action, and other words that people try for it."""
+
+
+class RunMenu:
+    """The items at one moment of a run. Each has either a key, or an entry in `actions`."""
+
+    filter_name = ""
+
+    def __init__(self, controller: RunController) -> None:
+        self._controller = controller
+        self.actions = {
+            self._action_item(action): action
+            for action in controller.actions()
+            if action.verb != "step"
+        }
+        groups = list(Group)
+        member = controller.target_member
+        self._items = sorted(
+            [*self.actions, *self._key_items()],
+            key=lambda item: (groups.index(item.group), not item.concerns(member)),
+        )
+
+    def find(self, typed: str) -> list[MenuItem]:
+        """The items to show, best first."""
+        return find_items(typed, self._items) if typed.strip() else self._items
+
+    def _action_item(self, action: Action) -> MenuItem:
+        group, keywords = KINDS.get(action.verb, (Group.MEMBER, ""))
+        label = VERB_KEYS[action.verb].label if action.verb in VERB_KEYS else action.verb
+        roles = [one.role for one in self._controller.frame.members if one.id == action.member]
+        keywords = " ".join([keywords, shortcuts.KEYWORDS.get(label, ""), *roles])
+        text = action.text[0].lower() + action.text[1:]
+        return MenuItem(group, label, text, keywords, member=action.member)
+
+    def _key_items(self) -> Iterator[MenuItem]:
+        for group, labels in shortcuts.LABELS.items():
+            for key in filter(None, map(key_of_label, labels.split())):
+                is_action = key in VERB_KEYS.values() and key.action != "step"
+                if self._controller.has_key(key) and not is_action:
+                    keywords = shortcuts.KEYWORDS.get(key.label, "")
+                    yield MenuItem(group, key.label, key.help, keywords, key=key)

@@ -1,0 +1,87 @@
+"""Undo and redo for a run without a session. `session/cursor.py` does the same for a session.
+
+A *move* is what one key or click does: a step, a jump, or an *action* such as a crash. Whatever a
+notebook's cells do to the run between two moves counts as one more.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.stepping.stage.run import Bookmark, Run
+from learnetcd.util.progress import CancelledError
+
+
+class Move(NamedTuple):
+    """The run before and after a move."""
+
+    start: Bookmark
+    end: Bookmark
+    is_action: bool
+
+
+class UndoHistory:
+    """The moves that have been made, and those that have been undone."""
+
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self._here = run.bookmark()
+        self._done: list[Move] = []
+        self._undone: list[Move] = []
+
+    @property
+    def has_action(self) -> bool:
+        """Whether `undo_action` is possible."""
+        return any(move.is_action for move in self._done)
+
+    @contextmanager
+    def recording(self, *, is_action: bool) -> Iterator[None]:
+        """Make the block one move. If the user cancels it, its steps are discarded."""
+        self._record()
+        try:
+            yield
+        except CancelledError:
+            self._go_to(self._here)
+            raise
+        finally:
+            self._record(is_action=is_action)
+
+    def undo(self) -> None:
+        """Undo the last move."""
+        self._record()
+        if not self._done:
+            raise UserError("There is nothing to undo.")
+        move = self._done.pop()
+        self._undone.append(move)
+        self._go_to(move.start)
+
+    def undo_action(self) -> None:
+        """Undo the last action, and the moves since."""
+        if not self.has_action:
+            raise UserError("There is nothing to undo.")
+        self.undo()
+        while not self._undone[-1].is_action:
+            self.undo()
+
+    def redo(self) -> None:
+        """Redo the last undone move."""
+        self._record()
+        if not self._undone:
+            raise UserError("There is nothing to redo.")
+        move = self._undone.pop()
+        self._done.append(move)
+        self._go_to(move.end)
+
+    def _record(self, *, is_action: bool = False) -> None:
+        end = self._run.bookmark()
+        if end != self._here:
+            self._done.append(Move(self._here, end, is_action))
+            self._undone.clear()
+            self._here = end
+
+    def _go_to(self, bookmark: Bookmark) -> None:
+        self._run.return_to(bookmark)
+        self._here = bookmark

@@ -1,0 +1,43 @@
+"""Figures of a run, for `draw`."""
+
+from __future__ import annotations
+
+from learnetcd.errors import unknown_name_error
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.language import scene_header
+from learnetcd.stepping.stage import Stage
+from learnetcd.views.figures import exports
+from learnetcd.views.figures.figure import Figure
+from learnetcd.views.figures.stage.stage_still import (
+    WIDE,
+    captioned_frame,
+    film_strip,
+    select_key_beats,
+)
+
+STAGE = "stage"
+"""The stage's default picture. Its others go by their own names."""
+
+
+def draw(session: Session, picture: str, first_step: int = 1) -> Figure:
+    """Draw one of the exported figures, or a still of one of the stage's pictures."""
+    if picture in exports.PICTURES:
+        last_step = session.history.timeline.step or None
+        request = exports.ExportRequest("svg", picture, first_step, last_step)
+        return exports.draw_requested_figure(session, request)
+    stills = (STAGE, *scene_header.PICTURES)
+    if picture not in stills:
+        raise unknown_name_error("picture", picture, [*stills, *exports.PICTURES])
+    stage = Stage(session)
+    view = stage.view() if picture == STAGE else stage.show(picture)
+    text = view.beat.caption
+    if view.beat.board and picture != STAGE:
+        text = f"{text}\n{view.beat.board.description}"
+    return Figure(captioned_frame(view.beat, WIDE), text)
+
+
+def preview(session: Session) -> Figure:
+    """Draw three frames of the run that lies ahead, with their captions."""
+    stage = Stage(session)
+    captions = [beat.caption for beat in select_key_beats(stage, 3)]
+    return Figure(film_strip(stage), "\n".join(captions))

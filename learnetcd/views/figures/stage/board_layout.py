@@ -1,0 +1,286 @@
+"""The layout of a board in an image: where its columns, rows, tiles and notes are.
+
+    | heads | gutter | columns ...             |      Within a row, from the top: a lane for each
+                                                      arrow, the tiles and lines, the labels of
+                                                      markers, and notes that have no other room.
+
+Columns widen and rows grow to hold their text. The boards of one animation share their sizes, so
+that nothing moves without a reason.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import accumulate
+from typing import NamedTuple
+
+from learnetcd.stepping.labels import width_in_cells
+from learnetcd.stepping.stage.board import Board, BoardRow, Text, Tile
+from learnetcd.views.figures.stage.stage_layout import CHARACTER_WIDTH, PixelBox, prose_width
+
+MARGIN = 18
+GUTTER = 30
+AXIS_Y = 46
+ROWS_TOP = 62
+TILE_HEIGHT = 36
+TILE_GAP = 14
+MARKER_HEIGHT = 28
+LINE_HEIGHT = 19
+LANE_HEIGHT = 28
+GROUP_TITLE = 22
+MIN_PITCH = 20
+MAX_PITCH = 128
+"""The limits of the pitch, which is the width of a column whose text needs no more."""
+RING_WIDTH = 58
+
+
+def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
+    """The width of a label. Prose is measured as if it were bold."""
+    if not is_code:
+        return prose_width(text, size, is_bold=True)
+    return width_in_cells(text) * size / 13 * CHARACTER_WIDTH
+
+
+def line_width(line: Text) -> float:
+    """The width of a line on a card or in a note."""
+    if line.style in ("code", "struck"):
+        return text_width(line.text)
+    return text_width(line.text, 14, is_code=False)
+
+
+def between(left: float, top: float, right: float, bottom: float) -> PixelBox:
+    """The box with these edges."""
+    return PixelBox((left + right) / 2, (top + bottom) / 2, abs(right - left), abs(bottom - top))
+
+
+@dataclass(frozen=True, slots=True)
+class SvgRowLayout:
+    """The places on one row."""
+
+    top: float
+    bottom: float
+    head: PixelBox
+    y: float
+    """The middle of its tiles and lines."""
+    lanes: dict[str, float]
+    """The y coordinate of each arrow that starts or ends at the head."""
+    notes: PixelBox | None
+
+
+@dataclass(frozen=True, slots=True)
+class SvgBoardLayout:
+    """The places of everything on one board, except for its arrows."""
+
+    width: float
+    height: float
+    head_right: float
+    edges: tuple[float, ...]
+    """The left edge of each column, and then the right edge of the last."""
+    rows: dict[str, SvgRowLayout]
+
+    def span(self, first: int, last: int) -> tuple[float, float]:
+        """The left and right edges of a range of columns."""
+        return _column_edges(self.edges, first, last)
+
+    def middle(self, first: int, last: int) -> float:
+        """The x coordinate of the middle of a range of columns."""
+        left, right = self.span(first, last)
+        return (left + right) / 2
+
+    def tile(self, tile_box: Tile) -> PixelBox:
+        """The place of a tile."""
+        left, right = self.span(tile_box.first, tile_box.last)
+        return PixelBox(
+            (left + right) / 2, self.rows[tile_box.row].y, right - left - TILE_GAP, TILE_HEIGHT
+        )
+
+
+class _RowArea(NamedTuple):
+    """The room for a row."""
+
+    head_right: float
+    width: float
+    top: float = 0
+    min_height: float = 0
+
+
+def lay_out_boards(boards: Sequence[Board], width: float) -> list[SvgBoardLayout]:
+    """A layout for each board, all of one size: `width`, or wider if their text needs it."""
+    rows = [row for board in boards for row in board.rows]
+    axes = (text_width(board.axis, is_code=False) for board in boards)
+    head_right = MARGIN + max([*map(_row_header_width, rows), *axes])
+    left = head_right + max(map(_gutter_width, boards))
+    all_edges = _place_columns(boards, left, width)
+    notes = (left + _notes_size(row).width for row in rows)
+    width = max(width - MARGIN, *(edges[-1] for edges in all_edges), *notes) + MARGIN
+    area = _RowArea(head_right, width)
+    heights = _row_heights(boards, all_edges, area)
+    all_rows = [
+        _stack_rows(board, edges, area, heights)
+        for board, edges in zip(boards, all_edges, strict=True)
+    ]
+    bottoms = [row.bottom for placed in all_rows for row in placed.values()]
+    height = max([120, *bottoms]) + MARGIN
+    return [
+        SvgBoardLayout(width, height, head_right, edges, placed)
+        for edges, placed in zip(all_edges, all_rows, strict=True)
+    ]
+
+
+def _place_columns(boards: Sequence[Board], left: float, width: float) -> list[tuple[float, ...]]:
+    """Return the column edges of each board, at the largest pitch at which all boards fit."""
+    count = max(1, *(len(board.columns) for board in boards))
+    needs = [_column_widths(board) for board in boards]
+
+    def widths_at(pitch: float) -> list[list[float]]:
+        return [[max(pitch, need) for need in board_needs] for board_needs in needs]
+
+    def fits(pitch: float) -> bool:
+        return all(left + sum(widths) <= width - MARGIN for widths in widths_at(pitch))
+
+    pitch = min(MAX_PITCH, (width - left - MARGIN) / count)
+    while pitch > MIN_PITCH and not fits(pitch):
+        pitch -= 2
+    return [tuple(accumulate(widths, initial=left)) for widths in widths_at(pitch)]
+
+
+def _row_heights(
+    boards: Sequence[Board], all_edges: Sequence[Sequence[float]], area: _RowArea
+) -> dict[str, float]:
+    """Return the greatest height that each row needs on any of the boards, by ID."""
+    heights: dict[str, float] = {}
+    for board, edges in zip(boards, all_edges, strict=True):
+        for row in board.rows:
+            needed = _lay_out_row(board, row, edges, area).bottom
+            heights[row.id] = max(heights.get(row.id, 0), needed)
+    return heights
+
+
+def has_boxed_notes(row: BoardRow) -> bool:
+    """Whether a row's notes get a frame, as several lines do, such as a transaction."""
+    return len(row.notes) > 1
+
+
+def _column_edges(edges: Sequence[float], first: int, last: int) -> tuple[float, float]:
+    def edge(index: int) -> float:
+        return edges[max(0, min(index, len(edges) - 1))]
+
+    return edge(first), edge(last + 1)
+
+
+def _row_header_width(row: BoardRow) -> float:
+    title = text_width(row.label, 16, is_code=row.is_code)
+    if row.card is None:
+        return title + 10 if row.group else title
+    width = max([title, 100, *map(line_width, row.card.lines)]) + 24
+    if row.card.ring:
+        width += RING_WIDTH
+    return width
+
+
+def _card_height(row: BoardRow) -> float:
+    if row.card is None:
+        return 0
+    height = 34 + LINE_HEIGHT * len(row.card.lines)
+    return max(height, 60) if row.card.ring else height
+
+
+def _gutter_width(board: Board) -> float:
+    """The room left of the columns, which holds a short label of an arrow to the first."""
+    first = {tile.id for tile in board.tiles if tile.first == tile.last == 0}
+    labels = [arrow.label for arrow in board.arrows if first & {arrow.source, arrow.target}]
+    return max([GUTTER, *(min(80, text_width(label) + 24) for label in labels if label)])
+
+
+def _column_widths(board: Board) -> list[float]:
+    """The least width of each column."""
+    widths = [text_width(label, 14, is_code=False) + 12 for label in board.columns]
+    for tile in sorted(board.tiles, key=lambda tile: tile.last - tile.first):
+        columns = range(max(0, tile.first), min(len(widths), tile.last + 1))
+        missing = max(text_width(tile.text), text_width(tile.was, 11), 16) + 14 + TILE_GAP
+        missing -= sum(widths[n] for n in columns)
+        for column in columns:
+            widths[column] += max(0, missing) / len(columns)
+    return widths
+
+
+def _notes_size(row: BoardRow) -> PixelBox:
+    width = max(map(line_width, row.notes), default=0)
+    height = LINE_HEIGHT * len(row.notes)
+    return (
+        PixelBox(0, 0, width + 24, height + 12)
+        if has_boxed_notes(row)
+        else PixelBox(0, 0, width, height)
+    )
+
+
+def _stack_rows(
+    board: Board, edges: Sequence[float], area: _RowArea, heights: dict[str, float]
+) -> dict[str, SvgRowLayout]:
+    placed: dict[str, SvgRowLayout] = {}
+    top = float(ROWS_TOP)
+    group = ""
+    for row in board.rows:
+        if row.group != group:
+            if group:
+                top += 12  # below the group that ends here
+            if row.group:
+                top += GROUP_TITLE
+        placed[row.id] = _lay_out_row(
+            board, row, edges, area._replace(top=top, min_height=heights[row.id])
+        )
+        top = placed[row.id].bottom
+        group = row.group
+    return placed
+
+
+def _lay_out_row(
+    board: Board, row: BoardRow, edges: Sequence[float], area: _RowArea
+) -> SvgRowLayout:
+    """Make a row tall enough for its contents, and center them vertically in it."""
+    notes = _notes_size(row)
+    notes_left = _notes_left(board, row, edges)
+    are_notes_below = notes_left + notes.width > area.width - MARGIN + 1
+
+    arrows = board.lane_arrows(row)
+    lanes_height = LANE_HEIGHT * len(arrows)
+    main_height = _parts_height(board, row)
+    if not are_notes_below:
+        main_height = max(main_height, notes.height)
+    content_height = lanes_height + main_height
+    if any(marker.label for marker in board.markers if marker.row == row.id):
+        content_height += LINE_HEIGHT
+    if are_notes_below:
+        content_height += notes.height
+    height = max(area.min_height, max(content_height, _card_height(row), TILE_HEIGHT) + 16)
+
+    middle = area.top + height / 2
+    content_top = area.top + (height - content_height) / 2
+    y = content_top + lanes_height + main_height / 2 if main_height else middle
+    lane_ys = {arrow.id: content_top + LANE_HEIGHT * (n + 0.5) for n, arrow in enumerate(arrows)}
+    head = between(MARGIN, y - 12, area.head_right, y + 12)
+    if row.card is not None:  # tall enough to touch everything that starts at it
+        reach = max(abs(middle - level) for level in (y, *lane_ys.values()))
+        head = head._replace(y=middle, height=max(_card_height(row), 2 * reach + 20))
+
+    notes_x = min(notes_left, area.width - MARGIN - notes.width) + notes.width / 2
+    notes_y = content_top + content_height - notes.height / 2 if are_notes_below else y
+    notes_box = notes._replace(x=notes_x, y=notes_y) if row.notes else None
+    return SvgRowLayout(area.top, area.top + height, head, y, lane_ys, notes_box)
+
+
+def _notes_left(board: Board, row: BoardRow, edges: Sequence[float]) -> float:
+    """Return the x coordinate just past everything else on a row."""
+    ends = board.end_columns(row)
+    if not ends:
+        return edges[0]
+    _, right = _column_edges(edges, 0, max(ends))
+    return right + 10
+
+
+def _parts_height(board: Board, row: BoardRow) -> float:
+    """Return the height of a row's tiles, or else of its lines and markers."""
+    if any(tile.row == row.id for tile in board.tiles):
+        return TILE_HEIGHT
+    return MARKER_HEIGHT if board.end_columns(row) else 0

@@ -1,0 +1,294 @@
+"""The layout of the stage in an image: where the members, messages, logs and meters are.
+
+    wide:  | cluster | logs   |        narrow:  | cluster |
+           |         | meters |                 | logs    |
+                                                | meters  |
+
+An image has a fixed size and runs no script, so this is a simpler form of `stage/layout.js`.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import product
+from textwrap import wrap
+from typing import NamedTuple
+
+from learnetcd.stepping.labels import fit_label, width_in_cells
+from learnetcd.stepping.stage import CLIENT, Frame, Message
+from learnetcd.util.graphemes import graphemes
+
+CHARACTER_WIDTH = 7.9
+"""The width of one character at 13 px."""
+LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW": 0.83}
+"""The letters of Arial that are not of the usual width, in em."""
+METER_HEIGHT = 62
+NOTE_HEIGHT = 15
+INDEX_HEIGHT = 20
+NAME_WIDTH = 34
+"""The room for the indexes above the logs, and for the members' names to their left."""
+DOT = 10
+"""The size of a message that has no label."""
+MESSAGE_CELLS = 14
+LONG_ENTRY_CELLS = 24
+LONG_LOG = 5
+MIN_CLUSTER_WIDTH = 396
+"""Logs with more entries than `LONG_LOG` leave three members only this much."""
+MIN_WIDE_WIDTH = 600
+NARROW_CLUSTER_HEIGHT = 270
+NOTE_COLUMNS = (30, 18, 12)
+NOTE_SIDES = ((0, 1), (1, 0), (-1, 0), (0, -1))
+"""Where a note can be, best first: below its member, to the right, to the left, or above."""
+
+
+class PixelBox(NamedTuple):
+    """A rectangle, by its center."""
+
+    x: float
+    y: float
+    width: float = 0
+    height: float = 0
+
+    @property
+    def center(self) -> tuple[float, float]:
+        """The center as a point."""
+        return self.x, self.y
+
+    def toward(self, other: PixelBox, part: float) -> PixelBox:
+        """This box, moved a part of the way to another."""
+        x = self.x + (other.x - self.x) * part
+        y = self.y + (other.y - self.y) * part
+        return self._replace(x=x, y=y)
+
+    def overlaps(self, other: PixelBox) -> bool:
+        """Whether two boxes share any area."""
+        is_beside = abs(self.x - other.x) >= (self.width + other.width) / 2
+        return not is_beside and abs(self.y - other.y) < (self.height + other.height) / 2
+
+
+@dataclass(frozen=True, slots=True)
+class RingLayout:
+    """The places of everything in a series of frames."""
+
+    width: float
+    height: float
+    radius: float
+    positions: dict[int, PixelBox]
+    """The members in the order of their rows, then the client if there is one."""
+    first_log: PixelBox | None
+    """The room for the first member's entries; None if there are no logs."""
+    meters: PixelBox
+    labels: Collection[str]
+
+    def log_row(self, member: int) -> PixelBox:
+        """The room for a member's entries."""
+        assert self.first_log is not None
+        row = list(self.positions).index(member)
+        return self.first_log._replace(y=self.first_log.y + row * self.first_log.height)
+
+    def notes(self, frame: Frame) -> dict[int, tuple[PixelBox, list[str]]]:
+        """The place and the rows of each member's notes: next to it, where they cover nothing."""
+        taken = list(self.positions.values())
+        if self.width < MIN_WIDE_WIDTH:
+            right, bottom = self.width, float(NARROW_CLUSTER_HEIGHT)
+        else:
+            right, bottom = self.meters.x - self.meters.width / 2, self.height
+        wires = self._dots_along_links(frame)
+
+        def cost(candidate: tuple[PixelBox, list[str]]) -> tuple[bool, int, int]:
+            """Leaving the cluster's area is worst, then covering a shape, then covering a link."""
+            box, _ = candidate
+            is_inside = box.width / 2 <= box.x <= right - box.width / 2
+            is_inside &= box.height / 2 <= box.y <= bottom - box.height / 2
+            return not is_inside, sum(map(box.overlaps, taken)), sum(map(box.overlaps, wires))
+
+        placed = {}
+        for member in frame.members:
+            if member.notes:
+                candidates = _note_candidates(member.notes, self.positions[member.id], right)
+                box, rows = min(candidates, key=cost)
+                placed[member.id] = box, rows
+                taken.append(box)
+        return placed
+
+    def _dots_along_links(self, frame: Frame) -> list[PixelBox]:
+        """Approximate each link by a dozen small boxes, which can be tested for overlaps."""
+        dots = []
+        for link in frame.links:
+            start = PixelBox(*self.positions[link.a].center, width=4, height=4)
+            dots += [start.toward(self.positions[link.b], n / 12) for n in range(12)]
+        return dots
+
+    def resting_positions(self, frame: Frame) -> dict[str, PixelBox]:
+        """Where each message rests on its link. One for which there is no room is left out."""
+        taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
+        placed: dict[str, PixelBox] = {}
+        for message in sorted(frame.drawn_messages, key=lambda message: not message.label):
+            if not {message.sender, message.receiver} <= self.positions.keys():
+                continue
+            start = self.position_on_link(message, 0)
+            goal = self.positions[message.receiver]
+            # Try percentages of the way that are clear of both ends, nearest to the true one first.
+            parts = sorted(range(22, 79, 2), key=lambda part: abs(part - 100 * message.position))
+            for box in (start.toward(goal, part / 100) for part in parts):
+                if not any(box.overlaps(other) for other in taken):
+                    placed[message.id] = box
+                    taken.append(box._replace(width=box.width + 50, height=box.height + 50))
+                    break
+        return placed
+
+    def message_text(self, message: Message) -> str:
+        """The text on a message; empty for a dot."""
+        return fit_label(message.label, MESSAGE_CELLS, self.labels)
+
+    def position_on_link(self, message: Message, part: float) -> PixelBox:
+        """A message that has traveled a part of its link."""
+        label = self.message_text(message)
+        width = max(width_in_cells(label) * CHARACTER_WIDTH, prose_width(label, is_bold=True))
+        size = (width + 14, 26) if label else (DOT, DOT)
+        start = PixelBox(*self.positions[message.sender].center, *size)
+        return start.toward(self.positions[message.receiver], part)
+
+
+def _note_candidates(
+    notes: Sequence[str], member: PixelBox, right: float
+) -> Iterator[tuple[PixelBox, list[str]]]:
+    """Yield each way to place and wrap a member's notes, best first."""
+    for columns, (dx, dy) in product(NOTE_COLUMNS, NOTE_SIDES):
+        rows = [row for note in notes for row in wrap(note, columns)] or [""]
+        width = max(map(prose_width, rows)) + 10
+        height = NOTE_HEIGHT * len(rows)
+        x = member.x + dx * ((member.width + width) / 2 + 3)
+        if dx == 0:
+            x = max(width / 2, min(x, right - width / 2))
+        y = member.y + dy * ((member.height + height) / 2 + 3)
+        if dy < 0:
+            y -= 14  # above a crown
+        yield PixelBox(x, y, width, height), rows
+
+
+class _Panel(NamedTuple):
+    """The area for the logs and the meters."""
+
+    left: float
+    top: float
+    width: float
+    bottom: float
+    row_height: float
+
+
+def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
+    """Return a layout that suits all the frames. Below `MIN_WIDE_WIDTH` it is narrow."""
+    members = [member for frame in frames for member in frame.members]
+    ids = sorted({member.id for member in members})
+    texts = [tile.text for member in members for tile in member.log]
+    length = max(frame.last_index for frame in frames)
+    is_narrow = width < MIN_WIDE_WIDTH
+    if is_narrow:
+        radius = 36 if len(ids) <= 3 else 25
+        cluster, panel = _narrow_areas(width, len(ids), has_logs=length > 0)
+    else:
+        radius = 44 if len(ids) <= 5 else 36
+        has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)
+        share = 0.43 if has_long_entries else 0.4
+        if length > LONG_LOG and len(ids) <= 3:
+            share = max(share, 1 - MIN_CLUSTER_WIDTH / width)
+        cluster, panel = _wide_areas(width, len(ids), share)
+    positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
+    if any(frame.clients for frame in frames):
+        positions[CLIENT] = _client_position(cluster, list(positions.values()))
+    first_log = None
+    if length:
+        first_log = _first_log(panel)
+        meters_top = panel.top + INDEX_HEIGHT + panel.row_height * len(ids)
+    elif is_narrow:
+        meters_top = panel.top
+    else:
+        meters_top = 0
+    height = panel.bottom
+    meters_x = panel.left + panel.width / 2
+    meters = PixelBox(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
+    if not is_narrow and any(member.notes for member in members):
+        height += 20
+    labels = {label for frame in frames for label in frame.labels}
+    return RingLayout(width, height, radius, positions, first_log, meters, labels)
+
+
+def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[PixelBox, _Panel]:
+    """Return the area of the cluster, and the panel below it."""
+    cluster = PixelBox(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
+    row_height = 28.0
+    top = cluster.height + 4
+    logs_height = row_height * member_count + INDEX_HEIGHT if has_logs else 0
+    bottom = top + logs_height + METER_HEIGHT
+    return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
+
+
+def _wide_areas(width: float, member_count: int, panel_share: float) -> tuple[PixelBox, _Panel]:
+    """Return the area of the cluster, and the panel to its right."""
+    height = 350 if member_count <= 3 else 400
+    panel_width = width * panel_share
+    row_height = min(52, (height - 2 * METER_HEIGHT - 36) / member_count)
+    divide = width - panel_width
+    cluster = PixelBox(divide / 2, height / 2, divide - 16, height)
+    panel = _Panel(divide - 12, top=14, width=panel_width, bottom=height, row_height=row_height)
+    return cluster, panel
+
+
+def _first_log(panel: _Panel) -> PixelBox:
+    room = panel.width - NAME_WIDTH
+    x = panel.left + NAME_WIDTH + room / 2
+    y = panel.top + INDEX_HEIGHT + panel.row_height / 2
+    return PixelBox(x, y, room, panel.row_height)
+
+
+def _client_position(cluster: PixelBox, members: Sequence[PixelBox]) -> PixelBox:
+    """The top left corner, or the middle of a large ring that reaches into that corner."""
+    corner = PixelBox(cluster.x - cluster.width / 2 + 58, 36, 104, 56)
+    if len(members) > 3 and any(corner.overlaps(box) for box in members):
+        return corner.toward(cluster, 1)
+    return corner
+
+
+def ring(count: int, area: PixelBox, radius: float) -> list[PixelBox]:
+    """The corners of a polygon that fills an area, clockwise from the top."""
+    size = 2 * radius + 14
+    margin = radius + 26
+    across = area.width - size - 12
+    down = area.height - 2 * margin
+    if count <= 2:
+        offsets = [0.0] if count == 1 else [-0.5, 0.5]
+        return [PixelBox(area.x + offset * across, area.y + 24, size, size) for offset in offsets]
+    angles = [2 * math.pi * index / count for index in range(count)]
+    right = max(map(math.sin, angles))
+    bottom = max(1 - math.cos(angle) for angle in angles)
+    scale_x = min(across, down * 1.5) / 2 / right
+    scale_y = down / bottom
+    return [
+        PixelBox(
+            area.x + scale_x * math.sin(angle), margin + scale_y * (1 - math.cos(angle)), size, size
+        )
+        for angle in angles
+    ]
+
+
+def prose_width(text: str, size: float = 13, *, is_bold: bool = False) -> float:
+    """An estimate of the width of a line in Arial, since an image cannot measure its fonts."""
+    width = sum(map(_letter_width_em, graphemes(text))) * size
+    return width * 1.07 if is_bold else width
+
+
+def _letter_width_em(letter: str) -> float:
+    for letters, width in LETTER_WIDTHS.items():
+        if letter in letters:
+            return width
+    if letter == "…" or width_in_cells(letter) > 1:
+        return 1
+    return 0.68 if letter.isupper() else 0.56
+
+
+def cells_in(width: float) -> int:
+    """How many cells of monospaced text fit into a width."""
+    return max(2, int(width / CHARACTER_WIDTH))

@@ -1,0 +1,243 @@
+"""Still pictures of the stage, for places where no script runs.
+
+thumbnail(Stage.open("split"))      the most telling frame, for a list of scenes
+film_strip(stage)                   up to three frames with their captions, for a saved notebook
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.stage import Beat, Frame, Stage
+from learnetcd.views.figures.stage import stage_sprites as sprites
+from learnetcd.views.figures.stage.board_labels import MAX_DISPLAYED_WIDTH, fit_boards
+from learnetcd.views.figures.stage.board_layout import SvgBoardLayout, lay_out_boards
+from learnetcd.views.figures.stage.board_sprites import board_sprites
+from learnetcd.views.figures.stage.caption import caption
+from learnetcd.views.figures.stage.colors import GROUND, RULE, in_focus
+from learnetcd.views.figures.stage.entry_sprites import entry_sprites
+from learnetcd.views.figures.stage.log_sprites import LogLayout, lay_out_logs, log_sprites
+from learnetcd.views.figures.stage.stage_layout import PixelBox, RingLayout, lay_out
+from learnetcd.views.figures.stage.stage_sprites import Layer, Sprite
+from learnetcd.views.figures.svg import Markup, element
+
+WIDE = 720
+NARROW = 320
+BOARD_WIDTH = 560
+THUMBNAIL_RATIO = 8 / 5
+MAX_BEATS = 60
+
+KIND_PRIORITY = (
+    "violation",
+    "overwrite",
+    "snapshot",
+    "vote-denied",
+    "step-down",
+    "commit",
+    "elected",
+    "response",
+    "partition",
+    "crash",
+    "timeout",
+)
+"""The kinds of beats, from the most telling to the least."""
+
+
+def thumbnail(stage: Stage) -> Markup:
+    """The decisive frame of a scene, or else one that is typical of the run."""
+    (beat,) = select_key_beats(stage, 1)
+    if beat.board is None and beat.after.log_grid is None:
+        markup, layout = draw_beat(beat, 620)
+        return image(layout.width, layout.height, beat.caption, markup)
+    markup, layout = draw_beat(beat, BOARD_WIDTH)
+    # Boards differ in shape, and the pictures in a list should not.
+    width = max(layout.width, layout.height * THUMBNAIL_RATIO)
+    height = width / THUMBNAIL_RATIO
+    corner = PixelBox((width - layout.width) / 2, (height - layout.height) / 2)
+    return image(width, height, beat.caption, placed(corner, markup))
+
+
+def captioned_frame(beat: Beat, width: float) -> Markup:
+    """The end of a beat above its caption, for print."""
+    markup, layout = draw_beat(beat, width)
+    below, height = caption(beat.caption, layout, 15)
+    return image(layout.width, height, beat.caption, markup, below)
+
+
+def still_image(frame: Frame, sentence: str) -> Markup:
+    """One frame above a caption, which starts with the timers if an election is due."""
+    layout = lay_out([frame], WIDE)
+    if not any(member.role == "leader" for member in frame.members):
+        waiting = [member for member in frame.members if member.timer_ms]
+        if waiting:
+            times = ", ".join(f"{member.name} {member.timer_ms:,} ms" for member in waiting)
+            sentence = f"Election timers: {times}. {sentence}"
+    below, height = caption(sentence, layout, 16)
+    return image(WIDE, height, sentence, picture(frame, layout, subjects=()), below)
+
+
+def film_strip(stage: Stage) -> Markup:
+    """The three most telling frames from the current one on, in order."""
+    beats = select_key_beats(stage, 3)
+    if beats[0].board:
+        return board_strip(beats)
+    if beats[0].after.log_grid:
+        return log_strip(beats)
+    layout = lay_out([beat.after for beat in beats], NARROW)
+    captions = [caption(beat.caption, layout, 14) for beat in beats]
+    height = max(layout.height + 80, *(bottom for _, bottom in captions))
+    panels = []
+    for index, beat in enumerate(beats):
+        divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
+        below, _ = captions[index]
+        parts = divider, picture(beat.after, layout, beat.subjects, beat.subject_index), below
+        panels.append(placed(PixelBox(index * NARROW, 0), *parts))
+    return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
+
+
+def board_strip(beats: Sequence[Beat]) -> Markup:
+    """Draw the boards of some beats below each other, since boards are wide."""
+    boards = fit_boards([beat.board for beat in beats if beat.board])
+    layouts = lay_out_boards(boards, WIDE)
+    panels = []
+    top = 0.0
+    for beat, board, shared in zip(beats, boards, layouts, strict=True):
+        bottom = max((row.bottom for row in shared.rows.values()), default=shared.height)
+        layout = replace(shared, height=bottom + 4)
+        below, height = caption(beat.caption, layout, 16)
+        divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
+        shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
+        panels.append(placed(PixelBox(0, top), divider, shapes, below))
+        top += height
+    return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
+
+
+def log_strip(beats: Sequence[Beat]) -> Markup:
+    """Draw the log grids of some beats below each other."""
+    panels = []
+    top = 0.0
+    for beat in beats:
+        shapes, layout = draw_beat(beat, WIDE)
+        below, height = caption(beat.caption, layout, 16)
+        divider = element("path", d=f"M0,0H{WIDE}", stroke=RULE) if top else Markup()
+        panels.append(placed(PixelBox(0, top), divider, shapes, below))
+        top += height
+    return image(WIDE, top, " ".join(beat.caption for beat in beats), *panels)
+
+
+def select_key_beats(stage: Stage, count: int) -> list[Beat]:
+    """Choose up to `count` beats from the current one on, and return them in order.
+
+    The decisive beat, which makes the scene's point, is preferred to all others.
+    """
+    view = stage.view()
+    decisive = stage.decisive_beat()
+    kinds = [stop.kind for stop in view.stops[view.number : view.number + MAX_BEATS]]
+
+    def rank(index: int) -> tuple[bool, int]:
+        kind = kinds[index]
+        is_dull = kind not in KIND_PRIORITY or kind in kinds[:index]
+        return is_dull, kind_rank(kind)
+
+    numbers = [view.number + index for index in sorted(range(len(kinds)), key=rank)]
+    if view.beat.board:  # the kinds are Raft's, so these are evenly spaced instead
+        last = max(numbers) if decisive is None or decisive < view.number else decisive
+        spaced = (last - (last - view.number) * part // count for part in range(count))
+        numbers = [*spaced, *sorted(numbers)]
+    elif decisive is not None and decisive >= view.number:
+        numbers.insert(0, decisive)
+    numbers = list(dict.fromkeys(numbers))[:count]
+    return [stage.beats(number, number)[0] for number in sorted(numbers)]
+
+
+def kind_rank(kind: str) -> int:
+    """Return the position of a kind of beat in `KIND_PRIORITY`; other kinds come last."""
+    return KIND_PRIORITY.index(kind) if kind in KIND_PRIORITY else len(KIND_PRIORITY)
+
+
+def picture(
+    frame: Frame, layout: RingLayout, subjects: Collection[str], subject_index: int = 0
+) -> Markup:
+    """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
+    shapes = list(sprites.build_sprites(frame, layout, subjects))
+    shapes += entry_sprites(frame, layout, subjects, subject_index)
+    resting = layout.resting_positions(frame)
+    cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
+    cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
+    for message in frame.drawn_messages:
+        if message.id not in resting:
+            continue
+        markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
+        shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
+        if message in frame.lost and (message.sender, message.receiver) not in cuts:
+            end = resting[message.id].toward(layout.positions[message.receiver], 0.5)
+            shapes.append(Sprite(Layer.NOTE, sprites.cross(PixelBox(0, 0), 8), end))
+    for member, left in timers(frame, longest_timeout([frame])).items():
+        if left:
+            arc = sprites.draw_timer_arc(layout.radius, left)
+            shapes.append(Sprite(Layer.TIMER, arc, layout.positions[member]))
+    return assemble(shapes)
+
+
+def draw_beat(beat: Beat, width: float) -> tuple[Markup, RingLayout | SvgBoardLayout | LogLayout]:
+    """The end of a beat in its own picture. A board or a log grid can be wider than `width`."""
+    if grid := beat.after.log_grid:
+        log_layout = lay_out_logs([grid], max(width, BOARD_WIDTH))
+        return assemble(log_sprites(grid, log_layout, beat.subjects)), log_layout
+    if beat.board is None:
+        layout = lay_out([beat.after], width)
+        return picture(beat.after, layout, beat.subjects, beat.subject_index), layout
+    (board,) = fit_boards([beat.board])
+    (board_layout,) = lay_out_boards([board], width)
+    shapes = board_sprites(board, board_layout, beat.after, beat.subjects)
+    return assemble(shapes.values()), board_layout
+
+
+def assemble(shapes: Iterable[Sprite]) -> Markup:
+    """Put sprites in their places, from back to front."""
+    ordered = sorted(shapes, key=lambda shape: shape.depth)
+    return Markup("".join(placed(shape.at, shape.markup) for shape in ordered))
+
+
+def timers(frame: Frame, longest_ms: int) -> dict[int, float]:
+    """Return what is left of each member's timer, as a fraction of `longest_ms`.
+
+    All arcs share that scale, so the shortest runs out first.
+    """
+    return {member.id: min(1, (member.timer_ms or 0) / longest_ms) for member in frame.members}
+
+
+def longest_timeout(frames: Sequence[Frame]) -> int:
+    """The time that a full ring stands for."""
+    return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
+
+
+def placed(at: PixelBox, *parts: Markup) -> Markup:
+    """Shapes that were drawn around the origin, moved to a place."""
+    transform = f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
+    return element("g", *parts, transform=transform)
+
+
+def image(width: float, height: float, title: str, *parts: Markup, description: str = "") -> Markup:
+    """An SVG document with its own background, so that it is also readable on a dark page."""
+    background = element("rect", width=width, height=height, rx=10, fill=GROUND)
+    labels = [element("title", title)]
+    if description:
+        labels.append(element("desc", description))
+    scale = min(1, MAX_DISPLAYED_WIDTH / width)
+    return element(
+        "svg",
+        *labels,
+        background,
+        *parts,
+        xmlns="http://www.w3.org/2000/svg",
+        viewBox=f"0 0 {width:.0f} {height:.0f}",
+        width=width * scale,
+        height=height * scale,
+        role="img",
+        font_family=sprites.SANS,
+        font_size=13,
+        text_anchor="middle",
+        stroke_width=1.5,
+    )

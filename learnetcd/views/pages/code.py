@@ -1,0 +1,100 @@
+"""Code: the function that mattered in the beat, or that last ran for the selection."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.etcd.tracing import TraceEvent, clients, replication, storage
+from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.replay import code_of_event
+from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.stage.steps import RANKS
+from learnetcd.views.controller.display import selected_source
+from learnetcd.views.controller.target import Target
+from learnetcd.views.pages.page import Code, Page
+from learnetcd.views.pages.stages import code_of_selected_stage
+from learnetcd.views.pages.subject import Subject
+
+LOOKBACK_STEPS = 300
+
+
+def build(subject: Subject, page: Page) -> None:
+    """The function with its summary."""
+    code = code_of_selected_stage(subject) or _code_of(subject)
+    page.starts_over = True
+    page.say(code.summary, "comment")
+    if code.lines:
+        member = f"{code.member} ran " if code.member else ""
+        page.heading = f"{member}{code.function} in {code.path}"
+        page.add(Code(code))
+
+
+def _code_of(subject: Subject) -> CodeView:
+    controller = subject.controller
+    selected = subject.selected
+    if controller and (subject.selected_index("event") or subject.cluster.is_part):
+        # Attached servers have no beats to replay, but their events name the function.
+        source = selected_source(controller)
+        if source is not None:
+            return source.code()
+    if selected is None or selected.kind == "row":
+        return subject.code
+    name = subject.name_of(subject.member)
+    if selected.kind not in ("entry", "client") and subject.code.member == name:
+        return subject.code
+    if controller is None or not isinstance(controller.session, Session):
+        return subject.code
+    with controller.session.lock:
+        return _latest_code(controller.session.history.timeline, subject, selected)
+
+
+def _latest_code(timeline: Timeline, subject: Subject, selected: Target) -> CodeView:
+    """The member's main event about the selection in this beat, or else its latest one."""
+
+    def rank(found: tuple[int, TraceEvent]) -> tuple[int, int]:
+        step, event = found
+        return max(0, subject.beat.first - step), RANKS.get(type(event), len(RANKS))
+
+    events = _recent_events(timeline, subject.member, subject.beat.last)
+    relevant = [(step, event) for step, event in events if _is_about(event, selected)]
+    if not relevant:
+        name = subject.name_of(subject.member)
+        return replace(NO_CODE, summary=f"{name} has run no code for the selection recently.")
+    step, event = min(relevant, key=rank)
+    code = code_of_event(timeline, step, subject.member, event)
+    if step < subject.beat.first:
+        return replace(code, summary=f"This ran in an earlier step. {code.summary}")
+    return code
+
+
+def _recent_events(timeline: Timeline, member: int, last: int) -> list[tuple[int, TraceEvent]]:
+    """A member's events with their steps."""
+    trace = timeline.trace(max(0, last - LOOKBACK_STEPS) + 1, last)
+    return [(world.step, event) for world, emitter, event in trace if emitter == member]
+
+
+def _is_about(event: TraceEvent, target: Target) -> bool:
+    if target.kind == "entry":
+        return target.index in _entries_of(event)
+    if target.kind == "client":
+        kinds = (clients.RequestReceived, clients.RequestAnswered, clients.RequestTimedOut)
+        return isinstance(event, kinds) and event.request_id == target.index
+    return event.source.startswith("learnetcd.etcd") and event.source not in HOUSEKEEPING
+
+
+def _entries_of(event: TraceEvent) -> range:
+    """The indexes of the entries whose state an event changes."""
+    match event:
+        case storage.EntryApplied():
+            return range(event.index, event.index + 1)
+        case (
+            replication.LeaderAppended()
+            | replication.EntriesAccepted()
+            | replication.EntryCommitted()
+            | replication.CommitLearned()
+        ):
+            return range(event.first, event.last + 1)
+    return range(0)

@@ -1,0 +1,104 @@
+"""The menu of what is possible now, and its search, which also takes a command."""
+
+from __future__ import annotations
+
+import re
+from functools import cached_property
+
+from learnetcd.etcd.tracing import member_name
+from learnetcd.stepping.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.stepping.simulator.language.scene_index import TERMS
+from learnetcd.views.controller.acts.commands import is_command
+from learnetcd.views.controller.arguments import is_scene_command
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.keys import KEYS_BY_NAME
+from learnetcd.views.controller.menu import FILTERS, menu_items
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.controller.menu.search import (
+    explain_no_match,
+    find_items,
+    find_obstacle,
+    is_about,
+    similar_items,
+)
+from learnetcd.views.pages.places import Place, library_places, term_places, view_places
+
+MAX_LIBRARY_RESULTS = 8
+
+QUESTION = re.compile(
+    r"(?:what is|what's|what are|what does|define|explain|meaning of) "
+    r"(?:an? |the )?(?P<term>.+?)(?: mean)? ?\??",
+    re.IGNORECASE,
+)
+
+SCREEN_ITEMS = [
+    MenuItem(Group.VIEWS, key.label, key.help, keywords, key=key)
+    for key, keywords in ((KEYS_BY_NAME["I"], "inspect"), (KEYS_BY_NAME["tab"], "next switch"))
+]
+"""The keys that only the TUI has."""
+
+
+class Menu:
+    """The items at one moment of a run, and the search among them."""
+
+    def __init__(self, controller: Controller, filter_name: str = "") -> None:
+        self.controller = controller
+        self.filter_name = filter_name
+        places = view_places(controller)
+        replaced_keys = {"p", *(place.command for place in places)}
+        actions = [item for item in menu_items(controller) if item.command not in replaced_keys]
+        groups = list(Group)
+        self.items = sorted(
+            [*places, *SCREEN_ITEMS, *actions],
+            # A search shows each action on the selected member before those on other members.
+            key=lambda item: (not item.concerns(controller.member), groups.index(item.group)),
+        )
+
+    @cached_property
+    def library(self) -> list[Place]:
+        """Loading the scenes is slow, so it waits for the first search."""
+        return [] if self.filter_name else library_places(self.controller)
+
+    def find(self, typed: str) -> list[MenuItem]:
+        """The items to show. A whole command comes first, so that Enter runs it as it was typed."""
+        groups = FILTERS.get(self.filter_name, tuple(Group))
+        filtered = [item for item in self.items if item.group in groups]
+        if not typed:
+            member = self.controller.member
+            return [item for item in filtered if item.is_listed and item.concerns(member)]
+        if write := re.fullmatch(r"(?:put|write|set) (\S+=\S*)", typed):
+            name = member_name(self.controller.member)
+            command = f"{self.controller.session.view().api} put {name} {write[1]}"
+            return [MenuItem(Group.REQUESTS, command, f"write {write[1]} at {name}")]
+        question = QUESTION.fullmatch(typed)
+        if question and (definitions := term_places(question["term"])):
+            return [*definitions, *self._related(question["term"])]
+        found = find_items(typed, filtered) or find_items(typed, self.items)
+        related = [*self._related(typed), *term_places(typed)]
+        if found and found[0].command == typed:
+            return found + related
+        if self._is_command(typed, has_matches=bool(found)):
+            return [MenuItem(Group.MEMBER, typed, "run this command"), *found, *related]
+        if found and not is_about(typed, found[0]):
+            # `queue` means the scene with that keyword, and not an action that mentions a queue.
+            wanted = [place for place in self.library if place.name in TERMS.get(typed.lower(), ())]
+            return list(dict.fromkeys([*wanted, *found, *related]))
+        if found or (related and not find_obstacle(typed, self.items)):
+            return found + related
+        # Enter must not perform an action that is merely similar. It gets the parser's advice if
+        # the text may be a mistyped command, and otherwise does nothing.
+        command = typed if self.filter_name or is_scene_command(typed) else ""
+        no_match = MenuItem(Group.MEMBER, command, explain_no_match(typed, self.items))
+        return [no_match, *(related or similar_items(typed, self.items))]
+
+    def _related(self, typed: str) -> list[MenuItem]:
+        return find_items(typed, self.library)[:MAX_LIBRARY_RESULTS]
+
+    def _is_command(self, typed: str, *, has_matches: bool) -> bool:
+        if self.filter_name == "disk_faults" and typed in DISK_FAULTS:
+            return True
+        # `pause`, `delete key` and `snapshot S3` are valid commands, but more likely searches.
+        may_be_search = " " not in typed or typed.startswith(("delete ", "snapshot "))
+        if has_matches and may_be_search and not self.filter_name:
+            return False
+        return is_command(typed)

@@ -1,0 +1,37 @@
+"""Why, for a message in a run that cannot be forked to predict its effect.
+
+Such a run may execute a student's code, so the text says what Raft requires of the receiver.
+"""
+
+from __future__ import annotations
+
+from textwrap import shorten
+
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.session.explain.subjects import Explanation
+from learnetcd.stepping.stage.diagram.backdrop import Backdrop
+from learnetcd.stepping.stage.drawing import NOUNS
+from learnetcd.stepping.stage.model import Frame, Message
+from learnetcd.stepping.stage.reasons import NO_REASON
+from learnetcd.stepping.stage.reasons.messages import RULES
+
+MAX_FIELDS_LENGTH = 90
+
+
+def describe_message(message: Message, frame: Frame) -> Explanation:
+    """Say what a message is, which rule applies to it, and what its fields are."""
+    sender = frame.name(message.sender)
+    receiver = frame.name(message.receiver)
+    title = f"{sender} is sending {NOUNS.get(message.kind, 'a message')} to {receiver}."
+    if message.kind == "entry":
+        title = Label(
+            f"{sender} is sending ", message.label, f" to {receiver}, in an AppendEntries."
+        )
+    elif message.kind == "other":
+        title = Label(f"{sender} is sending a message to {receiver}: ", message.label, ".")
+    reason = RULES.get(message.kind, NO_REASON)
+    fields = shorten(message.detail, MAX_FIELDS_LENGTH, placeholder=" …")
+    outlook = (" ", f"Once it arrives, Code shows what {receiver} does with it.", "")
+    if not Backdrop.of(frame).can_deliver(message.sender, message.receiver):
+        outlook = ("-", f"it cannot reach {receiver} at present", "")
+    return Explanation(title, ((" ", reason.rule, reason.citation), outlook, (" ", fields, "")))

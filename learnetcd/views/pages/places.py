@@ -1,0 +1,102 @@
+"""The menu's items that lead somewhere: tabs, pictures, scenes, exports, profiles and terms."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.util.search import normalize
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.glossary import ENTRIES
+from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
+from learnetcd.views.controller.menu.item import Group, MenuItem
+from learnetcd.views.pages.catalog import SECTIONS
+
+Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary"]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Place(MenuItem):
+    """An item that the application opens by name. Its `command` is only a key's label, if any."""
+
+    kind: Kind
+    name: str
+
+
+TAB_KEYWORDS = {
+    "why": "reason",
+    "code": "source python line",
+    "store": "key value data revision mvcc list",
+    "disk": "wal record fsync sync durable",
+    "events": "history story narration trace timeline",
+    "next": "choice",
+    "state": "member timer clock term role match next index",
+    "messages": "network flight wire byte protobuf hex",
+    "clients": "request response http curl grpc",
+    "safety": "invariant violation check",
+    "tasks": "trio nursery",
+    "run": "seed setting watched expression",
+}
+LOG_KEYWORDS = "entry entries matchIndex nextIndex"
+
+PICTURES = {
+    "disk": ("draw the memory and the disk", "replay"),
+    "store": ("draw the keys' revisions and their watchers", ""),
+    "member": ("draw a request's way inside a member", "path parts stages http server wal"),
+    "history": ("draw the clients' requests over time", "linearizability"),
+    "database": ("draw the size of the database", "space"),
+}
+"""The pictures that scenes open with, each with its description and keywords."""
+
+AMBIGUOUS_NAMES = ("run",)
+"""A user who types one of these more likely wants to play."""
+
+
+def view_places(controller: Controller) -> list[Place]:
+    """The tabs that have something to show in this kind of run, and the pictures."""
+    is_real = controller.session.is_live or controller.live_session is not None
+    places = [
+        _view("picture", "logs", "", "show the logs side by side", LOG_KEYWORDS),
+        _view("picture", "raft", "", "show the messages as a sequence diagram", "sequence diagram"),
+    ]
+    for name, section in SECTIONS.items():
+        if section.about and (is_real or name not in ("tasks", "proxy")):
+            text = f"show {section.title}: {section.about}"
+            places.append(_view("tab", name, section.key, text, TAB_KEYWORDS.get(name, "")))
+    if isinstance(controller.session, Session):
+        places += [_view("picture", name, "", *about) for name, about in PICTURES.items()]
+    return places
+
+
+def _view(kind: Kind, name: str, key: str, text: str, keywords: str) -> Place:
+    if name not in AMBIGUOUS_NAMES:
+        keywords += f" {name}"
+    keywords += f" show see view {kind}"
+    return Place(Group.VIEWS, key, text, keywords, kind=kind, name=name, only_shows=True)
+
+
+def library_places(controller: Controller) -> list[Place]:
+    """What other keys list, so that a search finds it too."""
+    places = [_unlisted("export", "export", row) for row in export_rows(controller)]
+    for row in profile_rows(controller):
+        if row.group == "profiles" and not (row.status or controller.session.is_live):
+            places.append(_unlisted("profile", "switch to the profile", row))
+    return places + [_unlisted("scene", "open the scene", row) for row in scene_rows(controller)]
+
+
+def term_places(term: str) -> list[Place]:
+    """The glossary's definitions of a term, which may be a plural or a synonym."""
+    forms = {normalize(term), normalize(term).removesuffix("s")}
+    entries = [entry for entry in ENTRIES if normalize(entry.name) in forms]
+    if not entries:
+        entries = [entry for entry in ENTRIES if forms & set(map(normalize, entry.keywords))]
+    return [
+        _unlisted("glossary", "define", ListRow(entry.name, "", entry.meaning)) for entry in entries
+    ]
+
+
+def _unlisted(kind: Kind, verb: str, row: ListRow) -> Place:
+    text = f"{verb} {row.name}: {row.text}"
+    keywords = " ".join([row.name, *row.keywords])
+    return Place(Group.VIEWS, "", text, keywords, kind=kind, name=row.name, is_listed=False)

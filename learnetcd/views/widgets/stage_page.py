@@ -1,0 +1,82 @@
+"""The stage as one self-contained web page, for slides and for sharing.
+
+    Path("run.html").write_text(render_stage_page(session), encoding="utf-8")
+
+The page holds the script, the style sheet and the beats, and loads nothing. It fills its window or
+its frame, starts to play by itself, and follows a clicker.
+"""
+
+from __future__ import annotations
+
+import html
+import json
+from typing import Any
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat, Stage
+from learnetcd.views.widgets import scripts
+from learnetcd.views.widgets.stage_script import build_film_script, build_switchable_script
+from learnetcd.views.widgets.styles import stage_style_sheet
+
+MAX_BEATS = 300
+
+PAGE = """\
+<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{title}</title>
+<link rel="icon" href="data:,">
+<style>body {{ margin: 0; }}
+{style}</style>
+<body{theme}>
+<script>
+const stage = new ({stage}).Stage();
+stage.element.classList.add("fills");
+const isInCell = location.href === "about:srcdoc";
+if (isInCell) stage.element.classList.add("in-cell");
+document.body.append(stage.element);
+stage.show({script});
+if (!isInCell) stage.element.focus({{ focusVisible: false }}); // a notebook keeps its keyboard
+if (!stage.script.is_guided) stage.autoplay();
+</script>
+</body>
+</html>
+"""
+
+
+def render_stage_page(
+    session: Session, first: int | None = None, last: int | None = None, *, light: bool = False
+) -> str:
+    """Build the page for steps `first` to `last`. Without `light`, the browser picks the theme."""
+    stage = Stage(session)
+    last = last or session.view().length
+    if first is not None:
+        start = max(0, first - 1)  # open just before the step, so that it is played
+    elif session.history.storyboard.question:  # the page opens with the question
+        start = min(stage.opening_step(), last)
+    else:
+        start = 0
+    script = build_switchable_script(stage, MAX_BEATS, start, last, has_code=True)
+    end = script["stops"][-1]["step"]
+    if end < last:
+        script["notice"] = f"The run is longer: this page ends at step {end}."
+    return render_page(script, light=light)
+
+
+def render_beats_page(title: str, beats: list[Beat]) -> str:
+    """Build the page for a run that has no session, such as a run of the tiny edition."""
+    return render_page(build_film_script(title, beats), light=False)
+
+
+def render_page(script: dict[str, Any], *, light: bool) -> str:
+    """Build the page that plays a script."""
+    theme = ' data-theme="light"' if light else ""
+    return PAGE.format(
+        title=html.escape(script["title"]),
+        style=stage_style_sheet("pane", "code"),
+        theme=theme,
+        stage=scripts.script("stage/stage.js"),
+        # User text must not be able to end the script element.
+        script=json.dumps(script, separators=(",", ":")).replace("<", "\\u003c"),
+    )

@@ -1,0 +1,58 @@
+"""The checks run the settings that servers and new clusters have."""
+
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.checks.jobs import seeds
+from learnetcd.checks.model.model_checker import Search
+from learnetcd.checks.model.moves import Bounds
+from learnetcd.checks.model.start_states import server_start_states
+from learnetcd.checks.random_runs.swarm import run
+from learnetcd.checks.random_runs.swarm_plans import add_shipped_settings, draw_plan
+from learnetcd.etcd.raft.config import SERVER_SETTINGS
+from learnetcd.etcd.server.options.raft_config import build_raft_config
+from learnetcd.etcd.server.options.settings import Settings
+from learnetcd.stepping.simulator.live_recorder import changed_settings
+from learnetcd.stepping.simulator.setup import Setup
+
+
+def first_plan_with(settings):
+    for seed in range(1, 100):
+        plan = draw_plan(seed)
+        add_shipped_settings(plan)
+        if settings.items() <= plan.settings.items() and plan.members > 2:
+            return plan
+    raise AssertionError(f"no plan has {settings}")
+
+
+def test_a_server_changes_no_setting_that_the_checks_leave_out():
+    changed = dict(changed_settings(build_raft_config(Settings()), "etcd-3.3"))
+    del changed["snapshot_entries"], changed["request_timeout_ms"]  # each plan has its own
+    assert changed == SERVER_SETTINGS
+
+
+@pytest.mark.parametrize("settings", [SERVER_SETTINGS, {"step_work": 2}, {"paper_timer": True}])
+def test_the_swarm_passes_with_shipped_settings(settings):
+    assert run(replace(first_plan_with(settings), steps=1500)).finding is None
+
+
+def test_the_swarms_command_adds_the_shipped_settings():
+    plan = first_plan_with(SERVER_SETTINGS)
+    result = run(plan)
+    report = seeds.run_swarm_seed(plan.seed)
+    assert (report["steps"], report["entries"]) == (result.steps, result.committed)
+
+
+def test_a_member_that_joins_after_the_faults_gets_time_to_catch_up():
+    """In this run, S5 starts late, and copies over 600 entries with one in each message."""
+    assert "found" not in seeds.run_swarm_seed(137)
+
+
+@pytest.mark.parametrize("broken", [(), ("one-vote",)])
+def test_the_model_checker_tells_a_sound_server_from_a_broken_one(broken):
+    start = server_start_states(Setup(broken_rules=broken))[0]
+    assert start.reach()[0].config(1).hold_proposals
+    search = Search(depth=5)
+    list(search.rounds([start], Bounds(writes=1, crashes=0), seed=1))
+    assert bool(search.counterexample) == bool(broken)

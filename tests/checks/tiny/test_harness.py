@@ -1,0 +1,65 @@
+"""The seeded harness passes the tiny edition, and finds bugs that are planted in a copy."""
+
+import shutil
+
+import pytest
+
+from learnetcd.checks.tiny import editions, harness
+from learnetcd.cli import check_tiny, main
+
+
+def test_tiny_edition_survives_fault_runs_that_cover_every_message_type():
+    runs = [harness.run(editions.installed(), seed) for seed in range(1, 16)]
+    assert [run.summary() for run in runs if run.violation] == []
+    received = {type(s.subject.body) for run in runs for s in run.steps if s.verb == "receives"}
+    assert {kind.__name__ for kind in received} == {
+        *("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply"),
+        *("InstallSnapshot", "ForwardProposal"),
+    }
+    assert sum(event[1] == "ok" for run in runs for event in run.history) > 200
+
+
+def test_a_seed_determines_its_run():
+    first, again, other = (harness.run(editions.installed(), seed).steps for seed in (1, 1, 2))
+    assert first == again != other
+
+
+@pytest.mark.parametrize(
+    ("bug", "check"),
+    [
+        ("second-vote", "Election safety"),
+        ("old-term-commit", "Leader completeness"),
+        ("respond-before-fsync", "Leader completeness"),
+    ],
+)
+def test_a_planted_bug_is_found(bug, check, capsys):
+    assert main(["check", "tiny", "--bug", bug]) == 1
+    assert check in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "expected"),
+    [
+        ("raft.py", "can_vote and up_to_date", "False", "Liveness"),
+        ("raft.py", "self.votes.add(voter)", "self.votes.append(voter)", "raft.py, line"),
+        ("raft.py", "class Log:", "class Log", "SyntaxError"),
+        ("store.py", "self.nodes = {row[0]: Node(*row) for row in rows}", "pass", "Linearizab"),
+    ],
+)
+def test_a_mistake_in_a_copy_is_reported(tmp_path, capsys, monkeypatch, file, old, new, expected):
+    monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they would find it before the search does
+    copy = shutil.copytree(editions.FOLDER, tmp_path / "mine")
+    (copy / file).write_text((copy / file).read_text("utf-8").replace(old, new), "utf-8")
+    assert main(["check", "tiny", str(copy)]) == 1
+    assert expected in capsys.readouterr().out
+
+
+def test_one_seed_prints_every_step(capsys):
+    assert main(["check", "tiny", "--seed", "1"]) == 0
+    output = capsys.readouterr().out
+    assert all(verb in output for verb in ("becomes leader", "saves Entry", "No violation."))
+
+
+def test_a_folder_that_is_not_a_copy_is_rejected(tmp_path, capsys):
+    assert main(["check", "tiny", str(tmp_path)]) == 2
+    assert "has no raft.py" in capsys.readouterr().err

@@ -1,0 +1,287 @@
+"""Backup and restore of a data directory of ours; `tests/oracle` shows them to the real etcd."""
+
+import shutil
+from contextlib import closing
+from itertools import count
+
+import pytest
+
+from learnetcd.etcd.etcdctl.restore import replay_log
+from learnetcd.etcd.member import bootstrap, cluster, identity
+from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.etcd.member.cluster import ClusterMember
+from learnetcd.etcd.raft.configuration import Configuration
+from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
+from learnetcd.etcd.storage.directory import Directory
+from learnetcd.etcd.storage.errors import V3DataLostError
+from learnetcd.etcd.storage.real_files import RealFiles
+from learnetcd.etcd.storage.recovery import recover
+from learnetcd.etcd.storage.storage import create, open_storage
+from learnetcd.etcd.store_v2 import Store
+from learnetcd.etcd.store_v2.tree import find, node_of
+from learnetcd.etcd.wire.etcdserverpb import Metadata, Request
+from learnetcd.etcd.wire.rpcpb.kv import PutRequest
+from tests.etcd.etcdctl.running import run
+from tests.paths import OLD_DB
+from tests.processes import OURS, Process
+
+ME = ClusterMember(identity.member_id(["http://a:1"], "t"), "a", ("http://a:1",))
+OTHER = ClusterMember(identity.member_id(["http://b:1"], "t"), "b", ("http://b:1",))
+ATTRIBUTES = '{"name":"a","clientURLs":["http://a:2"]}'
+TERM = 2
+
+
+@pytest.fixture
+def folder(tmp_path):
+    yield tmp_path
+    shutil.rmtree(tmp_path)  # each log is a file of 64 MB
+
+
+@pytest.fixture(autouse=True)
+def skip_backup_pause(monkeypatch):
+    monkeypatch.setattr("learnetcd.etcd.etcdctl.backup.PAUSE_S", 0)
+
+
+@pytest.fixture
+def data(folder):
+    return write_four_keys(folder / "data", ME, OTHER)
+
+
+def write_four_keys(path, *members):
+    """The data of a member with three keys, and a fourth one behind its commit index."""
+    storage = create(RealFiles(), str(path), Metadata(ME.id, 77))
+    requests = [
+        Request(1, "PUT", f"/0/members/{ME.id:x}/attributes", ATTRIBUTES),
+        Request(2, "PUT", "/0/version", "3.4.0"),
+        *(Request(3 + number, "PUT", f"/1/{number}", f"value {number}") for number in range(4)),
+    ]
+    noop = Entry(len(members) + 1, TERM)
+    entries = [
+        Entry(index, TERM, request.encode())
+        for index, request in enumerate(requests, noop.index + 1)
+    ]
+    committed = entries[-1].index - 1
+    storage.write(
+        [*bootstrap.initial_entries(members), noop, *entries], HardState(TERM, ME.id, committed)
+    )
+    storage.sync()
+    storage.close()
+    return path
+
+
+@pytest.fixture
+def data_with_snapshot(data):
+    """The same after a snapshot of all that was committed, and one more key."""
+    storage, stored = open_storage(RealFiles(), str(data))
+    committed = stored.hard_state.commit_index
+    members = Configuration((ME.id,))
+    snapshot = Snapshot(committed, TERM, members, replay_log(stored).store)
+    storage.save_snapshot(snapshot)
+    last = committed + 2
+    entry = Entry(last, TERM, Request(9, "PUT", "/1/4", "value 4").encode())
+    storage.write([entry], HardState(TERM, ME.id, last))
+    storage.sync()
+    storage.close()
+    return data
+
+
+def test_a_backup_begins_with_the_newest_snapshot(data_with_snapshot, folder):
+    before = read(data_with_snapshot).stored
+    assert before.snapshot.index > 0
+    target = folder / "backup"
+    result = run("backup", f"--data-dir={data_with_snapshot}", f"--backup-dir={target}")
+    assert (result.code, result.out, result.err) == (0, "", "")
+    found = read(target).stored
+    assert found.snapshot.index == before.snapshot.index
+    assert found.snapshot.state.digest() == before.snapshot.state.digest()
+    assert (found.entries, found.hard_state) == (before.entries, before.hard_state)
+    restored = run("restore", f"--backup-dir={target}", f"--data-dir={folder / 'new'}")
+    assert restored.out.startswith("Restored 5 nodes")
+
+
+def read(path):
+    return recover(RealFiles(), Directory(str(path)))
+
+
+def test_backup_saves_v2_keys_when_v3_data_is_lost(folder):
+    """Learnetcd 0.1 skipped them, in a cluster with etcds: no member may go on from there."""
+    data, backup, new = folder / "data", folder / "backup", folder / "new"
+    store = Store(("0", "1"))
+    store.set("/1/x", "kept")
+    put = V3Command(1, V3Request(PutRequest(b"a", b"1"))).encode()
+    storage = create(RealFiles(), str(data), Metadata(ME.id, 77))
+    storage.save_snapshot(Snapshot(40, TERM, Configuration((ME.id,)), store))
+    storage.write([], HardState(TERM, ME.id, 40))
+    storage.write([Entry(41, TERM, put)], HardState(TERM, ME.id, 41))
+    storage.sync()
+    storage.close()
+    shutil.copy(OLD_DB, data / "member" / "snap" / "db")
+
+    with pytest.raises(V3DataLostError, match=f"ctl backup --data-dir={data} "):
+        open_storage(RealFiles(), str(data))
+    result = run("backup", f"--data-dir={data}", f"--backup-dir={backup}")
+    assert (result.code, result.out) == (0, "")
+    assert "saving only the v2 keys" in result.err
+    restored = run("restore", f"--backup-dir={backup}", f"--data-dir={new}")
+    assert restored.code == 0
+    node = find(read(new).stored.snapshot.state.root, "/1/x")
+    assert node_of(node).value == "kept"
+
+
+def test_a_backup_has_no_members_and_no_gaps(data, folder):
+    result = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    assert (result.code, result.out) == (0, "")
+    assert [line.partition(" I | ")[2] for line in result.err.splitlines()] == [
+        "the log ends at entry 9, but is only known to be committed up to entry 8; "
+        "a restored member will not have the later entries",
+        *["ignoring EntryConfChange raft entry"] * 2,
+        f"ignoring member attribute update on /0/members/{ME.id:x}/attributes",
+    ]
+    found = read(folder / "backup")
+    assert [entry.index for entry in found.stored.entries] == list(range(1, 7))
+    assert [Request.decode(entry.payload).path for entry in found.stored.entries[1:]] == [
+        "/0/version",
+        *(f"/1/{number}" for number in range(4)),
+    ]
+    assert found.stored.hard_state == HardState(TERM, ME.id, 5)
+    assert found.metadata.node_id != ME.id
+
+
+def test_a_backup_waits_for_the_commit_index_of_a_running_member(data, folder, monkeypatch):
+    storage, stored = open_storage(RealFiles(), str(data))
+    indexes = count(stored.entries[-1].index)
+
+    def append_entry(seconds):
+        """As under load: the commit index is always one entry behind."""
+        last = next(indexes)
+        storage.write([Entry(last + 1, TERM)], HardState(TERM, ME.id, last))
+        storage.sync()
+
+    monkeypatch.setattr("learnetcd.etcd.etcdctl.backup.sleep", append_entry)
+    with closing(storage):
+        result = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    assert "will not have" not in result.err
+    restored = run("restore", f"--backup-dir={folder / 'backup'}", f"--data-dir={folder / 'new'}")
+    assert restored.out.startswith("Restored 4 nodes, as of entry 6 of the backup.\n")
+
+
+@pytest.mark.parametrize("source", ["backup", "data"])
+def test_single_member_restores_its_whole_log(folder, source):
+    data = write_four_keys(folder / "data", ME)
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    restored = run("restore", f"--backup-dir={folder / source}", f"--data-dir={folder / 'new'}")
+    assert restored.out.startswith("Restored 4 nodes")
+
+
+@pytest.mark.parametrize("source", ["backup", "data"])
+def test_last_write_before_a_kill_survives_force_new_cluster(folder, source):
+    server = Process(OURS, folder / "data")
+    try:
+        server.wait_until_ready().put("/last", "kept")
+        server.kill()
+        run("backup", f"--data-dir={server.data}", f"--backup-dir={folder / 'backup'}")
+        server = Process(OURS, folder / source, "--force-new-cluster")
+        assert server.wait_until_ready().value("/last") == "kept"
+    finally:
+        server.stop()
+
+
+def test_backup_supports_separate_wal_directories(data, folder):
+    wal, new_wal = folder / "wal", folder / "new-wal"
+    (data / "member" / "wal").rename(wal)
+    backup = folder / "backup"
+    result = run(
+        *("backup", f"--data-dir={data}", f"--wal-dir={wal}"),
+        *(f"--backup-dir={backup}", f"--backup-wal-dir={new_wal}"),
+    )
+    assert result.code == 0
+    assert list(new_wal.glob("*.wal"))
+    assert not (backup / "member" / "wal").exists()
+
+
+def test_restore_keeps_committed_keys_with_new_members(data, folder):
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    for name in "xy":
+        result = run(
+            *("restore", f"--backup-dir={folder / 'backup'}", f"--data-dir={folder / name}"),
+            *("--name", name, "--initial-cluster", "x=http://x:1,y=http://y:1"),
+        )
+        assert (result.code, result.err) == (0, "")
+        assert result.out.startswith("Restored 3 nodes, as of entry 5 of the backup.\n")
+    opened = [open_storage(RealFiles(), str(folder / name)) for name in "xy"]
+    for storage, _ in opened:
+        storage.close()
+    (first, stored), (other, same) = opened
+    ids = [identity.member_id([f"http://{name}:1"], "etcd-cluster") for name in "xy"]
+    assert [first.metadata.node_id, other.metadata.node_id] == ids
+    assert first.metadata.cluster_id == other.metadata.cluster_id == identity.cluster_id(ids)
+    assert stored.snapshot.configuration.voters == tuple(sorted(ids))
+    assert stored.snapshot.state.digest() == same.snapshot.state.digest()
+    assert (stored.snapshot.index, stored.entries) == (5, ())
+    store = stored.snapshot.state
+    assert [node_of(find(store.root, f"/1/{number}")).value for number in range(3)] == [
+        f"value {number}" for number in range(3)
+    ]
+    assert find(store.root, "/1/3") is None
+    assert sorted(member.id for member in cluster.members(store)) == sorted(ids)
+    assert cluster.removed_member_ids(store) == frozenset()
+
+
+def test_backup_requires_an_empty_directory(data, folder):
+    target = folder / "backup"
+    args = ("backup", f"--data-dir={data}", f"--backup-dir={target}")
+    assert run(*args).code == 0
+    second_backup = run(*args)
+    assert second_backup.code == 1
+    assert f'expected "{target}/member/snap" to be empty, got ["db"]' in second_backup.err
+    assert read(target).stored.hard_state.commit_index == 5
+
+
+@pytest.mark.parametrize(
+    ("args", "message"),
+    [
+        (("backup", "--data-dir=nowhere"), "open nowhere/member/snap: no such file or directory"),
+        (("restore", "--backup-dir=nowhere"), "nowhere/member/wal: no WAL files found"),
+        (("restore", "--initial-cluster=x"), "--initial-cluster: expected NAME=URL"),
+        (("restore", "--initial-cluster=x=127.0.0.1:1"), "first path segment in URL"),
+        (("restore", "--name=y", "--initial-cluster=x=http://x:1"), "has no member 'y'"),
+    ],
+)
+def test_invalid_arguments_print_a_one_line_error(args, message):
+    result = run(*args)
+    assert result.code in (1, 2)
+    assert result.out == ""
+    assert message in result.err
+    assert len(result.err.splitlines()) == 1
+
+
+def test_backup_rejects_a_corrupt_log(data, folder):
+    (segment,) = (data / "member" / "wal").glob("*.wal")
+    content = bytearray(segment.read_bytes()[:4096])
+    offset = content.index(b"value 1")
+    content[offset] ^= 0xFF
+    segment.write_bytes(content)
+    result = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    assert result.code == 1
+    assert "checksum" in result.err
+    assert not (folder / "backup" / "member" / "wal").exists()
+
+
+def test_restore_rejects_an_existing_data_directory(data, folder):
+    result = run("restore", f"--backup-dir={data}", f"--data-dir={data}")
+    assert result.code == 2
+    assert "already contains a member's data" in result.err
+
+
+def test_server_starts_from_a_restored_backup(data, folder):
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    run("restore", f"--backup-dir={folder / 'backup'}", f"--data-dir={folder / 'new'}")
+    server = Process(OURS, folder / "new")
+    try:
+        server.wait_until_ready()
+        assert [server.value(f"/{number}") for number in range(3)] == [
+            f"value {number}" for number in range(3)
+        ]
+        assert run("--endpoints", server.url, "set", "/after", "v") == (0, "v\n", "")
+    finally:
+        server.stop()

@@ -1,0 +1,126 @@
+"""Saving a file plays the same run on the new code."""
+
+from random import Random
+
+import pytest
+
+from learnetcd.stepping.tiny_cluster.watcher import Watcher
+from tests.checks.raft_lab.designs import edit
+from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
+from tests.stepping.tiny_cluster.test_mistakes import FSYNC, HASTE
+
+NO_FSYNC = "pass  # no fsync"
+
+
+def save(folder, file, edits):
+    (folder / file).write_text(edit((folder / file).read_text("utf-8"), edits), "utf-8")
+
+
+def replay(watcher):
+    assert watcher.poll() == ""
+    notices = [watcher.poll()]
+    while watcher.is_replaying:
+        notices.append(watcher.poll())
+    assert watcher.poll() == ""
+    assert all(notice.startswith("Replaying") for notice in notices[:-1])
+    return notices[-1]
+
+
+def captions(watcher):
+    return [beat.caption for beat in watcher.run.beats()]
+
+
+def write_crash_and_read(run):
+    play_until(run, "Only heartbeats")
+    act(run, "Write to S1")
+    play_until(run, "201 Created")
+    for text in ("Crash S1", "Crash S2", "Crash S3", "Restart S2", "Restart S3", "Read from S2"):
+        act(run, text)
+    play_until(run, "responds to get")
+
+
+@pytest.mark.parametrize(
+    ("file", "right", "wrong"), [("wal.py", FSYNC, NO_FSYNC), (HASTE.file, HASTE.old, HASTE.new)]
+)
+@pytest.mark.parametrize("is_fix", [True, False])
+def test_an_edit_decides_whether_the_write_survives(file, right, wrong, is_fix, tmp_path):
+    folder = copy_with(tmp_path, file, {right: wrong} if is_fix else {})
+    watcher = Watcher(folder)
+    write_crash_and_read(watcher.run)
+    old = captions(watcher)
+    save(folder, file, {wrong: right} if is_fix else {right: wrong})
+    notice = replay(watcher)
+    assert watcher.run.moment.responses[-1].value == ("1" if is_fix else None)
+    assert ("violation is gone" in notice) == is_fix
+    assert old[: watcher.difference] == captions(watcher)[: watcher.difference]
+    assert old[watcher.difference] in watcher.run.beats()[watcher.difference].why
+
+
+def test_a_harmless_edit_repeats_any_run_and_keeps_the_place(tmp_path):
+    folder = copy_with(tmp_path, "raft.py", {})
+    watcher = Watcher(folder)
+    random = Random(1)
+    for _ in range(25):
+        action = random.choice(watcher.run.actions())
+        action.perform(action.default)
+        for _ in range(random.randrange(4)):
+            watcher.run.next()
+    watcher.run.seek(7)
+    old = captions(watcher)
+    save(folder, "raft.py", {"# Inputs": "# The inputs"})
+    assert replay(watcher) == "Replayed with the new raft.py: the run is the same."
+    assert (captions(watcher), watcher.run.number) == (old, 7)
+
+
+def test_a_deleted_module_is_not_called_new(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {})
+    watcher = Watcher(folder)
+    (folder / "wal.py").unlink()
+    assert "our wal.py in place of the deleted one" in replay(watcher)
+
+
+def test_broken_edits_lose_no_action(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {})
+    watcher = Watcher(folder)
+    write_crash_and_read(watcher.run)
+    old = captions(watcher)
+    line = (folder / "wal.py").read_text("utf-8").partition(FSYNC)[0].count("\n") + 1
+    save(folder, "wal.py", {FSYNC: "oops)"})
+    assert replay(watcher).startswith(f"wal.py, line {line}: ")
+    assert captions(watcher) == old
+    save(folder, "wal.py", {"oops)": "oops()"})
+    assert f"line {line}: NameError" in replay(watcher)
+    save(folder, "wal.py", {"oops()": FSYNC})
+    replay(watcher)
+    assert (captions(watcher), watcher.problem) == (old, "")
+
+
+def test_a_drop_waits_for_its_message_or_no_longer_applies(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {FSYNC: NO_FSYNC})
+    watcher = Watcher(folder)
+    watcher.run.next()
+    act(watcher.run, "Drop RequestVote from S1 to S3")
+    drop = captions(watcher)[-1]
+    save(folder, "wal.py", {NO_FSYNC: FSYNC})
+    replay(watcher)
+    assert captions(watcher)[3:] == [drop]
+    save(folder, "raft.py", {"self.send(peer, RequestVote(": "self.send('S2', RequestVote("})
+    assert "Your drop after step 1 no longer applies" in replay(watcher)
+
+
+def test_an_action_during_a_replay_is_kept_and_a_replay_can_be_cancelled(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {})
+    watcher = Watcher(folder)
+    old = watcher.run
+    play_until(old, "becomes the leader")
+    save(folder, "wal.py", {FSYNC: "pass"})
+    assert watcher.poll() or watcher.poll()
+    watcher.cancel()
+    assert (watcher.poll(), watcher.run) == ("", old)
+    save(folder, "wal.py", {"pass": NO_FSYNC})
+    assert watcher.poll() or watcher.poll()
+    act(old, "Crash S1")
+    while watcher.is_replaying:
+        watcher.poll()
+    assert watcher.run is not old
+    assert watcher.run.moment.states["S1"].role == "down"

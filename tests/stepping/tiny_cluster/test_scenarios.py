@@ -1,0 +1,151 @@
+"""The scenarios of `check tiny` pass correct copies, and each finds its kind of mistake."""
+
+import shlex
+
+import pytest
+
+from learnetcd import TinyCluster
+from learnetcd.checks.tiny.editions import BUGS, FOLDER
+from learnetcd.cli import build_parser, main
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import SCENARIOS, find_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.trial import Verdict, try_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd_tui.tiny import open_tiny
+from tests.checks.raft_lab.designs import DESIGNS
+from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, play_until
+from tests.stepping.tiny_cluster.test_verdicts import (
+    APPEND,
+    CORRECT,
+    FSYNC,
+    REPAIR,
+    THREAD,
+    WRITE_NEW,
+    lines,
+    with_snapshots,
+)
+
+HASTE = BUGS["respond-before-fsync"]
+COMPACTED_VOTE = "HardState(self.term, self.voted_for), "
+KEPT_TAIL = {REPAIR: "self.replace(data)"}
+KEPT_DESCRIPTOR = {
+    REPAIR: lines(REPAIR, 'self.file = self.path.open("ab", 0)'),
+    APPEND: "self.file.write(data); os.fsync(self.file.fileno())",
+}
+UNSYNCED_VOTE = lines('if b"index" not in data: return self.path.open("ab", 0).write(data)', THREAD)
+UNSYNCED_SNAPSHOT = f'temporary.write_bytes(data) if b"Snapshot" in data else {WRITE_NEW}'
+LOCAL_READ = lines(
+    'if request.method == "GET": return self.store.apply(request)', 'request_id = f"'
+)
+
+MISTAKES = {
+    "no flush": ("power-failure", "wal.py", {"file.flush()": "pass"}),
+    "no fsync of the directory": ("power-failure", "wal.py", {"os.fsync(self.directory)": "pass"}),
+    "an unsynced new file": ("power-failure", "wal.py", {WRITE_NEW: "temporary.write_bytes(data)"}),
+    "sending before saving": ("power-failure", HASTE.file, {HASTE.old: HASTE.new}),
+    "a torn tail is kept": ("torn-write", "wal.py", KEPT_TAIL),
+    "a descriptor is kept": ("snapshot", "wal.py", KEPT_DESCRIPTOR),
+    "a compaction drops the term": ("snapshot", "raft.py", {COMPACTED_VOTE: ""}),
+    "overwriting": ("snapshot-crash", "wal.py", {'self.path.with_suffix(".tmp")': "self.path"}),
+    "an unsynced snapshot": ("snapshot-crash", "wal.py", {WRITE_NEW: UNSYNCED_SNAPSHOT}),
+    "an unsynced vote": ("vote", "wal.py", {THREAD: UNSYNCED_VOTE}),
+    "a local read": ("deposed-leader", "member.py", {'request_id = f"': LOCAL_READ}),
+}
+
+
+def assert_passes(folder):
+    for scenario in SCENARIOS:
+        assert try_scenario(scenario, folder) == Verdict("passed"), scenario.name
+
+
+def test_the_tiny_edition_passes():
+    assert_passes(FOLDER)
+
+
+@pytest.mark.parametrize("name", CORRECT)
+def test_another_correct_wal_passes(name, tmp_path):
+    assert_passes(with_snapshots(tmp_path, CORRECT[name]))
+
+
+@pytest.mark.parametrize("name", DESIGNS)
+def test_another_correct_raft_passes(name, tmp_path):
+    assert_passes(copy_with(tmp_path, "raft.py", DESIGNS[name]))
+
+
+@pytest.mark.parametrize("name", MISTAKES)
+def test_a_mistake_fails_its_scenario(name, tmp_path):
+    scenario, file, edits = MISTAKES[name]
+    verdict = try_scenario(find_scenario(scenario), copy_with(tmp_path, file, edits))
+    assert verdict.outcome == "failed"
+    assert ("stopped" in verdict.reason) == (edits is KEPT_TAIL)
+
+
+def test_the_printed_command_opens_the_failing_line(tmp_path, capsys):
+    folder = copy_with(tmp_path / "my work", "wal.py", KEPT_TAIL)
+    assert main(["check", "tiny", str(folder)]) == 1
+    _, *arguments = shlex.split(capsys.readouterr().out.splitlines()[-1])
+    run, _ = open_tiny(build_parser().parse_args(arguments))
+    assert "fails its checksum" in decisive_line(run)
+
+
+def test_what_the_simulator_lacks_does_not_fail_a_copy(tmp_path, capsys):
+    folder = copy_with(tmp_path, "wal.py", {FSYNC: "os.sync()"})
+    assert main(["check", "tiny", str(folder), "--seeds", "1"]) == 0
+    output = capsys.readouterr().out
+    assert (output.count("skipped"), output.count("lacks `os.sync`")) == (len(SCENARIOS), 1)
+
+
+@pytest.mark.parametrize("text", ["def f(:", "undefined"])
+def test_a_server_that_cannot_be_imported_fails(text, tmp_path, capsys):
+    assert main(["check", "tiny", str(copy_with(tmp_path, "server.py", text))]) == 1
+    output = capsys.readouterr().out
+    assert "server.py" in output
+    assert "--scenario" not in output
+
+
+def restore(watcher, file):
+    file.write_bytes((FOLDER / file.name).read_bytes())
+    watcher.poll()
+    notice = watcher.poll()
+    while watcher.is_replaying:
+        notice = watcher.poll()
+    return notice
+
+
+def test_a_fix_plays_the_whole_scenario_with_its_snapshot_count(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", KEPT_DESCRIPTOR)
+    watcher = ScenarioWatcher(folder, find_scenario("snapshot"))
+    assert "fails here" in watcher.notice
+    watcher.run.back()
+    assert restore(watcher, folder / "wal.py") == "The scenario snapshot passes."
+    assert all(state.log.snapshot.index for state in watcher.run.moment.states.values())
+
+
+def test_a_fix_keeps_the_actions_that_the_user_has_added(tmp_path):
+    folder = copy_with(tmp_path, "wal.py", {FSYNC: "pass"})
+    watcher = ScenarioWatcher(folder, find_scenario("power-failure"))
+    act(watcher.run, "Restart S3")
+    assert "The violation is gone" in restore(watcher, folder / "wal.py")
+    assert (watcher.run.moment.command.verb, watcher.notice) == ("restart", "")
+
+
+@pytest.mark.parametrize("kept", ["", 'HardState(self.term, ""), '])
+def test_losing_a_synced_term_or_vote_is_a_violation(kept, tmp_path):
+    cluster = TinyCluster(copy_with(tmp_path, "raft.py", {COMPACTED_VOTE: kept}), snapshot_count=1)
+    leader = cluster.wait_for_leader()
+    cluster.run(200)
+    assert (leader.snapshot_index, cluster.violations) == (1, [])
+    leader.crash()
+    assert [violation.invariant for violation in cluster.violations] == ["votes are durable"]
+
+
+def test_a_snapshot_on_demand_reaches_a_follower_that_was_down():
+    run = open_run()
+    act(run, "Crash S3")
+    play_until(run, "commits")
+    act(run, "Take a snapshot on S1")
+    assert "raft.compact(" in decisive_line(run)
+    assert [state.log.snapshot.index for state in run.moment.states.values()] == [1, 0, 0]
+    act(run, "Restart S3")
+    play_until(run, "replaces its log")
+    assert [state.log.snapshot.index for state in run.moment.states.values()] == [1, 0, 1]

@@ -1,0 +1,178 @@
+"""In the picture inside a member, Why lists a request's stages, and Code shows who did each."""
+
+import pytest
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.pages import Subject, catalog
+from learnetcd.views.pages.page import Code, Table
+
+pytestmark = pytest.mark.plain("the compiled core cannot be traced")
+
+
+def after(*commands, api="v3", picture="member"):
+    session = Session.open(None, api=api)
+    for command in ("elect S1", "settle", *commands):
+        session.act(command)
+    controller = Controller(session)
+    controller.stage.show(picture)
+    return controller
+
+
+def rows_of(controller, name="why"):
+    blocks = catalog.build(name, Subject.of(controller)).blocks
+    return [row for block in blocks if isinstance(block, Table) for row in block.rows]
+
+
+def code_of(controller):
+    blocks = catalog.build("code", Subject.of(controller)).blocks
+    return next(block.code for block in blocks if isinstance(block, Code))
+
+
+def follow(controller):
+    """The word on each stage's tile, with the member and the function behind it."""
+    tiles = {tile.id: tile.text for tile in controller.stage.view().beat.board.tiles}
+    found = []
+    for row in rows_of(controller):
+        if row.target:
+            controller.select(row.target)
+            code = code_of(controller)
+            assert any(line.ran for line in code.lines) == bool(code.member)
+            found.append((tiles.get(row.target.name), code.member, code.function))
+    return found
+
+
+def test_a_write_passes_through_all_five_parts():
+    controller = after("put S1 color=green", "settle")
+    controller.do("more", "take snapshot")
+    assert follow(controller) == [
+        ("receive", "", "V3Api._execute"),
+        ("append", "S1", "append_as_leader"),
+        ("fsync", "S1", "save"),
+        ("commit", "S1", "advance_commit"),
+        ("apply", "S1", "put"),
+        ("respond", "S1", "respond_if_waiting"),
+        (None, "S1", "take_if_due"),
+    ]
+    forms = ["POST /etcdserverpb.KV/Put", "entry 1", "bytes, synced", "S1 and S2", "revision 2"]
+    for form, row in zip(forms, rows_of(controller), strict=False):
+        assert form in row.text
+    arrows = controller.stage.view().beat.board.arrows
+    assert [arrow.source for arrow in arrows if arrow.target == "Raft 3"] == ["WAL 2", "S2 2"]
+    assert "its file holds color=green" in [row.text for row in rows_of(controller, "disk")]
+
+
+@pytest.mark.parametrize("api", ["v2", "v3"])
+def test_a_forwarded_write_is_appended_and_committed_by_the_leader(api):
+    stages = follow(after("put S3 color=green", "settle", api=api))
+    assert [f"{member} {tile}" for tile, member, _ in stages[1:]] == [
+        "S3 forward",
+        "S1 append",
+        "S3 fsync",
+        "S1 commit",
+        "S3 apply",
+        "S3 respond",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("read", "tiles"),
+    [
+        ("get S1 x", ["ask", "catch up", "read"]),
+        ("get S2 x", ["ask", "confirm", "read"]),
+        ("get S2 x serializable", ["read"]),
+    ],
+)
+def test_a_read_has_no_entry_and_no_record(read, tiles):
+    stages = follow(after("put S1 x=1", "settle", f"v3 {read}", "run 100 ms"))
+    assert [tile for tile, _, _ in stages] == ["receive", *tiles, "respond"]
+
+
+def test_a_rewound_request_has_only_the_stages_that_it_had_reached():
+    controller = after("put S1 x=1", "settle")
+    counts = []
+    for step in range(controller.session.view().length + 1):
+        controller.session.seek(step)
+        rows = [row for row in rows_of(controller) if row.target]
+        leader = controller.session.view().members[0]
+        assert any("commits" in row.text for row in rows) == (leader.commit_index == 1)
+        assert any(", synced" in row.text for row in rows) == (leader.durable_index == 1)
+        counts.append(len(rows))
+    assert counts == sorted(counts)
+
+
+def test_a_write_is_not_credited_with_the_commit_of_the_entry_that_replaced_it():
+    controller = after("cut 1|23", "put S1 x=1", "elect S2", "put S2 y=2", "settle", "heal")
+    controller.session.act("run 300 ms")
+    controller.stage.chosen_member = 1
+    assert [row.label for row in rows_of(controller)] == ["HTTP server", "Raft", "WAL"]
+
+
+def test_a_crash_names_the_lost_entry_and_a_restart_what_it_replays():
+    controller = after("put S1 x=1", "settle", "put S1 y=2", picture="raft")
+    while controller.session.view().members[1].last_index < 2:
+        controller.do("effect")
+    controller.session.crash(2)
+    assert controller.stage.view().beat.caption == "S2 crashes before its fsync, and loses y=2."
+    controller.session.restart(2)
+    assert controller.stage.view().beat.caption.endswith("replays entry 1 from its WAL.")
+    assert code_of(controller).function == "recover"
+
+
+@pytest.mark.parametrize("picture", ["raft", "member", "disk", "logs", "store"])
+def test_code_shows_the_snapshot_that_the_caption_reports(picture):
+    controller = after("put S1 x=1", "settle", "crash S1", "elect S2", "settle", picture=picture)
+    controller.do("more", "take snapshot")
+    code = code_of(controller)
+    assert (code.member, code.function) == ("S2", "take_if_due")
+
+
+def test_a_restart_right_after_taking_a_snapshot_loads_it():
+    controller = after("put S1 x=1", "settle", picture="raft")
+    controller.do("more", "take snapshot")
+    controller.session.crash(1)
+    controller.session.restart(1)
+    assert controller.stage.view().beat.caption.endswith("loads its snapshot up to entry 2.")
+
+
+@pytest.mark.parametrize("fault", [(), ("disk S2 lying",)])
+def test_a_lost_record_is_gone_until_it_is_written_again(fault):
+    controller = after(*fault, "put S2 y=2")
+    state = ", synced" if fault else "not synced"
+
+    def wal_text():
+        return "".join(row.text for row in rows_of(controller) if row.label == "WAL")
+
+    for _ in range(20):
+        if state not in wal_text():
+            controller.do("effect")
+    controller.session.crash(2)
+    assert "gone" in wal_text()
+    controller.session.restart(2)
+    assert "gone" in wal_text()
+    if not fault:
+        controller.session.act("run 500 ms")
+        assert ", synced" in wal_text()
+
+
+@pytest.mark.parametrize("picture", ["raft", "member", "store", "history"])
+def test_taking_a_snapshot_is_reported(picture):
+    controller = after("put S1 x=1", "settle", picture=picture)
+    controller.do("more", "take snapshot")
+    assert "snapshot" in controller.stage.view().beat.caption
+
+
+def test_a_write_after_a_snapshot_awaits_the_next_one():
+    controller = after("put S1 x=1", "settle")
+    controller.do("more", "take snapshot")
+    controller.session.act("put S1 y=2")
+    controller.session.act("settle")
+    assert "none covers it" in rows_of(controller)[-1].text
+
+
+def test_the_picture_moves_to_the_member_that_gets_a_new_request():
+    controller = after()
+    controller.stage.chosen_member = 3
+    controller.member = 1
+    controller.do("put", "x=1")
+    assert rows_of(controller)[0].text.startswith("S1 receives put x=1")

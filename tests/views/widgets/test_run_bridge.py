@@ -1,0 +1,114 @@
+"""The keys and the tabs of a `TinyCluster`'s player."""
+
+import json
+
+import pytest
+
+from learnetcd import TinyCluster
+from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.widgets.run_bridge import RunBridge
+
+
+@pytest.fixture
+def cluster():
+    cluster = TinyCluster()
+    cluster.put("x", "1")
+    return cluster
+
+
+def command(bridge, do, **fields):
+    bridge.execute({"do": do, **fields})
+    return json.loads(json.dumps(bridge.script()))
+
+
+def test_each_tab_shows_the_write_or_the_tasks(cluster):
+    bridge = RunBridge(cluster._run)
+    expected = {"why": "Inside", "diagram": "commits x=1", "disk": "x=1", "tasks": "await"}
+    for name, text in expected.items():
+        assert text in str(command(bridge, "tab", words=name)["pane"])
+
+
+def test_why_shows_the_keys_that_the_store_has(cluster):
+    page = command(RunBridge(cluster._run), "tab", words="why")["pane"]["page"]
+    parts = {row["label"]: row["text"] for row in page["blocks"][-1]["rows"]}
+    assert parts["Store"] == "x = 1"
+
+
+def test_a_key_acts_on_the_leader_unless_a_member_is_selected(cluster):
+    bridge = RunBridge(cluster._run)
+    leader = cluster.leader.name
+    members = command(bridge, "key", words="K")["beats"][-1]["after"]["members"]
+    assert [member["name"] for member in members if not member["up"]] == [leader]
+    command(bridge, "key", words=leader[-1])
+    with pytest.raises(UserError, match="not possible"):
+        command(bridge, "key", words="K")
+
+
+def test_the_list_of_actions_asks_what_to_write(cluster):
+    bridge = RunBridge(cluster._run)
+    picker = command(bridge, "choose", target="/", words="write s3", index=0)["picker"]
+    script = command(bridge, "choose", target=picker["key"], words="y=2", index=0)
+    client = script["beats"][-1]["after"]["clients"][-1]
+    assert (client["request"], client["member"]) == ("put y=2", 3)
+
+
+def test_the_menu_keeps_the_chosen_kind_of_read(cluster):
+    bridge = RunBridge(cluster._run)
+    picker = command(bridge, "choose", target="/", words="read own s3", index=0)["picker"]
+    command(bridge, "choose", target=picker["key"], words="", index=0)
+    assert cluster._run.moment.command.is_local
+
+
+def test_undo_restores_the_steps_that_an_action_has_replaced(cluster):
+    bridge = RunBridge(cluster._run)
+    before = command(bridge, "seek", step=3)
+    assert not before["can_undo"]
+    command(bridge, "key", words="K")
+    assert command(bridge, "next")["can_undo"]
+    assert command(bridge, "undo") == before
+    command(bridge, "seek", step=len(before["stops"]))
+    assert cluster.get("x") == "1"
+
+
+def test_redo_restores_what_a_cell_has_done(cluster):
+    bridge = RunBridge(cluster._run)
+    cluster.put("x", "2")
+    command(bridge, "key", words="z")
+    assert cluster.leader.store == {"x": "1"}
+    command(bridge, "key", words="y")
+    assert cluster.leader.store == {"x": "2"}
+
+
+@pytest.mark.parametrize("groups", ["1>3", "1|2", "1|24", "x"])
+def test_a_partition_needs_groups_of_all_members(cluster, groups):
+    with pytest.raises(UserError, match="such as 1"):
+        command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
+
+
+def test_the_keys_run_to_the_next_change_event_and_mark():
+    run = open_run()
+    bridge = RunBridge(run)
+    for key, caption in [
+        (".", "S1 times out"),
+        ("n", "votes for S1"),
+        ("N", "S1 becomes the leader"),
+        ("N", "S1 commits"),
+        ("[", "S1 becomes the leader"),
+        ("[", "Three members start"),
+        ("]", "S1 becomes the leader"),
+    ]:
+        command(bridge, "key", words=key)
+        assert caption in run.view().beat.caption, key
+
+
+def test_why_describes_a_selected_message_and_enter_delivers_it():
+    run = open_run()
+    bridge = RunBridge(run)
+    run.next()
+    (message,) = [one for one in run.next().beat.after.messages if one.receiver == 3]
+    pane = command(bridge, "why", target=f"message {message.id}")["pane"]
+    assert "S1 is sending a vote request to S3" in str(pane)
+    assert "Raft §5.2" in str(pane)
+    command(bridge, "key", words="Enter")
+    assert run.view().beat.caption.startswith("S3 receives a vote request")
