@@ -23,7 +23,7 @@ from statistics import median
 from typing import Any
 
 from learnetcd.checks.bench import hooks, tiny
-from learnetcd.checks.bench.figure import Figure, at_least, at_most, print_table
+from learnetcd.checks.bench.figure import Figure, Part, at_least, at_most, measure
 from learnetcd.checks.random_runs.swarm import run as run_plan
 from learnetcd.checks.random_runs.swarm_plans import draw_plan
 from learnetcd.etcd.member.request import KeyRequest, Method, Outcome
@@ -52,13 +52,21 @@ EXTRA_MODULES = ("learnetcd_tui.measure",)
 
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
-    print("Measuring; this takes about two minutes.\n")
-    figures = [*measure_rates(), *measure_long_run_cost(), *compare_with_pysyncobj()]
-    figures += [*hooks.measure_rates(), *hooks.measure_many_runs(), *hooks.measure_growth()]
-    figures += tiny.measure_rewind()
-    figures += [*measure_seek(), *measure_memory(), *measure_determinism(args.seeds)]
-    print_table([*figures, *measure_other_packages()])
-    return 0
+    parts: list[Part] = [
+        ("Event rates", measure_rates),
+        ("A long run", measure_long_run_cost),
+        ("PySyncObj", compare_with_pysyncobj),
+        ("Hooks", hooks.measure_rates),
+        ("Many short runs", hooks.measure_many_runs),
+        ("Many writes", hooks.measure_growth),
+        ("The tiny edition", tiny.measure_rewind),
+        ("Seeking", measure_seek),
+        ("Memory", measure_memory),
+        ("Determinism", lambda: measure_determinism(args.seeds)),
+        ("The TUI", measure_other_packages),
+    ]
+    print(f"This has {len(parts)} parts, and takes several minutes.\n", flush=True)
+    return measure(parts)
 
 
 def measure_other_packages() -> Iterator[Figure]:

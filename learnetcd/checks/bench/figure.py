@@ -6,6 +6,7 @@ table shows whatever was measured, followed by the failures.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -34,11 +35,15 @@ Part: TypeAlias = tuple[str, Callable[[], Figure | Iterable[Figure]]]
 
 
 def measure(parts: Iterable[Part]) -> int:
-    """Measure all parts, print their figures and failures, and return the exit code."""
+    """Measure all parts, print their figures and failures, and return the exit code.
+
+    Progress is one line for each part, since a thread that redraws a timer would be measured too.
+    """
     figures: list[Figure] = []
     failed: list[str] = []
     with collect_failures(failed, "All remaining parts"):
         for name, part in parts:
+            print(f"Measuring: {name}", file=sys.stderr, flush=True)
             with collect_failures(failed, name):
                 result = part()
                 if isinstance(result, Figure):

@@ -412,7 +412,7 @@ achieve on this machine. The other benchmarks measure the checks, a server, a cl
 students' pages of `learnetcd class`, and the web pages of `learnetcd site`.
 """,
         examples="""\
-  learnetcd bench                            takes about two minutes
+  learnetcd bench                            takes several minutes
   learnetcd bench check                      model checker and swarm: transitions, events, growth
   learnetcd bench http                       a server, compared with etcd, if it is installed
   learnetcd bench http --writes 1000000      also check that memory stays flat

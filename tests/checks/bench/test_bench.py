@@ -34,6 +34,17 @@ def test_a_goal_that_is_missed_is_named():
     assert line.endswith("MISSED: 15")
 
 
+def test_a_part_is_announced_before_it_is_measured(capsys):
+    announced = []
+
+    def part():
+        announced.append(capsys.readouterr().err)
+        return []
+
+    figure.measure([("Seeking", part), ("Memory", part)])
+    assert announced == ["Measuring: Seeking\n", "Measuring: Memory\n"]
+
+
 def test_failing_benchmark_does_not_hide_the_other_measurements(capsys: pytest.CaptureFixture[str]):
     def fails_halfway():
         yield figure.Figure("First half", "1", "")
