@@ -27,39 +27,16 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
 .NOTPARALLEL:
 
 help:
-	@echo "make tui          open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
-	@echo "make lab          open chapter 1 of the course in JupyterLab"
-	@echo "make class        give the lecture on elections (for another: ARGS=NAME)"
-	@echo "make fast         compile the core, which then runs two to four times as fast (needs a C compiler)"
+	@echo "make tui      open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
+	@echo "make lab      open chapter 1 of the course in JupyterLab"
+	@echo "make class    give the lecture on elections (for another: ARGS=NAME)"
+	@echo "make site     build the course's website in build/site (needs npm)"
+	@echo "make fast     compile the core for more speed (needs a C compiler)"
+	@echo "make test     check style, types and spelling, and run the quick tests"
+	@echo "make format   format the code"
+	@echo "make clean    remove the environments, builds and caches"
 	@echo
-	@echo "make units        run the tests that use no process or socket"
-	@echo "make test         check style, types and spelling, and run the quick tests"
-	@echo "make test-all     the same, with the slow tests and the strict type check (needs tmux)"
-	@echo "make tests        run selected tests: ARGS='tests/FILE.py -k WORD'"
-	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, jq, zsh, fish, haproxy and npm)"
-	@echo "make site         build the site in build/site (needs npm)"
-	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
-	@echo "make fault-test   run the course's last notebook on real processes (needs an idle machine)"
-	@echo "make colab-test   run a chapter and Notebook 6 with Colab's package versions (needs uv and chromium)"
-	@echo "make webkit-test  test web pages in WebKit (needs webkit2gtk-driver and xvfb)"
-	@echo "make lowest-test  test the lowest versions that pyproject.toml allows (needs uv)"
-	@echo "make wine-test    test Windows' Python under Wine (needs wine, wine64, micromamba and uv)"
-	@echo "make types        check the types strictly, with every extra installed"
-	@echo "make platform-types  check the types for Windows and macOS"
-	@echo "make platform-wheels  check that no platform needs a compiler to install learnetcd (needs uv)"
-	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
-	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
-	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
-	@echo "make fast-test    check that the compiled core behaves like the plain source"
-	@echo "make wheel        build the wheel, and try it in a fresh environment"
-	@echo "make long         run the long searches for bugs, for more than three hours"
-	@echo
-	@echo "make format       format the code"
-	@echo "make picture      regenerate the notebooks and the README's pictures"
-	@echo "make tables       regenerate the manual's tables that repeat the code"
-	@echo "make hooks        run the quick checks before each commit"
-	@echo "make constraints  pin the newest versions of all dependencies for CI"
-	@echo "make clean        remove all files that make created"
+	@echo "CONTRIBUTING.md describes the other targets."
 
 tui: $(VENV)/installed
 	@$(BIN)/learnetcd tui $(ARGS)
