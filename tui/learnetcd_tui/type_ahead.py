@@ -3,6 +3,9 @@
 Textual sends a key to the widget that has the focus when the key arrives, and each widget has its
 own queue. In the burst `P x=1 Enter K`, the `x` would arrive before `P` has opened its field, and
 the `K` would be typed into that field before Enter has closed it.
+
+A key's effect must therefore never depend on a timer or a worker. While repetitions of a stepping
+key wait, each takes effect, but the screen is drawn only four times a second.
 """
 
 from __future__ import annotations

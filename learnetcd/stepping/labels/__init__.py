@@ -1,5 +1,11 @@
 """Labels: the user's keys and values, in the space that a picture has for them.
 
+A `Label` is a string that is built from the fields of a request or an entry, and knows its parts.
+Pictures hold whole labels. A renderer shortens them with `fit_label`, which marks each cut, keeps
+what tells a label from its neighbors, and never divides a grapheme. The browser receives the
+shorter forms of each long label, and takes the first that fits. A session's public views hold plain
+strings, and rebuild a `Label` on request.
+
 Modules, in reading order: `label`, `fitting`, `wrapping`, `requests`, `entries`, `responses`,
 `reported`.
 """

@@ -1,4 +1,4 @@
-"""The session behind every view: one cluster that a user steps, breaks, rewinds and queries.
+"""A session: one cluster of the full edition that a user steps, breaks, rewinds and queries.
 
     from learnetcd.stepping.session.session import Session, StepSize, Subject
 

@@ -6,7 +6,7 @@
     session.crash(2); session.back()          # back to before the crash
     print(session.why_not(Subject.entry(2, 1)).title)
 
-Every view (user interface, notebook or lesson) works through a session instead of owning a cluster.
+A view of the full edition works through a session instead of owning a cluster.
 The session returns immutable values to display, and each user action is one method call. Any thread
 may call it, and no call does more than one step's worth of work.
 

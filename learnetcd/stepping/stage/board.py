@@ -11,6 +11,9 @@ Positions on the axis are column numbers, from 0. A renderer knows nothing about
 or Kubernetes, and chooses all sizes. Every part has an ID that is unique on its board and stays the
 same from beat to beat, so that a renderer can animate the difference between two boards.
 
+The renderers are `views/widgets/stage/board.js`, `views/figures/stage/board_sprites.py` and the
+TUI's `stage/board.py`.
+
 All text may come from a user, so renderers must escape it, and fit it with `fit_label`.
 """
 

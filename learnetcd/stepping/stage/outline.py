@@ -5,7 +5,8 @@
     store      |------ Ann writes x=1 -----------|------------- Bob writes x=2 ------------ ...
 
 A *part* is one cause and its effect in Raft. A *passage* is the parts of one beat. Every picture
-groups the same parts, so the learner can switch pictures without moving in the run.
+groups the same parts, so the learner can switch pictures without moving in the run. As far as a run
+follows its scene, the scene's captions decide the groups (`simulator/language/storyboard.py`).
 """
 
 from __future__ import annotations

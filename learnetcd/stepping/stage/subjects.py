@@ -2,6 +2,7 @@
 
 The subjects of a beat are what its nouns name, and what its cause shows: the messages that it sent,
 the link that it cut, or the meter that it filled. A scene can list others in a `*` line.
+At most one subject is an entry.
 """
 
 from __future__ import annotations

@@ -1,5 +1,7 @@
 """The text of a single step: one message or timer, and the disk and store work that follows it.
 
+The key `.` takes such a step. It gets a beat of its own, which is not among the stops of Next.
+
 S1's acknowledgment makes a majority, so S2 commits x=1. S2 responds: OK.
 S2's vote request arrives. S1 votes for S2 in term 1.
 S3's vote arrives, but S2 has already won.

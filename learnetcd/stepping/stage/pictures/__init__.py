@@ -3,8 +3,8 @@
 A *beat* is one step of a story, with one caption. A *board* is what it shows: rows and columns,
 with *tiles* for values, and a *card* at the head of a row for what a client or member knows.
 
-To add a picture, write a module that defines a `Picture`, and list it in `catalog`. No renderer has
-to change.
+To add a picture, write a module that defines a `Picture`, and list it in `catalog` and in
+`PICTURES` of `simulator/language/scene_header.py`. No renderer has to change.
 
 Modules, in reading order: `picture`, `focus`, `keys`, `store`, `kubernetes`, `calls`, `history`,
 `contents`, `wal`, `disk_captions`, `disk`, `request_path`, `member`, `request_stages`, `database`,
