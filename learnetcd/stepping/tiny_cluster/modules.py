@@ -66,10 +66,10 @@ class Modules:
         sources = self._sources
         self.raft = self._module("raft")
         self.store = self._module("store")
-        self._given_raft = sources.raft or _global_of(sources.member, "Raft") or self.raft.Raft
+        self._given_raft = sources.raft or _global_of(sources.member, "Raft")
         if sources.raft or sources.member:
             # `case RequestVote()` matches only the very class that the method refers to.
-            vars(self.raft).update(_dataclasses_of(self._given_raft))
+            vars(self.raft).update(_dataclasses_of(self._given_raft or self.raft.Raft))
             shared = _dataclasses_of(sources.member)
             vars(self.store).update(
                 {name: shared[name] for name in shared & vars(self.store).keys()}
@@ -113,7 +113,9 @@ class Modules:
         """Execute what a member needs, with the classes that were given or with the folder's."""
         self.wal = self._module("wal")
         self.member = self._module("member")
-        self.raft_class = self._given_raft if with_classes else self.raft.Raft
+        self.raft_class: Any = getattr(self.member, "Raft", None)
+        if with_classes and self._given_raft:
+            self.raft_class = self._given_raft
         self.member_class = (with_classes and self._sources.member) or self.member.Member
 
     def load_server(self) -> None:

@@ -58,7 +58,7 @@ class State:
 
     name: str
     role: str = "down"
-    """One of `ROLES`, or "down". A member that is down has what it would recover."""
+    """One of `ROLES`, one that a copy has added, or "down", with what it would recover."""
     term: int = 0
     voted_for: str = ""
     log: Log = EMPTY_LOG
@@ -103,9 +103,7 @@ def log_of(raft: Any) -> Log:  # noqa: ANN401 (a student's class)
 def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # noqa: ANN401 (a student's class)
     """The state of a running member. This runs the student's code, which may raise anything."""
     raft = member.raft
-    role = raft.role.name.lower() if isinstance(raft.role, Enum) else raft.role
-    if role not in ROLES:
-        raise OtherDesignError(f"`role` is {raft.role!r}. The simulator knows {', '.join(ROLES)}.")
+    role = _role(name, raft)
     if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
         raise InterfaceError("`term` and `commit_index` must be integers.")
     log = log_of(raft)
@@ -127,8 +125,20 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         store={key: str(node.value) for key, node in nodes.items()},
         versions={key: getattr(node, "modified_index", None) for key, node in nodes.items()},
         timer=None if role == "leader" else _timer(raft),
-        voters=_voters(raft),
-        match_index=_match_index(raft),
+        voters=_voters(raft) if role in ("candidate", "leader") else None,
+        match_index=_match_index(raft) if role == "leader" else None,
+    )
+
+
+def _role(name: str, raft: Any) -> str:  # noqa: ANN401
+    """A copy may add roles. If it renames ours, the checks would miss its leaders."""
+    role = raft.role.name.lower() if isinstance(raft.role, Enum) else raft.role
+    if isinstance(role, str) and role:
+        is_renamed = role.lower() in (*ROLES, "down") or raft.leader == name
+        if role in ROLES or not is_renamed:
+            return role
+    raise OtherDesignError(
+        f"`role` is {raft.role!r}. You may add roles, but keep the names {', '.join(ROLES)}."
     )
 
 
@@ -142,12 +152,12 @@ def _timer(raft: Any) -> tuple[int, int] | None:  # noqa: ANN401
 
 def _voters(raft: Any) -> frozenset[str] | None:  # noqa: ANN401
     votes = getattr(raft, "votes", None)
-    return frozenset(votes) if raft.role != "follower" and isinstance(votes, set) else None
+    return frozenset(votes) if isinstance(votes, set) else None
 
 
 def _match_index(raft: Any) -> dict[str, int] | None:  # noqa: ANN401
     matches = getattr(raft, "match_index", None)
-    if raft.role != "leader" or not isinstance(matches, dict):
+    if not isinstance(matches, dict):
         return None
     return {peer: index for peer, index in matches.items() if isinstance(index, int)}
 

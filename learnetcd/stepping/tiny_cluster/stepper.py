@@ -146,12 +146,12 @@ def _classify(packet: Packet, step: Step) -> None:
     """Recognize heartbeats by who sends them and why, since each design has its own messages."""
     sender = packet.message.sender
     is_leader = step.after[sender].role == "leader"
+    is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
     body = packet.message.body
     is_empty = not any(name in repr(body) for name in ("Entry(", "Snapshot("))
-    is_vote = type(body).__name__ == "RequestVoteReply"
-    packet.is_heartbeat = is_leader and is_empty and not is_vote
+    is_append = type(body).__name__ == "AppendEntries"
+    packet.is_heartbeat = is_leader and is_empty and (is_append or is_idle)
     if packet.is_heartbeat:
-        is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
         packet.is_routine = is_idle and step.before[sender] == step.after[sender]
     elif step.packet and not is_leader:
         packet.answers_heartbeat = step.packet.is_heartbeat

@@ -70,8 +70,7 @@ def _ballot(step: Step, packet: Packet) -> Words:
     outcome = {
         "leader": "but has already won",
         "candidate": "and remains a candidate",
-        "follower": "but is no longer a candidate",
-    }[step.new.role]
+    }.get(step.new.role, "but is not a candidate")
     return Words(f"{step.name} handles {packet.message.sender}'s {what}, {outcome}.", MAJORITY_RULE)
 
 

@@ -308,7 +308,7 @@ def _effect(step: Step) -> str:
         case "follow" if new.leader:
             return f"follows {new.leader}"
         case "follow" if not step.shown:
-            return f"is a follower in term {new.term}"
+            return f"is a {new.role} in term {new.term}"
         case _:
             return sends_text(step) if step.shown else ""
 
