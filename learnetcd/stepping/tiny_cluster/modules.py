@@ -67,9 +67,10 @@ class Modules:
         self.raft = self._module("raft")
         self.store = self._module("store")
         self._given_raft = sources.raft or _global_of(sources.member, "Raft")
+        raft_class = self._given_raft or self.raft.Raft
         if sources.raft or sources.member:
             # `case RequestVote()` matches only the very class that the method refers to.
-            vars(self.raft).update(_dataclasses_of(self._given_raft or self.raft.Raft))
+            vars(self.raft).update(_dataclasses_of(raft_class))
             shared = _dataclasses_of(sources.member)
             vars(self.store).update(
                 {name: shared[name] for name in shared & vars(self.store).keys()}
