@@ -28,7 +28,7 @@ from learnetcd.views.widgets.controls.picker import Choice, Picker
 
 LEFT_TO_BROWSER = ("tab", "shift+tab", "Ctrl-P", "F1", "j", "t", "q")
 HANDLED_BY_PLAYER = ("arrows", "space", "home", "end", "Esc", "?", "$", "+", "-")
-"""The labels of the keys that never reach Python. `stage/stage.js` handles the second group."""
+"""The labels of the keys that never reach Python. `key_map.js` handles the second group."""
 
 BROWSER_KEYS = {
     key.label.replace("enter", "Enter"): key

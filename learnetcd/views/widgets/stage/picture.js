@@ -121,6 +121,21 @@ export class Picture {
     this.#observer.observe(this.element);
   }
 
+  /** Take the settings of a new script, without drawing.
+   * @param {Script} script @param {Beat} beat @param {boolean} isSameRun */
+  configure(script, beat, isSameRun) {
+    if (!isSameRun) {
+      this.longestTimeout = 1;
+      this.logsWidth = 0;
+    }
+    this.title = script.title;
+    this.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
+    this.layers = script.layers;
+    this.isInteractive = Boolean(script.interactive);
+    this.selectedTile = script.selected?.kind === "stage" ? (script.selected.name ?? "") : "";
+    this.choices = script.choices ?? [];
+  }
+
   /** Show the end of a beat. @param {Beat} beat */
   show(beat) {
     cancelAnimationFrame(this.#request);

@@ -1,4 +1,4 @@
-// Playback: the pause between two beats, the speeds, and the simulated time.
+// Playback: which beats are played, the pause between two beats, the speeds, and the simulated time.
 
 import { prefersStillness } from "./picture.js";
 import { button, span } from "./shapes.js";
@@ -6,9 +6,22 @@ import { button, span } from "./shapes.js";
 /** While playing, the time to read a caption. */
 const READING_MS = 700;
 const READING_MS_PER_WORD = 90;
+/** After a longer jump, only the last beat is played. */
+const MOST_BEHIND = 6;
 
 /** The captions of a cluster at rest. Their second sentence suggests what to try. @param {Beat} beat */
 const isAtRest = ({ kind, topic }) => kind === "idle" || topic === "idle" || topic === "stalled";
+
+/** If Python has gone a few beats ahead of the shown one, they are played in order, starting with this one.
+ * @type {(script: Script, beat: Beat, old: Script, shown: Beat) => number} */
+export function firstToPlay(script, beat, old, shown) {
+  if (script.is_single_step || prefersStillness()) return script.number;
+  // Of several typed lines, only the last one is played.
+  const typedAt = (script.prompt?.received !== old.prompt?.received && script.prompt?.typed_at) || 0;
+  const played = Math.max(shown.last, Math.min(typedAt, beat.last - 1));
+  const first = script.stops.findIndex(({ step }) => step > played);
+  return script.number - first <= MOST_BEHIND ? first : script.number;
+}
 
 /** How long Play waits after a beat, at normal speed. In a recorded run, heartbeats may have a caption of their own.
  * @type {(beat: Beat, reason: string, isRecorded: boolean) => number} */

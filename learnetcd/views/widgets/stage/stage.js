@@ -6,34 +6,32 @@
 //
 // The stage moves through the beats that it has without waiting for Python, and tells Python where it is.
 
-import { Badge, pictureMenu } from "./badge.js";
+import { Arrangement, isFilm } from "./arrangement.js";
+import { Badge } from "./badge.js";
 import { Caption } from "./caption.js";
-import { containsFocus } from "./focus.js";
+import { Controls } from "./controls.js";
 import { clamp } from "./geometry.js";
 import { Goals } from "./goals.js";
-import { consume, isShortcut, suppressShortcuts } from "./keys.js";
-import { NARROW } from "./layout.js";
-import { menu } from "./menus.js";
-import { carriesCode, Pane } from "./pane.js";
+import { Header } from "./header.js";
+import { bindKeys } from "./key_map.js";
+import { Notices, noticeOf } from "./notices.js";
+import { Pane } from "./pane.js";
 import { Picker } from "./picker.js";
 import { Picture, prefersStillness } from "./picture.js";
-import { pauseMs, SpeedControl, timeOf, withoutAdvice } from "./playback.js";
+import { PictureSwitch } from "./picture_switch.js";
+import { firstToPlay, pauseMs, SpeedControl, timeOf, withoutAdvice } from "./playback.js";
 import { Popup, prediction } from "./popups.js";
 import { Prompt } from "./prompt.js";
 import { Scrubber } from "./scrubber.js";
-import { button, div, html, span } from "./shapes.js";
+import { Selector } from "./selector.js";
+import { button, div, html } from "./shapes.js";
+import { TabButtons } from "./tab_buttons.js";
 import { WhatIf } from "./what_if.js";
 
 /** The keys that change the cluster, or offer to. Play goes on after them. */
 const ACTION_KEYS = [..."/PGTKUCHV"];
 /** The beats of a typed command follow each other faster. */
 const COMMAND_READING_MS = 350;
-/** After a longer jump, only the last beat is played. */
-const MOST_BEHIND = 6;
-/** Below this width, the buttons make room for the scrubber and the caption. */
-const COMPACT = 860;
-/** Below this width, a pane beside the picture would make the picture's text smaller than 12 px. */
-const SIDE_BY_SIDE = 876;
 const SLOWEST = 0.25;
 const FASTEST = 8;
 
@@ -53,14 +51,10 @@ export class Stage {
   #stopsAtEnd = true;
   /** Play has reached the end, and has not yet offered what to do next. */
   #hasEnded = false;
-  /** The step at which the user switched pictures without Python, until they move on. @type {number | undefined} */
-  #switchedAt;
   /** Shown until the first action, while Python is still at the start of the run. @type {Poster | undefined} */
   #poster;
   /** Play waits for the effect of an action. */
   #awaitsEffect = false;
-  /** A width at which a board did not fit beside the pane. */
-  #crampedWidth = 0;
   /** Undo may return to a longer run, which must not be played as if it were new. */
   #isUndoing = false;
   #timer = 0;
@@ -68,15 +62,17 @@ export class Stage {
   #send;
   #onRest;
   #following;
-  #hostStartsOver;
 
   #picture = new Picture((height) => {
     // The parent gets it too, for a page that gives the stage its height.
     for (const box of [this.element, this.element.parentElement])
       box?.style.setProperty("--board-height", `${height}px`);
   });
-  #badge = new Badge(() => this.#press(() => this.#listPictures()));
+  /** @type {Badge} */
+  #badge = new Badge(() => this.#press(() => this.#pictureSwitch.openMenu(this.#badge.element)));
+  #pictureSwitch;
   #pane;
+  #arrangement;
   #picker = new Picker({
     send: (command) => (command.do === "choose" ? this.#act(command) : this.#send?.(command)),
     leave: () => this.#focus(),
@@ -94,78 +90,49 @@ export class Stage {
     },
     leave: () => this.#focus(),
   });
-  #promptOffer = button("Type etcdctl", () => this.#openPrompt(), "plain");
-  #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
-  #title = html("strong", { className: "heading" });
-  #rules = span("rules");
-  #hint = span("hint");
+  #header = new Header(this.#speed.element, {
+    openPrompt: () => this.#openPrompt(),
+    undo: () => this.#undo(),
+    startOver: () => this.#startOver(),
+    listActions: () => this.#request({ do: "key", words: "/" }),
+    toggleFullScreen: () => this.#arrangement.toggleFullScreen(),
+  });
+  #notices = new Notices();
   #caption = new Caption();
   #reason = html("p", { className: "reason", ariaLive: "polite" });
-  #notice = html("p", { className: "banner", role: "alert" });
-  #marks = html("p", { className: "marks" });
-  #why = this.#tabButton("Why?", "why");
-  #codeOffer = this.#tabButton("Code", "code");
-  #details = this.#tabButton("Details", "diagram");
-  #actions = button("Actions", () => this.#request({ do: "key", words: "/" }), "plain");
-  #single = button("", () => this.#request({ do: "key", words: "." }), "single");
-  #back = button("Back", () => this.#press(() => this.back()), "back");
-  #next = button("Next", () => this.#step(), "next");
-  #play = button("Play", () => this.toggle(), "play");
-  #undo = button(
-    "Undo",
-    () => {
-      this.#focus();
-      this.#isUndoing = true;
-      this.#press(() => this.#send?.({ do: "undo" }));
-    },
-    "plain",
-  );
-  #startOver = button(
-    "Start over",
-    () => {
-      if (this.#prompt.element.hidden) this.#focus();
-      else this.#prompt.focus();
-      this.#press(() => this.seek(0));
-    },
-    "plain",
-  );
-  #header = div(
-    "top",
-    this.#title,
-    this.#rules,
-    this.#hint,
-    this.#speed.element,
-    this.#promptOffer,
-    this.#undo,
-    this.#startOver,
-    this.#actions,
-  );
+  #tabButtons = new TabButtons((name, isClick) => this.#goToTab(name, isClick));
+  #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
+  #controls = new Controls(this.#scrubber.element, {
+    back: () => this.#press(() => this.back()),
+    step: () => this.#step(),
+    singleStep: () => this.#request({ do: "key", words: "." }),
+    toggle: () => this.toggle(),
+  });
+  #selector = new Selector(this, this.#popup, this.#whatIf, {
+    send: (command) => this.#send?.(command),
+    request: (command) => this.#request(command),
+    choose: (command) => this.#choose(command),
+    predict: (option) => this.#predict(option),
+    interrupt: (action) => this.#interrupt(action),
+    hasPane: () => Boolean(this.#pane.name),
+  });
   #scene = div(
     "scene",
     this.#goals.element,
-    this.#notice,
+    this.#notices.banner,
     this.#picture.element,
-    this.#marks,
+    this.#notices.marks,
     this.#popup.element,
     this.#picker.element,
   );
   element = html(
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
-    this.#header,
+    this.#header.element,
     this.#scene,
-    div(
-      "sentence",
-      this.#caption.element,
-      this.#reason,
-      div("offers", this.#why, this.#codeOffer, this.#details),
-    ),
-    div("controls", this.#back, this.#next, this.#single, this.#play, this.#scrubber.element),
+    div("sentence", this.#caption.element, this.#reason, this.#tabButtons.element),
+    this.#controls.element,
     this.#prompt.element,
-  );
-  #observer = new ResizeObserver(([{ contentRect }]) =>
-    // In the next frame, because this changes the size that is being observed.
-    requestAnimationFrame(() => contentRect.width && this.#arrange(contentRect.width)),
   );
 
   /** @param {{send?: (command: Command) => void, shareLink?: HTMLElement, onRest?: () => void, following?: string,
@@ -173,43 +140,22 @@ export class Stage {
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
   constructor({ send, shareLink, onRest, onMenu, following, hostStartsOver, printed = "" } = {}) {
     this.#prompt.printed = printed;
-    this.#hostStartsOver = hostStartsOver;
+    this.#header.hostStartsOver = Boolean(hostStartsOver);
     this.#following = following;
     this.#onRest = onRest;
     this.#onMenu = onMenu;
     this.#send = send;
-    this.#undo.hidden = this.#startOver.hidden = this.#promptOffer.hidden = true;
-    this.#actions.hidden = this.#single.hidden = true;
+    this.#pictureSwitch = new PictureSwitch(this, this.#popup, send);
     this.#pane = new Pane({
       open: (name) => this.#openTab(name),
       send: (command) => this.#request(command),
       leave: () => this.#focus(),
       shareLink,
     });
-    this.#scene.append(this.#pane.element);
-    if (document.fullscreenEnabled) {
-      const toggle = () =>
-        document.fullscreenElement ? document.exitFullscreen() : this.element.requestFullscreen();
-      this.#header.append(button("Full screen", toggle, "plain enlarge"));
-    }
-    this.element.addEventListener("keydown", (event) => this.#onKey(event));
-    suppressShortcuts(this.element, (event) => !isShortcut(event) && Boolean(this.#actionOf(event.key)));
-    this.#picture.element.onkeyup = (event) => this.#selectFocused(event);
-    this.element.onpointerover = ({ target }) => this.#pointAt(target);
-    this.element.onmouseleave = () => this.#pointAt(null);
-    this.element.addEventListener("focusin", () => {
-      const focused = this.element.querySelector(":focus-visible");
-      if (focused) this.#pointAt(focused);
-    });
-    this.#picture.element.onclick = ({ target }) => this.#select(/** @type {Element} */ (target));
-    this.#picture.onCramped = () => {
-      this.#crampedWidth = this.element.clientWidth;
-      this.#placePane();
-      const tabs = this.#pane.element.querySelector(".pane-tabs");
-      if (containsFocus(this.element)) tabs?.scrollIntoView({ block: "nearest" });
-    };
+    this.#arrangement = new Arrangement(this.element, this.#scene, this.#pane, () => this.#caption.fit());
+    this.#picture.onCramped = () => this.#arrangement.makeRoom();
     this.#picture.element.append(this.#badge.element);
-    this.#observer.observe(this.element);
+    this.#listen();
   }
 
   /** Take a new script, and go to its current beat. @param {Script} script */
@@ -224,58 +170,28 @@ export class Stage {
     this.#awaitsEffect = false;
     if (script.play_speed !== undefined) this.#picture.speed = script.play_speed || 1;
     if (!isSame && !this.#isRunning) this.closeMenu(); // it is about the last picture
-    this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
-    this.#title.classList.toggle("long", script.title.length > 45);
-    this.#rules.textContent = script.rules ? `Rules: ${script.rules}` : "";
-    const hint = beat.after.log_grid ? "Click a member or an entry" : "Click a member, a link or a message";
-    this.#hint.textContent = script.interactive && !beat.board ? hint : "";
-    const hasStages = script.pane !== undefined && Boolean(beat.board?.request); // a projector has no pane
-    this.element.classList.toggle("has-stages", hasStages);
-    if (hasStages) this.#hint.textContent = "Click a box for its details and code";
-    const selected = beat.after.members.find(({ id }) => id === script.selected?.member);
-    if (selected && script.selected?.kind === "member")
-      this.#hint.textContent = `${selected.name} is selected`;
-    const isFilm = !script.interactive && script.beats.some(({ code }) => code);
-    this.element.classList.toggle("has-code", isFilm);
-    if (!isSameRun || old.picture !== script.picture) {
-      this.#crampedWidth = 0;
-      this.#placePane();
-    }
+    this.element.ariaLabel = script.title;
+    this.#header.showHeading(script, beat);
+    this.#arrangement.markPane(script, beat);
+    if (!isSameRun || old.picture !== script.picture) this.#arrangement.reset();
     if (script.pane !== undefined) this.#setTab(script.pane?.name ?? "");
-    else if (isFilm && !isSameRun) this.#setTab("code");
+    else if (isFilm(script) && !isSameRun) this.#setTab("code");
     else if (script.choices) this.#setTab("");
     if (script.picker !== undefined) this.#picker.show(script.picker);
     if (!isSameRun) this.#goals.show(script.goals ?? []);
     if (script.prompt?.is_open) this.#prompt.element.hidden = false;
-    this.element.style.setProperty("--members", String(beat.after.members.length));
-    this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
-    this.element.classList.toggle("answers", Boolean(script.question));
-    if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, logsWidth: 0 });
-    this.element.classList.toggle("guided", Boolean(script.is_guided));
-    this.element.classList.toggle("has-board", Boolean(beat.board));
-    this.element.classList.toggle("has-logs", Boolean(beat.after.log_grid));
-    this.#picture.title = script.title;
-    this.#picture.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
-    this.#picture.layers = script.layers;
-    this.#picture.isInteractive = Boolean(script.interactive);
-    this.#picture.selectedTile = script.selected?.kind === "stage" ? (script.selected.name ?? "") : "";
-    this.#picture.choices = script.choices ?? [];
+    this.#arrangement.markContent(script, beat);
+    this.#picture.configure(script, beat, isSameRun);
     if (isSame && isSameRun) {
       this.number = script.number - this.#behind;
       this.#picture.draw();
       this.#update();
       if (!this.#picture.isMoving && !this.#behind) this.#settle();
     } else {
-      // If Python has gone a few beats ahead, they are played in order.
       const isSameView = isSameRun && old.picture === script.picture && !this.#isUndoing;
       const isAhead = shown !== undefined && beat.last > shown.last && isSameView;
-      // Of several typed lines, only the last one is played.
-      const typedAt = (script.prompt?.received !== old?.prompt?.received && script.prompt?.typed_at) || 0;
-      const played = Math.max(shown?.last ?? 0, Math.min(typedAt, beat.last - 1));
-      const catchesUp = isAhead && !script.is_single_step;
-      const from = catchesUp ? script.stops.findIndex(({ step }) => step > played) : script.number;
-      const canFollow = script.number - from <= MOST_BEHIND && this.#beatAt(from) && !prefersStillness();
-      this.#seen = canFollow ? from : script.number;
+      const from = isAhead ? firstToPlay(script, beat, old, shown) : script.number;
+      this.#seen = this.#beatAt(from) ? from : script.number;
       if (old?.question) this.#popup.close();
       // To play a beat of which single steps have shown a part would turn time back.
       const hasBegun = old?.is_single_step && (this.#beatAt(this.#seen)?.first ?? 0) <= (shown?.last ?? 0);
@@ -286,10 +202,7 @@ export class Stage {
     if (!isBusy) this.#goals.show(script.goals ?? []); // otherwise, once the picture has got there
     this.#prompt.show(script.prompt ?? {}, isBusy);
     if (script.notice && script.interactive && !script.keeps_playing) this.pause();
-    const hasJustLeft = script.has_left_scene && script.can_undo && !old?.has_left_scene;
-    this.notify(
-      hasJustLeft ? "This run has left the scene's story. Undo returns to it." : (script.notice ?? ""),
-    );
+    this.notify(noticeOf(script, old));
     if (old?.question && !script.question) this.#popup.close();
   }
 
@@ -303,14 +216,7 @@ export class Stage {
 
   /** Show a sentence above the picture. A violation and the marks are always shown. @param {string} notice */
   notify(notice) {
-    const violation = this.beat?.after.violation ?? "";
-    const words = [violation, notice].filter(Boolean).join(" ");
-    if (this.#notice.textContent !== words) this.#notice.textContent = words;
-    this.#notice.classList.toggle("violation", Boolean(violation));
-    this.#marks.replaceChildren(
-      ...(this.beat?.after.marks ?? []).map((mark) => html("span", {}, mark)),
-      ...(this.script?.status ?? []).map((mark) => span("run-status", mark)),
-    );
+    this.#notices.show(notice, this.script, this.beat);
   }
 
   /** At a table of logs, add the answers to the picture, or remove them. @param {boolean} areShown */
@@ -408,7 +314,7 @@ export class Stage {
   close() {
     clearTimeout(this.#timer);
     for (const part of [this.#picture, this.#scrubber, this.#prompt, this.#pane]) part.close();
-    this.#observer.disconnect();
+    this.#arrangement.close();
   }
 
   /** Whether Play is on, here or in the lecture. */
@@ -438,28 +344,8 @@ export class Stage {
 
   /** @param {number} number */
   #report(number) {
-    this.#switchedAt = undefined;
+    this.#pictureSwitch.forgetStep();
     this.#send?.({ do: "seek", step: this.script?.stops[number].step });
-  }
-
-  #listPictures() {
-    if (!this.script) return;
-    const items = pictureMenu(this.script, (picture) => this.#switchPicture(picture));
-    this.#popup.open("Pictures", items, this.#badge.element);
-  }
-
-  /** Show the same run and step in another picture. @param {string} picture */
-  #switchPicture(picture) {
-    const { script } = this;
-    this.#popup.close();
-    if (!script || picture === script.picture) return;
-    if (this.#send) return this.#send({ do: "show", picture });
-    const { other } = script;
-    if (!other) return;
-    const step = this.#switchedAt ?? script.stops[this.number].step;
-    const number = other.stops.findIndex((stop) => stop.step >= step);
-    this.#switchedAt = step;
-    this.show({ ...other, number: number < 0 ? other.stops.length - 1 : number, other: script });
   }
 
   /** @type {(number: number, isAnimated: boolean, behind?: number) => void} */
@@ -529,48 +415,28 @@ export class Stage {
       this.#press(() => this.seek(0));
       this.autoplay();
     };
-    const breakIt = () => {
-      const victim = [".leader", ":not(.crashed)", ""]
-        .map((look) => this.element.querySelector(`.member${look}`))
-        .find(Boolean);
-      if (victim) this.#select(victim);
-    };
     const proceed = () =>
       address ? location.assign(address) : this.#press(() => this.#send?.({ do: "play", words: name }));
     const offers = [button("Again", again)];
-    if (script?.interactive && !this.beat?.board) offers.push(button("Break it", breakIt));
+    if (script?.interactive && !this.beat?.board)
+      offers.push(button("Break it", () => this.#selector.selectVictim()));
     if (address || name) offers.push(button("Next scene", proceed, "next"));
     if (script?.interactive || address || name) this.#popup.open("The end of the scene", offers);
   }
 
   #update() {
     if (!this.script) return;
-    const isOver = this.#isAtEnd && !this.script.interactive;
-    // Not `disabled`: a disabled button would lose the keyboard focus.
-    this.#back.ariaDisabled = String(!this.#canGoBack);
-    this.#next.ariaDisabled = String(isOver && !this.#poster);
-    this.#next.textContent = this.#poster ? "Step through" : "Next";
+    const position = { isAtEnd: this.#isAtEnd, canGoBack: this.#canGoBack, isPoster: Boolean(this.#poster) };
+    this.#controls.show(this.script, position, this.isPlaying);
     this.element.classList.toggle("poster", Boolean(this.#poster));
     if (this.beat) this.#badge.show(this.beat, this.script);
     this.element.classList.toggle("has-pane", Boolean(this.#pane.name));
     if (this.beat) this.#pane.show(this.script, this.beat, this.beat.code ?? this.script.code?.[this.number]);
-    const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
-    this.#promptOffer.textContent = `Type ${tools}`;
-    const offersPrompt = this.script.prompt && (this.#isAtEnd || this.#poster);
-    this.#promptOffer.hidden = !offersPrompt || !this.#prompt.element.hidden;
-    this.element.classList.toggle("has-prompt", !this.#prompt.element.hidden);
-    // In an exercise, "Start over" takes the place of Undo.
-    const offersStartOver = Boolean(this.script.prompt?.is_exercise) && !this.#hostStartsOver;
-    this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
-    this.#undo.hidden = offersStartOver || !this.script.can_undo;
-    const { interactive, is_guided, step_label = "One message" } = this.script;
-    this.#why.hidden = !(this.beat?.why || interactive) || Boolean(is_guided);
-    this.#codeOffer.hidden = !(interactive || carriesCode(this.script)) || Boolean(is_guided);
-    this.#details.hidden = this.#actions.hidden = !interactive;
-    this.#single.hidden = !interactive || Boolean(this.#poster);
-    this.#single.textContent = step_label;
-    const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
-    this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
+    const hasPrompt = !this.#prompt.element.hidden;
+    this.element.classList.toggle("has-prompt", hasPrompt);
+    this.#header.showButtons(this.script, position, hasPrompt);
+    this.#tabButtons.show(this.script, this.beat);
+    const { interactive } = this.script;
     this.#speed.show(this.#picture.speed, this.isPlaying && Boolean(interactive));
     this.#scrubber.showTime(interactive && this.beat && !this.script.is_live ? timeOf(this.beat.after) : "");
     const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
@@ -617,6 +483,18 @@ export class Stage {
     this.#onMenu?.();
   }
 
+  #undo() {
+    this.#focus();
+    this.#isUndoing = true;
+    this.#press(() => this.#send?.({ do: "undo" }));
+  }
+
+  #startOver() {
+    if (this.#prompt.element.hidden) this.#focus();
+    else this.#prompt.focus();
+    this.#press(() => this.seek(0));
+  }
+
   #openPrompt() {
     if (this.#poster && this.script) this.seek(this.script.stops.length - 1);
     this.#press(() => {
@@ -630,39 +508,12 @@ export class Stage {
     this.element.focus({ preventScroll: true });
   }
 
-  /** @param {number} width */
-  #arrange(width) {
-    const isNarrow = width < NARROW;
-    this.element.classList.toggle("compact", width < COMPACT);
-    this.element.classList.toggle("narrow", isNarrow);
-    this.#caption.fit();
-    this.#placePane();
-  }
-
-  /** The pane goes below the controls if there is no room beside the picture. A film's picture is narrow. */
-  #placePane() {
-    const width = this.element.clientWidth;
-    if (!width) return;
-    const least = this.element.matches(".has-code") ? NARROW : SIDE_BY_SIDE;
-    const isBelow = this.element.classList.toggle("pane-below", width < least || width <= this.#crampedWidth);
-    const parent = isBelow ? this.element : this.#scene;
-    if (this.#pane.element.parentElement === parent) return;
-    const hadFocus = containsFocus(this.#pane.element);
-    parent.append(this.#pane.element);
-    if (hadFocus) this.#pane.focus();
-  }
-
-  /** A button that opens a tab. Pressed with the keyboard, it also moves the focus there.
-   * @param {string} label @param {string} name */
-  #tabButton(label, name) {
-    /** @param {MouseEvent} event */
-    const onclick = ({ detail }) => {
-      this.#openTab(name);
-      if (detail) this.#focus();
-      else this.#pane.focus();
-      if (this.element.matches(".pane-below")) this.#pane.element.scrollIntoView({ block: "nearest" });
-    };
-    return html("button", { type: "button", className: `plain to-${name}`, onclick }, label);
+  /** With the keyboard, the focus moves to the tab too. @param {string} name @param {boolean} isClick */
+  #goToTab(name, isClick) {
+    this.#openTab(name);
+    if (isClick) this.#focus();
+    else this.#pane.focus();
+    this.#arrangement.revealPane();
   }
 
   /** Without a name, close the pane. @param {string} name */
@@ -699,88 +550,34 @@ export class Stage {
     if (!this.#speed.element.offsetParent) this.notify(`Speed: ${this.#picture.speed}x.`);
   }
 
-  /** As in the TUI, ↑ and ↓ choose what the next key acts on. @param {KeyboardEvent} event */
-  #selectFocused({ key, target: focused }) {
-    if (!["ArrowUp", "ArrowDown"].includes(key) || !this.script?.keys) return;
-    const target = /** @type {Element} */ (focused).getAttribute("data-target") ?? "";
-    this.#request({
-      do: "select",
-      target: /^(member|entry|client|message) /.test(target) ? target : undefined,
-    });
-  }
-
   /** @param {number} option */
   #predict(option) {
     this.#press(() => this.#send?.({ do: "predict", words: String.fromCharCode(65 + option) }));
   }
 
-  /** A click on the picture. @param {Element} clicked */
-  #select(clicked) {
-    if (this.#badge.element.contains(clicked)) return; // it has just opened its own menu
-    const name = clicked.closest(".has-stages .value")?.getAttribute("data-element");
-    if (name) return this.#request({ do: "select", row: { kind: "stage", member: 0, index: 0, name } });
-    const thing = clicked.closest("[data-target]");
-    const target = thing?.getAttribute("data-target");
-    if (!thing || !target || !this.beat) return this.#popup.close();
-    if (this.script?.choices) return this.#send?.({ do: "predict", target });
-    if (this.#whatIf.takeClick(target)) return;
-    this.#interrupt(() => this.#openMenu(thing, target));
-  }
-
-  /** A thing that has no menu is explained. @type {(thing: Element, target: string) => void} */
-  #openMenu(thing, target) {
-    if (!this.beat) return;
-    const { question } = this.script ?? {};
-    const name = this.beat.after.members.find(({ id }) => target === `member ${id}`)?.name ?? "";
-    if (question && !question.verdict && question.options.includes(name)) {
-      return this.#predict(question.options.indexOf(name));
-    }
-    const items = menu(target, {
-      frame: this.beat.after,
-      isTiny: Boolean(this.script?.is_tiny),
-      send: (command) => this.#choose(command),
+  /** Follow the keyboard and the pointer. */
+  #listen() {
+    bindKeys(this, this.#popup, this.#pane, {
+      step: () => this.#step(),
+      press: (action) => this.#press(action),
+      request: (command) => this.#request(command),
+      predict: (option) => this.#predict(option),
+      select: (thing) => this.#selector.select(thing),
+      changeSpeed: (factor) => this.#changeSpeed(factor),
+      openPrompt: () => this.#openPrompt(),
+      closePane: () => this.#openTab(""),
+      openNextTab: () => this.#openTab(this.#tabButtons.after(this.#pane.name)),
     });
-    if (items.length) this.#popup.open(thing.ariaLabel ?? "", items, thing);
-    else if (target.startsWith("message")) this.pause();
-    else this.#request({ do: "why", target });
-    if (this.#pane.name && target.startsWith("member")) this.#send?.({ do: "select", target });
-  }
-
-  /** @param {KeyboardEvent} event */
-  #onKey(event) {
-    const target = /** @type {Element} */ (event.target);
-    const { key } = event;
-    if (isShortcut(event)) return;
-    if (target.matches(".write input") && key !== "Escape") return event.stopPropagation();
-    const isPress = key === " " || key === "Enter";
-    if (isPress && target.matches("button, a")) return event.stopPropagation(); // the browser clicks it
-    const action = this.#actionOf(key);
-    if (isPress && target.matches("[data-target]")) this.#select(target);
-    else if (action) action();
-    else return;
-    consume(event);
-  }
-
-  /** What a key does now, if anything. @type {(key: string) => (() => void) | undefined} */
-  #actionOf(key) {
-    const { script } = this;
-    if (!script) return;
-    const option = [..."ABCDEFGH"].indexOf(key.toUpperCase());
-    if (script.question?.options[option] && !script.question.verdict) return () => this.#predict(option);
-    if (script.keys?.includes(key) || script.picker_keys?.includes(key))
-      return () => this.#request({ do: "key", words: key });
-    if (["ArrowRight", "PageDown", ".", "n"].includes(key)) return () => this.#step();
-    if (["ArrowLeft", "PageUp", ","].includes(key)) return () => this.#press(() => this.back());
-    if (key === " ") return () => this.toggle();
-    if (key === "Home") return () => this.#press(() => this.seek(0));
-    if (key === "End") return () => this.#press(() => this.seek(script.stops.length - 1));
-    if (["+", "=", "-"].includes(key)) return () => this.#changeSpeed(key === "-" ? 0.5 : 2);
-    if (key === "$" && script.prompt) return () => this.#openPrompt();
-    if (key === "Escape" && this.#popup.isOpen) return () => this.#popup.close();
-    if (script.is_guided || script.choices || this.element.matches(".bare")) return; // its pane stays as it is
-    if (key === "Escape" && script.selected) return () => this.#request({ do: "select" });
-    if (key === "Escape" && this.#pane.name) return () => this.#openTab("");
-    const following = { why: this.#codeOffer.hidden ? "" : "code", code: "" }[this.#pane.name] ?? "why";
-    if (key === "?") return () => this.#openTab(following);
+    this.#picture.element.onkeyup = (event) => this.#selector.selectFocused(event);
+    this.#picture.element.onclick = ({ target }) => {
+      const clicked = /** @type {Element} */ (target);
+      if (!this.#badge.element.contains(clicked)) this.#selector.select(clicked); // the badge has its own menu
+    };
+    this.element.onpointerover = ({ target }) => this.#pointAt(target);
+    this.element.onmouseleave = () => this.#pointAt(null);
+    this.element.addEventListener("focusin", () => {
+      const focused = this.element.querySelector(":focus-visible");
+      if (focused) this.#pointAt(focused);
+    });
   }
 }
