@@ -19,7 +19,7 @@ import time
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
 
-from learnetcd.checks.bench.figure import Figure, at_least, print_table
+from learnetcd.checks.bench.figure import Figure, Part, at_least, measure
 from learnetcd.checks.model.model_checker import Search
 from learnetcd.checks.model.moves import Bounds
 from learnetcd.checks.model.start_states import StartState, start_states
@@ -48,9 +48,12 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     print("Measuring; this takes about a minute.\n")
     tune_for_search()
-    figures = [*measure_state_growth(), *measure_rates(), measure_swarm_rate()]
-    print_table(figures)
-    return 0
+    parts: list[Part] = [
+        ("The number of states", measure_state_growth),
+        ("The model checker", measure_rates),
+        ("Random runs", measure_swarm_rate),
+    ]
+    return measure(parts)
 
 
 def measure_rates(seconds: float = SECONDS) -> Iterator[Figure]:
