@@ -15,6 +15,18 @@ from learnetcd_lessons.terminal.messages import format_overview
 
 FIRST = chapter_by_number(1)
 SOLUTION = FIRST.attempt(FIRST.exercise("first_failover"), "solution.txt")
+RELEASED_LETTERS = {
+    1: "efcdab",
+    9: "abcdfe",
+    10: "bdefac",
+    11: "dbefac",
+    12: "abecdf",
+    13: "abdc",
+    15: "gedfacb",
+    16: "abdc",
+    18: "fghabcdei",
+}
+"""By chapter: the letters of its exercises, in the order of their numbers."""
 
 
 def new_folder(path: Path, progress: str = folder.NO_PROGRESS) -> Path:
@@ -38,9 +50,11 @@ def test_the_overview_lists_labels_in_order():
     assert labels == sorted(labels, key=lambda label: (int(label[0]), label[1]))
 
 
-def test_a_fixed_letter_leaves_the_released_labels_alone():
-    ids = [ids_by_label()[f"12.{letter}"] for letter in "abcdef"]
-    assert ids == ["12.1", "12.2", "12.4", "12.5", "12.3", "12.6"]
+@pytest.mark.parametrize(("number", "letters"), RELEASED_LETTERS.items())
+def test_every_released_letter_is_pinned(number: int, letters: str):
+    assert "".join(each.letter for each in chapter_by_number(number).exercises) == letters
+    for position, letter in enumerate(letters, 1):
+        assert ids_by_label()[f"{number}.{letter}"] == f"{number}.{position}"
 
 
 def test_no_text_refers_to_an_exercise_by_its_label():

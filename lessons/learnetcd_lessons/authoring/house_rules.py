@@ -101,6 +101,8 @@ def _check_numbering(chapter: Chapter) -> Iterator[str]:
     for exercise in chapter.exercises:
         if not (exercise.number or exercise.name in first_edition.exercises):
             yield f"{exercise.name} needs a `number`, which keeps it stable if the text changes"
+        if chapter.is_lettered and not exercise.letter:
+            yield f"{exercise.name} needs a `letter`, which keeps it stable if the text changes"
 
 
 def _check_copied_solutions(chapter: Chapter) -> Iterator[str]:

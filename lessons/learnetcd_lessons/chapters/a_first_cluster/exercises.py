@@ -78,6 +78,7 @@ def check_key_survived_failover(run: Run) -> str:
 FIRST_FAILOVER = MakeIt(
     name="first_failover",
     number=5,
+    letter="a",
     title="Survive a leader crash",
     task="""
 S1 is the leader. Write a key, crash S1, and then see whether the key is still there.
@@ -107,6 +108,7 @@ OUTCOMES = (
 HOW_MUCH_FAILURE = Predict(
     name="how_much_failure",
     number=6,
+    letter="b",
     title="How much failure is too much?",
     task="""
 Three members have committed `x=1`, and S1 is the leader. Predict what happens after each failure.
@@ -223,6 +225,7 @@ def check_response_parser(module: ModuleType) -> str:
 
 READ_ANSWER = Code(
     name="read_answer",
+    letter="e",
     optional=True,
     title="Parse a v2 response",
     task="""
@@ -254,6 +257,7 @@ If the key doesn't exist, raise a `KeyError` with the key as its argument:
 
 FIRST_INDEX = Predict(
     name="first_index",
+    letter="c",
     optional=True,
     title="The index of the first write",
     task="""
@@ -332,6 +336,7 @@ def check_member_id(module: ModuleType) -> str:
 
 MEMBER_ID = Code(
     name="member_id",
+    letter="d",
     optional=True,
     title="Compute a member ID",
     task="""
@@ -364,6 +369,7 @@ def check_leader_elected(run: Run) -> str:
 
 OWN_ELECTION = MakeIt(
     name="own_election",
+    letter="f",
     optional=True,
     title="An election with one voter",
     task="""

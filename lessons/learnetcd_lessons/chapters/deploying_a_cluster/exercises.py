@@ -28,6 +28,7 @@ WORKS = (Option("yes", "can commit"), Option("no", "not can commit"))
 
 DOES_IT_WORK = Predict(
     name="does_it_work",
+    letter="a",
     title="Does it accept writes?",
     task="""
 Each cluster is configured correctly, but some hosts or links are missing. It has three members
@@ -132,6 +133,7 @@ def check_works_function(module: ModuleType) -> str:
 
 WORKS_TOGETHER = Code(
     name="works",
+    letter="b",
     title="Which hosts form a cluster?",
     task="""
 Write `works(host, hosts)`, which returns True if `host` ends up in a cluster that accepts writes.
@@ -178,6 +180,7 @@ def check_dead_member_reported_healthy(servers: Servers) -> str:
 
 THREE_HEALTHY_LINES = Commands(
     name="three_healthy_lines",
+    letter="d",
     title="Fool a health check (v2)",
     optional=True,
     task="""
@@ -216,6 +219,7 @@ def check_advertised_urls(servers: Servers) -> str:
 
 REPAIR = Commands(
     name="repair",
+    letter="c",
     title="Fix three broken configurations",
     task="""
 The given commands are meant to start a cluster of m1, m2 and m3, but each contains

@@ -43,6 +43,7 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 ASKED_FIRST = MakeIt(
     name="asked_first",
+    letter="b",
     title="First to ask, second in the log",
     task="""
 Ann and Bob each try to create the key `lock`. Make Ann send her transaction first, but Bob's enter
@@ -133,6 +134,7 @@ def revision_question(position: int) -> Round:
 WHICH_REVISION = Predict(
     name="which_revision",
     number=5,
+    letter="a",
     title="Predict the revision",
     task="""
 A client runs five `etcdctl` commands in a row. What is the store's revision after each one?
@@ -225,6 +227,7 @@ def etcd_index_question(position: int) -> Round:
 
 WHICH_INDEX = Predict(
     name="which_index",
+    letter="f",
     title="Predict the etcd index (v2)",
     optional=True,
     task="""
@@ -245,6 +248,7 @@ at 0. What is the index after each step?
 
 APPLY = Code(
     name="apply",
+    letter="d",
     title="Implement compare-and-swap (v2)",
     optional=True,
     task="""
@@ -291,6 +295,7 @@ def interference_scenarios(name: str, change: str) -> tuple[ClientScenario, ...]
 TRANSFER = ClientProgram(
     name="transfer",
     number=6,
+    letter="c",
     title="An atomic transfer",
     task=f"""
 The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(etcd, me)`, which
@@ -341,6 +346,7 @@ START = "elect S1; put S1 web=a; settle"
 
 ADD_SERVER = ClientProgram(
     name="add_server",
+    letter="e",
     title="Prevent a lost update (v2)",
     optional=True,
     task="""

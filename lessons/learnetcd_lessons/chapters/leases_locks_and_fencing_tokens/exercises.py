@@ -42,6 +42,7 @@ LATE_WRITE_HINTS = Hints(
 DELAYED_WRITE = MakeIt(
     name="delayed_write",
     number=7,
+    letter="b",
     title="A late write without a pause",
     task="""
 Oak holds the key `lock`, with a five-second lease. Oak never pauses, and sends its write while it
@@ -60,6 +61,7 @@ writes its own prices. Make the final value `prices=oak` anyway. S1 is the leade
 
 LATE_WRITE = MakeIt(
     name="late_write",
+    letter="g",
     title="A late write without a pause (v2)",
     optional=True,
     task="""
@@ -101,6 +103,7 @@ def lease_expiry_question(question: str, at_three_seconds: str, why: str) -> Rou
 LEASE_OUTCOMES = Predict(
     name="lease_outcomes",
     number=5,
+    letter="a",
     title="Does the key survive?",
     task="""
 A client is granted a lease with a TTL of 5 seconds, and attaches the key `oak` to it. Three seconds
@@ -151,6 +154,7 @@ REGISTERED = "elect S1; v3 lease S1 grant 5 id:7; v3 put S1 web/oak=10.0.0.1 lea
 
 SEVEN_STATEMENTS = Predict(
     name="seven_statements",
+    letter="d",
     title="What etcd does not do for you",
     task="""
 Each question shows an application that relies on etcd for one of the seven patterns. What happens?
@@ -257,6 +261,7 @@ Each question shows an application that relies on etcd for one of the seven patt
 FENCED_UPDATE = ClientProgram(
     name="fenced_update",
     number=6,
+    letter="c",
     title="A lock with a fencing token",
     task=f"""
 Write `fenced_update(etcd, me)`, which acquires the lock, saves the prices, and then releases the
@@ -296,6 +301,7 @@ save. No request times out.
 
 UPDATE_PRICES = ClientProgram(
     name="update_prices",
+    letter="e",
     title="A lock with a fencing token (v2)",
     optional=True,
     task="""
@@ -331,6 +337,7 @@ In that case, a later holder has saved newer prices, so leave them alone.
 
 DO_JOBS = ClientProgram(
     name="do_jobs",
+    letter="f",
     title="A worker that loses no job (v2)",
     optional=True,
     task="""

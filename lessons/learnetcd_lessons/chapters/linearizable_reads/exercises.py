@@ -65,6 +65,7 @@ def check_stale_read(run: Run) -> str:
 
 FOO_BAR_FOO = MakeIt(
     name="foo_bar_foo",
+    letter="a",
     title="Produce a stale read",
     task="""
 Write `x=foo` and wait for the acknowledgment. Do the same with `x=bar`. Then read x, and get `foo`.
@@ -98,6 +99,7 @@ FIRST_WRITE = "elect S1; v3 put S1 x=1; settle; "
 
 FRESH_OR_OLD = Predict(
     name="fresh_or_old",
+    letter="b",
     title="Current, stale or unavailable?",
     task="""
 In each cluster, clients have written `x=1` and then `x=2`, and both writes were acknowledged. A
@@ -168,6 +170,7 @@ third client now reads x. What does it get?
 
 TOO_EARLY = BreakIt(
     name="too_early",
+    letter="c",
     optional=True,
     title="A new leader that reads too early",
     task="""
@@ -200,6 +203,7 @@ You can also crash and restart members. As in chapter 6, they don't store their 
 
 SERVE_READ = Code(
     name="serve_read",
+    letter="d",
     title="Implement the ReadIndex check",
     task="""
 Write `serve_read(leader)`. Return True if the leader may serve a linearizable read now, and False
@@ -233,6 +237,7 @@ S2_LAGS = "elect S1; v3 put S1 primary=rome; settle; cut 13|2; v3 put S1 primary
 
 READ_OWN_WRITE = ClientProgram(
     name="read_own_write",
+    letter="e",
     optional=True,
     number=6,
     title="Read your own writes",
@@ -333,6 +338,7 @@ S3_LAGS = "elect S1; put S1 primary=rome; settle; cut 12|3; put S1 primary=oslo;
 
 READ_FORWARD = ClientProgram(
     name="read_forward",
+    letter="f",
     title="Monotonic reads (v2)",
     optional=True,
     task="""

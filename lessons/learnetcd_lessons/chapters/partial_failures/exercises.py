@@ -56,6 +56,7 @@ def check_terms_increased(run: Run) -> str:
 
 TERMS_RISE = MakeIt(
     name="terms_rise",
+    letter="a",
     title="Twenty elections without a crash",
     task="""
 S1 is the leader of term 1. Bring all three members above term 20, using only network faults. You
@@ -86,6 +87,7 @@ COMES_BACK = "cut 12|3; run 10 s; heal; run 5 s"
 
 WHOSE_RULES = Predict(
     name="whose_rules",
+    letter="b",
     title="Does the leader survive?",
     task="""
 S1 is the leader of term 1 when a fault occurs. Does it remain the leader? Each question uses one of
@@ -159,6 +161,7 @@ three profiles:
 
 UNKNOWN_BUILD = BreakIt(
     name="unknown_build",
+    letter="d",
     optional=True,
     title="Find the missing rule",
     task="""
@@ -203,6 +206,7 @@ ETCD = "profile etcd-3.5"
 
 PROMOTE = ClientProgram(
     name="promote",
+    letter="c",
     title="An idempotent transaction",
     optional=True,
     task=f"""

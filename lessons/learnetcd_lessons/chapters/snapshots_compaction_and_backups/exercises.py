@@ -40,6 +40,7 @@ def catch_up_options(member: str) -> tuple[Option, Option]:
 
 ENTRIES_OR_SNAPSHOT = Predict(
     name="entries_or_snapshot",
+    letter="a",
     title="Entries or a snapshot?",
     task="""
 In these clusters, a member takes a snapshot after every fifth entry. It then discards the entries
@@ -113,6 +114,7 @@ def backup_options(member: str) -> tuple[Option, Option]:
 
 IN_THE_FILE = Predict(
     name="in_the_file",
+    letter="c",
     title="Is it in the backup?",
     task="""
 A client writes `msg=hello`, and then an operator runs `etcdctl snapshot save` against one member.
@@ -269,6 +271,7 @@ def check_cluster_restored(servers: Servers) -> str:
 RESTORE_CLUSTER = Commands(
     name="restore_cluster",
     number=5,
+    letter="d",
     title="Restore a three-member cluster",
     task="""
 A cluster has been destroyed, and all that remains is `backup.db`, a file from `etcdctl snapshot
@@ -340,6 +343,7 @@ def check_restored_with_new_id(servers: Servers) -> str:
 
 RESTORE = Commands(
     name="restore",
+    letter="e",
     title="Restore a backup (v2)",
     optional=True,
     task="""

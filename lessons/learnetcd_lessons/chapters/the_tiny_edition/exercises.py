@@ -23,6 +23,7 @@ def load_checks() -> ModuleType:
 ELECTIONS = LabStage(
     name="elections",
     number=4,
+    letter="a",
     optional=True,
     title="Raft lab 1: elections",
     task="""\
@@ -45,6 +46,7 @@ logs (stage 2). A cluster may have one to five members.
 REPLICATION = LabStage(
     name="replication",
     number=5,
+    letter="b",
     optional=True,
     title="Raft lab 2: replication",
     task="""\
@@ -66,6 +68,7 @@ that lag or conflict, and vote only for a candidate whose log is at least as up 
 PERSISTENCE = LabStage(
     name="persistence",
     number=6,
+    letter="c",
     optional=True,
     title="Raft lab 3: persistence",
     task="""\
@@ -86,6 +89,7 @@ term, the vote and the log from `saved`. Save "no vote" as `""`, never as `None`
 SNAPSHOTS = LabStage(
     name="snapshots",
     number=7,
+    letter="d",
     optional=True,
     title="Raft lab 4: snapshots",
     task="""\
@@ -109,6 +113,7 @@ if it has the snapshot's last entry. Save and recover both your own snapshots an
 SERVERS = LabStage(
     name="servers",
     number=8,
+    letter="e",
     optional=True,
     title="Raft lab 5: real servers",
     task="""\
@@ -129,6 +134,7 @@ every key back. It takes about 15 seconds.
 RETRIES = LabStage(
     name="retries",
     number=9,
+    letter="i",
     optional=True,
     title="Raft lab 6: retries",
     task="""\
@@ -151,6 +157,7 @@ don't need `mine/raft.py`.
 
 TTL = Extension(
     name="ttl",
+    letter="f",
     title="Add TTLs",
     task="""\
 Make keys expire. A PUT with a `ttl` sets a key that disappears `ttl` seconds after the
@@ -172,6 +179,7 @@ another key. Deadlines must also survive `snapshot` and `restore`.
 
 PRE_VOTE = Extension(
     name="pre_vote",
+    letter="g",
     title="Add PreVote",
     task="""\
 A partitioned member raises its term with every election timeout, and deposes a healthy leader
@@ -193,6 +201,7 @@ A member should support a poll only if it knows no leader and the sender's log i
 
 PLANTED_BUG = Extension(
     name="planted_bug",
+    letter="h",
     title="Find the planted bug",
     task="""\
 A colleague has added three optimizations to Raft. Two are safe, and one can lose an

@@ -42,6 +42,7 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 MISSED_ALARM = MakeIt(
     name="missed_alarm",
+    letter="d",
     title="Miss an event (v2)",
     optional=True,
     task="""
@@ -68,6 +69,7 @@ receive a later change. `etcdctl` writes only v3 keys, so use these simulator co
 
 SILENCE = MakeIt(
     name="silence",
+    letter="b",
     title="A watch that stays silent",
     task=f"""
 Make Ann watch `x` at a member of your choice. Then write `x`, and get an OK. After
@@ -110,6 +112,7 @@ COMPACTED = f"{HISTORY}; v3 compact S1 4; settle"
 WHICH_EVENTS = Predict(
     name="which_events",
     number=5,
+    letter="a",
     title="Predict the events",
     task="""
 Every cluster in this exercise has the same history:
@@ -184,6 +187,7 @@ def v2_watch_options(watch: str) -> tuple[Option, ...]:
 
 RETURNS_OR_WAITS = Predict(
     name="returns_or_waits",
+    letter="e",
     title="Does the watch return? (v2)",
     optional=True,
     task="""
@@ -273,6 +277,7 @@ OTHER_WRITES = "v3 put S1 y=1; v3 put S1 y=2; settle"
 MIRROR = ClientProgram(
     name="mirror",
     number=6,
+    letter="c",
     title="List, then watch",
     task=f"""
 Write `mirror(etcd, me)`, which maintains a dict of all keys with the prefix `web/` and their
@@ -371,6 +376,7 @@ START = f"elect S1; {put_commands('1')}"
 
 FOLLOW = ClientProgram(
     name="follow",
+    letter="f",
     title="Follow a key without gaps (v2)",
     optional=True,
     task=f"""
