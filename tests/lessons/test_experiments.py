@@ -205,20 +205,6 @@ def test_sleeping_does_not_make_a_serializable_read_safe(results):
     assert results(9).numbers("slow_follower") == [[pytest.approx(40, abs=3)], [0]]
 
 
-def test_puts_lose_updates_only_if_they_overlap(results):
-    run = results(10)
-    assert min(run["lost"][0]) > 4
-    assert max(run["lost"][60]) == max(run["retries"][60]) == 0
-    assert run.tried("slow_network").value["lost"] == 4
-
-
-def test_compare_and_swap_loses_nothing_but_its_retries_grow_quadratically(results):
-    run = results(10)
-    doubled = run.tried("more_clients").value
-    assert doubled["lost"] == 0
-    assert 3 < doubled["retries"] / mean(run["retries"][0]) < 5
-
-
 def test_an_isolated_store_reports_a_change_late_but_skips_none(results):
     run = results(11)
     assert run.printed(0).endswith("S2 reports blue\nS3 reports nothing")

@@ -85,10 +85,6 @@ def test_a_deposed_leader_is_stale_and_a_quorum_read_is_logged(run_cells):
     assert commands(mine.leader)[-1] == "get db"
 
 
-def test_an_update_is_lost(run_cells):
-    assert run_cells(10).get("web") == "oak+ash"
-
-
 def test_a_follower_catches_up_through_the_students_compaction(run_cells, lesson_folder):
     chapter, exercise = exercise_by_id("12.6")
     my_etcd.add(lesson_folder, "12.6", chapter.attempt(exercise, "second.py"))

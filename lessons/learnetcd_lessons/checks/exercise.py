@@ -80,8 +80,16 @@ class Exercise:
     """In a lettered chapter: its letter, if that must not follow from its place in the text."""
     optional: bool = field(default=False, kw_only=True)
     """Whether the chapter is complete without it. To retire it, also remove it from the text."""
+    required_on: str = field(default="", kw_only=True)
+    """For an optional exercise: a route that requires it anyway, such as `operator`."""
     shown_in: str = field(default="", kw_only=True)
     """The chapter or tutorial that presents it, such as `17` or `wal`, if its own does not."""
+
+    def is_optional_on(self, route: str) -> bool:
+        """Whether a learner on this route can complete the chapter without it."""
+        if self.required_on and self.required_on == route:
+            return False
+        return self.optional
 
 
 @dataclass(frozen=True, slots=True)

@@ -119,7 +119,7 @@ class CoursePath:
 
     def minutes(self, chapter: Chapter | UnnumberedPage) -> int:
         """Return the time that the path spends in a chapter."""
-        return estimate_minutes(chapter, self.has_exercises)
+        return estimate_minutes(chapter, self.has_exercises, self.name)
 
     @property
     def time(self) -> str:
@@ -168,7 +168,7 @@ PATHS = {
 }
 
 
-def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = True) -> int:
+def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = True, route: str = "") -> int:
     """Estimate how long a chapter or a tutorial takes."""
     if isinstance(chapter, UnnumberedPage):
         return chapter.minutes
@@ -176,7 +176,8 @@ def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = T
     reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:
         return reading
-    required = (type(each) for each in chapter.exercises if not (each.optional or each.shown_in))
+    shown = (each for each in chapter.exercises if not each.shown_in)
+    required = (type(each) for each in shown if not each.is_optional_on(route))
     exercises = sum(MINUTES.get(kind, OTHER_EXERCISE_MINUTES) for kind in required)
     quizzes = sum(not quiz.optional for quiz in chapter.quizzes)
     return STUDY_FACTOR * reading + exercises + QUIZ_MINUTES * quizzes

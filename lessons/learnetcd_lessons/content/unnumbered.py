@@ -92,9 +92,11 @@ TUTORIALS = (
         "server",
         "02a_a_server_and_a_store",
         "A server and a store",
-        "Grow a dictionary into an HTTP server with compare-and-swap and watches, and meet trio.",
+        "Grow a dictionary into an HTTP server with compare-and-swap and watches, and meet trio. "
+        "If you came for Raft, it can wait until after chapter 6.",
         owner=18,
         after=2,
+        minutes=120,
     ),
     UnnumberedPage(
         "wal",

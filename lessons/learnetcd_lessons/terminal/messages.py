@@ -36,7 +36,7 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapters,
     exercise_by_id,
-    is_optional,
+    exercise_or_none,
     is_scene_exercise,
     label_of,
     suffix,
@@ -452,14 +452,22 @@ def worked_text(chapter: Chapter, stage: str) -> str:
 
 def title_with_note(exercise: Exercise) -> str:
     """Return an exercise's title, noting if it is optional."""
-    return f"{exercise.title} (optional)" if exercise.optional else exercise.title
+    return exercise.title + _optional_note(exercise)
 
 
 def optional_note(id_: str, lessons_dir: Path | None) -> str:
     """Return a note if an exercise is optional, unless the folder's assignment requires it."""
     handout = read_handout(lessons_dir) if lessons_dir else None
-    is_assigned = handout and id_ in handout.points
-    return " (optional)" if is_optional(id_) and not is_assigned else ""
+    exercise = exercise_or_none(id_)
+    if exercise is None or (handout and id_ in handout.points):
+        return ""
+    return _optional_note(exercise)
+
+
+def _optional_note(exercise: Exercise) -> str:
+    if exercise.required_on:
+        return f" ({exercise.required_on} route)"
+    return " (optional)" if exercise.optional else ""
 
 
 def scene_text(claim: str, command: str) -> str:

@@ -204,6 +204,7 @@ You can also crash and restart members. As in chapter 6, they don't store their 
 SERVE_READ = Code(
     name="serve_read",
     letter="d",
+    optional=True,
     title="Implement the ReadIndex check",
     task="""
 Write `serve_read(leader)`. Return True if the leader may serve a linearizable read now, and False
@@ -226,7 +227,6 @@ cluster on your function, and stops at the first result that differs from the re
         "also voters. They must be more than half of all voters.",
     ),
     part="serve_read",
-    reference_symbols=("learnetcd.etcd.raft.feature_rules:SERVE_READ",),
 )
 
 # --- client programs ------------------------------------------------------------------------------

@@ -65,10 +65,11 @@ Once you've done it, try again without crashing anything.
 
 STOP_FIVE = MakeIt(
     name="stop_five",
+    optional=True,
     title="Stop a cluster of five",
     task="""
-Now make a five-member cluster unavailable. Is a partition into two groups enough this time? A
-partition can have more than two, as in `partition 1|2|345`.
+Make a five-member cluster unavailable. Is a partition into two groups enough, as it was for four
+members? A partition can have more than two, as in `partition 1|2|345`.
 """,
     hints=Hints(
         question="If you split five members into two groups, how small can the larger one be?",

@@ -186,6 +186,7 @@ def check_majority_entry_overwritten(run: Run) -> str:
 
 OVERWRITTEN = MakeIt(
     name="overwritten",
+    optional=True,
     title="Overwrite an entry that a majority has",
     task="""
 With all rules enabled, get an entry onto the disks of two of the three members without committing

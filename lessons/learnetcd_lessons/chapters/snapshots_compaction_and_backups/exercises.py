@@ -115,6 +115,8 @@ def backup_options(member: str) -> tuple[Option, Option]:
 IN_THE_FILE = Predict(
     name="in_the_file",
     letter="c",
+    optional=True,
+    required_on="operator",
     title="Is it in the backup?",
     task="""
 A client writes `msg=hello`, and then an operator runs `etcdctl snapshot save` against one member.
@@ -272,6 +274,8 @@ RESTORE_CLUSTER = Commands(
     name="restore_cluster",
     number=5,
     letter="d",
+    optional=True,
+    required_on="operator",
     title="Restore a three-member cluster",
     task="""
 A cluster has been destroyed, and all that remains is `backup.db`, a file from `etcdctl snapshot
@@ -447,7 +451,7 @@ UNDER_THE_OLD_ID = Quiz(
 CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
-    summary="Explain what etcd may discard, and restore a lost cluster from a backup.",
+    summary="Explain what etcd may discard, how a follower catches up, and why you need backups.",
     exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, RESTORE, IN_THE_FILE, RESTORE_CLUSTER, LOG_COMPACT),
     quizzes=(MAY_IT_FORGET, DELETED_BY_MISTAKE, UNDER_THE_OLD_ID),
     statements=(

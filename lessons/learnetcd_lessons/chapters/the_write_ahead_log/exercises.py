@@ -161,6 +161,8 @@ def check_write_survived(run: Run) -> str:
 
 WORST_DISK = MakeIt(
     name="worst_disk",
+    optional=True,
+    required_on="operator",
     title="Recover from a power failure",
     task="""
 S1 and S2 committed x=1 while S3 was partitioned. Then the power failed, and all three are down:
@@ -340,8 +342,7 @@ NEW_DISK = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Predict what survives a crash, read a real WAL, and tell a torn write from "
-    "corruption.",
+    summary="Predict what survives a crash, and explain which messages must wait for the disk.",
     exercises=(SURVIVES, LOST_WRITE, WAL, WORST_DISK, RECOVER),
     quizzes=(AFTER_THE_NIGHT, ONE_ENTRY_LESS, NEW_DISK),
     statements=(

@@ -61,10 +61,10 @@ def predecessor_of(id_: str) -> str:
     return chapter.id_of(chapter.exercise(exercise.succeeds))
 
 
-def is_optional(id_: str) -> bool:
-    """Whether a chapter is complete without this exercise."""
+def is_optional(id_: str, route: str = "") -> bool:
+    """Whether a chapter is complete without this exercise, for a learner on this route."""
     exercise = exercise_or_none(id_)
-    return exercise is not None and exercise.optional
+    return exercise is not None and exercise.is_optional_on(route)
 
 
 def title_of(id_: str) -> str:
