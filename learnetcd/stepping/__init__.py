@@ -3,7 +3,7 @@
 Programs use the first two packages.
 
     cluster/       `learnetcd.Cluster`, and the hooks (`hooks.py`) that `cluster.on` registers
-    tiny_cluster/  `learnetcd.TinyCluster`, which steps the tiny edition's trio tasks
+    tiny_cluster/  `learnetcd.TinyCluster` and its hooks (`api/hooks.py`), for the tiny edition
     simulator/     the full edition on a virtual network, disks and clock; the scenes
     session/       a run that a user steps, rewinds and asks questions about
     stage/         a run as a sequence of pictures with captions, for `views/` to draw

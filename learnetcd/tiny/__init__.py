@@ -14,10 +14,10 @@ this path:
 Modules, in reading order:
 
     `store`      the state machine: keys, compare-and-swap and a history for watches
-    `raft`       consensus: elections, log replication and snapshots, without any I/O
+    `raft`       consensus: elections, log replication and sending snapshots, without any I/O
     `codec`      Raft's records and messages as JSON
     `wal`        the write-ahead log, which lets a member survive a crash
-    `member`     the loop that connects them: step, save, send, apply
+    `member`     the loop that connects them: step, save, send, apply; it also takes snapshots
     `server`     HTTP for clients and peers
     `__main__`   the command line
 
@@ -31,7 +31,7 @@ What is left out, and where the full edition has it:
     pre-vote, check-quorum      learnetcd/etcd/raft/election.py
     reads that skip the log     learnetcd/etcd/raft/reads.py
     membership changes          learnetcd/etcd/raft/membership.py
-    flow control                learnetcd/etcd/raft/progress.py
+    flow control                learnetcd/etcd/raft/flow_control.py
     one fsync for many writes   learnetcd/etcd/server/group_commit.py
     etcd's file formats         learnetcd/etcd/storage/
     etcd's peer protocol        learnetcd/etcd/peer/
