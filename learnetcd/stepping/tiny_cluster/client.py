@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
+from http import HTTPStatus
+from itertools import count
+from typing import Any, Literal
 from urllib.parse import quote, urlencode
 
 import h11
@@ -14,13 +16,15 @@ import trio
 from trio.testing import MemoryReceiveStream, MemorySendStream
 
 from learnetcd.stepping.code_view import Call
-from learnetcd.stepping.labels import Label, key_label, pair_label
+from learnetcd.stepping.labels import Label, key_label, option, pair_label
 from learnetcd.stepping.stage.model import ClientState
 from learnetcd.stepping.tiny_cluster.guard import OtherDesignError
 from learnetcd.stepping.tiny_cluster.machine import Machine
 
 KEY_NOT_FOUND = 100
 TIMED_OUT = 300
+
+RequestVerb = Literal["put", "get", "delete", "watch"]
 
 
 @dataclass(frozen=True)
@@ -29,9 +33,13 @@ class Response:
 
     state: ClientState = "waiting"
     text: str = ""
-    """`201 Created`, the value that was read, or the error."""
+    """`201 Created`, the value that was read, a watch's event, or the error."""
     value: str | None = None
     index: int = 0
+    status: int = 0
+    """The HTTP status of a response that is `ok` or has `failed`."""
+    action: str = ""
+    """What etcd calls the event, such as `compareAndSwap`. An error has none."""
 
 
 CONNECTION_LOST = Response("unknown", "connection lost")
@@ -40,15 +48,18 @@ TIMEOUT = Response("unknown", "timed out")
 
 @dataclass(eq=False)
 class Request:
-    """A put, or a get if it has no value."""
+    """A request for one key. A watch ends with its first event."""
 
     id: int
     name: str
     """The member that receives it."""
+    verb: RequestVerb
     key: str
     value: str | None = None
     is_local: bool = False
     """Whether a get reads the member's store without going through the log."""
+    options: Mapping[str, str] = field(default_factory=dict)
+    """Further parameters of the v2 API, such as `prevValue`, `waitIndex` or `ttl`."""
     response: Response = Response()
     command: str = ""
     """What its handler has put into the member's inbox."""
@@ -57,22 +68,40 @@ class Request:
 
     @property
     def label(self) -> Label:
-        """`put x=1`."""
-        key = self.key.removeprefix("/")  # as on its entry
-        if self.value is None:
-            return Label("get ", key_label(key), verb="get")
-        return Label("put ", pair_label(key, self.value), verb="put")
+        """`put x=1`, or `put x=2 (prevValue 1)`."""
+        options = ", ".join(f"{name} {value}" for name, value in self.options.items())
+        operand = _operand(self.key, self.value)
+        return Label(f"{self.verb} ", operand, option(options), verb=self.verb)
 
     @property
     def method(self) -> str:
         """Its HTTP method."""
-        return "GET" if self.value is None else "PUT"
+        return "GET" if self.verb == "watch" else self.verb.upper()
+
+    @property
+    def is_quorum_read(self) -> bool:
+        """Whether it is a get that must be linearizable."""
+        return self.verb == "get" and not self.is_local
+
+    @property
+    def path(self) -> str:
+        """The path of its URL."""
+        return f"/v2/keys/{quote(self.key.removeprefix('/'))}"
 
     @property
     def target(self) -> str:
         """The path and the query of its URL."""
-        path = f"/v2/keys/{quote(self.key.removeprefix('/'))}"
-        return f"{path}?quorum=true" if self.value is None and not self.is_local else path
+        query = dict(self.options)
+        if self.is_quorum_read:
+            query["quorum"] = "true"
+        elif self.verb == "watch":
+            query["wait"] = "true"
+        return f"{self.path}?{urlencode(query)}" if query else self.path
+
+
+def _operand(key: str, value: str | None) -> Label:
+    key = key.removeprefix("/")  # as on its entry
+    return key_label(key) if value is None else pair_label(key, value)
 
 
 async def serve_message(machine: Machine, data: bytes) -> None:
@@ -92,10 +121,14 @@ async def serve_message(machine: Machine, data: bytes) -> None:
 async def serve_request(machine: Machine, request: Request) -> None:
     """Let a member's server handle a client's request, and record the response."""
     request.calls = machine.calls
-    writes = [other for other in machine.world.requests if other.method == "PUT"]
-    acknowledged = [write for write in writes if write.response.state == "ok"]
+    acknowledged = [write for write in _writes(machine, request.path) if write.response.action]
+    sends = count(1)
 
-    on_send = partial(machine.wait_at, "response", request=request)
+    async def on_send() -> None:
+        # A watch gets its headers at once, so its step is that of the body.
+        if next(sends) == (2 if request.verb == "watch" else 1):
+            await machine.wait_at("response", request=request)
+
     handler = partial(machine.modules.server.handle_client, machine.member, "")
     body = b"" if request.value is None else urlencode({"value": request.value}).encode()
     http = await _exchange(machine, handler, request.method, request.target, body, on_send)
@@ -105,8 +138,12 @@ async def serve_request(machine: Machine, request: Request) -> None:
         request.response = _read_response(request, http)
     except (h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError):
         request.response = Response("unknown", "malformed response")
-    if request.method == "GET" and not request.is_local and request.response.state == "ok":
-        machine.world.safety.check_read(request, acknowledged)
+    if request.is_quorum_read and request.response.state == "ok":
+        machine.world.safety.check_read(request, acknowledged, _writes(machine, request.path))
+
+
+def _writes(machine: Machine, path: str) -> list[Request]:
+    return [one for one in machine.world.requests if one.method != "GET" and one.path == path]
 
 
 async def _exchange(
@@ -125,18 +162,13 @@ async def _exchange(
     for event in (head, h11.Data(body), h11.EndOfMessage()):
         incoming.put_data(http.send(event) or b"")
 
-    async def on_first_send() -> None:
-        outgoing.send_all_hook = None
-        if on_send:
-            await on_send()
-
     async def handle(*arguments: object) -> None:
         try:
             await handler(*arguments)
         finally:
             incoming.put_eof()  # not earlier, or the handler would see its client hang up
 
-    outgoing = MemorySendStream(send_all_hook=on_first_send)
+    outgoing = MemorySendStream(send_all_hook=on_send)
     stream = trio.StapledStream(outgoing, incoming)
     await machine.modules.server.serve_connection(handle, stream)
     outgoing.close()
@@ -154,14 +186,25 @@ def _read_body(http: h11.Connection) -> bytes:
 
 def _read_response(request: Request, http: h11.Connection) -> Response:
     head: Any = http.next_event()
-    status = f"{head.status_code} {head.reason.decode()}"
-    body = json.loads(_read_body(http))
+    status = head.status_code
+    data = _read_body(http)
+    if request.verb == "watch" and not data:
+        return Response("failed", "closed without an event", status=status)
+    body = json.loads(data)
     if "node" in body:
         node = body["node"]
-        text = node["value"] if request.value is None else status
-        return Response("ok", str(text), node["value"], node["modifiedIndex"])
+        action = str(body.get("action") or request.verb)
+        value = node.get("value")
+        text = f"{status} {head.reason.decode()}"
+        if request.verb == "get":
+            text = str(node["value"])
+        elif request.verb == "watch":
+            text = Label(f"{action} ", _operand(node["key"], value))
+        return Response("ok", text, value, node["modifiedIndex"], status, action)
     if body.get("errorCode") == KEY_NOT_FOUND:
-        return Response("ok", "not found")
+        return Response("failed" if request.verb == "put" else "ok", "not found", status=status)
     if body.get("errorCode") == TIMED_OUT:
         return TIMEOUT
-    return Response("failed", str(body.get("cause") or body["message"]))
+    if status == HTTPStatus.PRECONDITION_FAILED:
+        return Response("failed", body["message"].lower(), status=status)
+    return Response("failed", str(body.get("cause") or body["message"]), status=status)

@@ -49,7 +49,8 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
             return None
         for request in self._machine.world.requests:
             is_new = request.response.state == "waiting" and not request.command
-            if is_new and request.name == self._machine.name and not request.is_local:
+            needs_log = request.method != "GET" or request.is_quorum_read
+            if is_new and needs_log and request.name == self._machine.name:
                 request.command = item
                 return request
         return None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from learnetcd.stepping import stage
@@ -18,7 +18,7 @@ from learnetcd.stepping.tiny_cluster.state import State
 class Command:
     """What the user has done. A run is determined by its sources, its seed and its commands."""
 
-    verb: Verb | Literal["start", "next"]
+    verb: Verb | Literal["start", "next", "delete", "watch"]
     name: str = ""
     message: str = ""
     """The ID that the stage has for it."""
@@ -28,6 +28,8 @@ class Command:
     groups: tuple[tuple[str, ...], ...] = ()
     until_ms: int | None = None
     """The time beyond which "next" must not run."""
+    options: Mapping[str, str] = field(default_factory=dict)
+    """A request's further parameters, such as `prevValue`."""
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from learnetcd.stepping.stage.memory import with_earlier_commits
 from learnetcd.stepping.tiny_cluster import frames
 from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
+from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.code import code_of
 from learnetcd.stepping.tiny_cluster.details import details_of
 from learnetcd.stepping.tiny_cluster.events import events_of
@@ -98,9 +99,17 @@ class Recorder(Stepper):
                 packet = self._packet(command.message)
                 step = Step("drop", packet.message.receiver, packet)
                 return await self.take(step, partial(world.drop, packet))
-            case "put" | "get":
-                send = partial(world.request, name, command.key, command.value, command.is_local)
-                return await self.take(Step("request", name), send)
+            case "put" | "get" | "delete" | "watch":
+                request = Request(
+                    len(world.requests) + 1,
+                    name,
+                    command.verb,
+                    command.key,
+                    command.value,
+                    command.is_local,
+                    command.options,
+                )
+                return await self.take(Step("request", name), partial(world.request, request))
             case "time_out":
                 return await self._time_out(name)
             case "snapshot":

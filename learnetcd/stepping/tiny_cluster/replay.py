@@ -129,7 +129,9 @@ def _obstacle(action: Command, before: Moment, now: Moment) -> str:
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
             return f"{name} is running"
-        case "crash" | "put" | "get" | "time_out" if not now.states[name].is_up:
+        case "crash" | "put" | "get" | "delete" | "watch" | "time_out" if not now.states[
+            name
+        ].is_up:
             return f"{name} is down"
         case "time_out" if now.states[name].role == "leader":
             return f"{name} is the leader"

@@ -239,7 +239,7 @@ class TinyRun(Run):
             yield self._action(f"Isolate {name}", command)
 
     def _action(self, text: str, command: Command) -> Action:
-        assert command.verb not in ("start", "next")
+        assert command.verb not in ("start", "next", "delete", "watch")
         member = NAMES.index(command.name) + 1 if command.name else 0
         return Action(command.verb, text, lambda _: self.perform(command), member, command.message)
 

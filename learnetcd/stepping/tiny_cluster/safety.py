@@ -31,6 +31,8 @@ class Safety:
         """By index: the entry, and the term in which it was first seen to be committed."""
         self._applied: dict[int, State] = {}
         """By index: the first member that had applied exactly the entries up to it."""
+        self._previous: dict[str, State] = {}
+        """By member: its state at the last check, if it had applied all that was committed."""
         self._synced_votes: dict[str, tuple[int, str]] = {}
         """By member: the latest term and vote that have been durable."""
         self._down: set[str] = set()
@@ -66,13 +68,21 @@ class Safety:
             self._check_vote(state)
             self._logs[state.name] = state.log
 
-    def check_read(self, read: Request, acknowledged: Sequence[Request]) -> None:
-        """A quorum read must reflect the writes that were acknowledged before it began."""
+    def check_read(
+        self, read: Request, acknowledged: Sequence[Request], writes: Sequence[Request]
+    ) -> None:
+        """A quorum read must reflect those writes to its key that were acknowledged before it."""
         seen = read.response
         for write in reversed(acknowledged):
-            is_older = seen.value is None or seen.index < write.response.index
-            if write.key == read.key and is_older and seen.value != write.response.value:
-                reason = f"A quorum read missed the acknowledged write {write.key}={write.value}."
+            if seen.value is None:
+                is_older = not any(_may_remove(other, write) for other in writes)
+            else:
+                is_older = seen.index < write.response.index
+            if is_older and seen.value != write.response.value:
+                missed = f"write {write.key}={write.value}"
+                if write.verb == "delete":
+                    missed = f"delete of {write.key}"
+                reason = f"A quorum read missed the acknowledged {missed}."
                 self._report(read.name, "linearizability", reason)
 
     def _check_leader(self, state: State) -> None:
@@ -109,15 +119,24 @@ class Safety:
             self._report(name, "votes are durable", reason)
 
     def _check_store(self, state: State) -> None:
-        if not state.is_up or state.applied_index != state.commit_index:
+        name = state.name
+        index = state.applied_index
+        previous = self._previous.pop(name, None)
+        if not state.is_up or index != state.commit_index:
             return
-        first = self._applied.setdefault(state.applied_index, state)
-        if first.store != state.store or first.versions != state.versions:
+        self._previous[name] = state
+        first = self._applied.setdefault(index, state)
+        if first.store == state.store and first.versions == state.versions:
+            return
+        if previous and previous.applied_index == index:
+            reason = f"{name} changed its store without a log entry."
+        elif first.name == name:
+            reason = f"After entry {index}, {name}'s store differs from the one before its restart."
+        else:
             reason = (
-                f"After entry {state.applied_index}, {state.name}'s store differs from "
-                f"the one that {first.name} had."
+                f"After entry {index}, {name}'s store differs from the one that {first.name} had."
             )
-            self._report(state.name, "state machine safety", reason)
+        self._report(name, "state machine safety", reason)
 
     def _find_loss(self, index: int, states: Sequence[State]) -> tuple[Entry, str, str, str] | None:
         entry, term = self._committed[index]
@@ -142,6 +161,14 @@ class Safety:
     def _report(self, member: str, invariant: str, reason: str) -> None:
         if all(violation.invariant != invariant for violation in self.violations):
             self.violations.append(Violation(member, invariant, reason))
+
+
+def _may_remove(request: Request, write: Request) -> bool:
+    """Whether a delete, or a put with a TTL, can explain why an acknowledged write is gone."""
+    if request.verb != "delete" and "ttl" not in request.options:
+        return False
+    response = request.response
+    return response.state in ("waiting", "unknown") or response.index >= write.response.index
 
 
 def _is_write(entry: Entry) -> bool:

@@ -167,13 +167,12 @@ class World:
         """Lose a packet."""
         self._lose(packet)
 
-    async def request(self, name: str, key: str, value: str | None, is_local: bool) -> Request:
-        """Send a member a client's put or get."""
-        request = Request(len(self.requests) + 1, name, key, value, is_local)
+    async def request(self, request: Request) -> None:
+        """Send a member a client's request."""
         self.requests.append(request)
-        self.machines[name].spawn(serve_request, self.machines[name], request)
+        machine = self.machines[request.name]
+        machine.spawn(serve_request, machine, request)
         await self._settle()
-        return request
 
     async def cut(self, links: set[frozenset[str]]) -> None:
         """Cut exactly these links, and lose the messages on them."""

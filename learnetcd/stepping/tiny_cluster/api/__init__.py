@@ -1,4 +1,4 @@
 """What a program uses: `learnetcd.TinyCluster`.
 
-Modules, in reading order: `cluster`, `handles`, `hooks`, `alternatives`.
+Modules, in reading order: `cluster`, `handles`, `requests`, `hooks`, `alternatives`.
 """

@@ -23,8 +23,8 @@ ALTERNATIVES = {
     ("fork", "save", "load"): "cluster.back(), or the same seed and the same calls",
     ("is_linearizable",): "cluster.violations, or `learnetcd check tiny`",
     ("play",): "cluster.run(ms) or cluster.run_until(...)",
-    ("watch",): "cluster.on(events.EntryApplied, hook)",
     ("put", "get"): "cluster.put and cluster.get, or member.store for a local read",
+    ("delete", "compare_and_swap", "watch"): "the cluster's method of that name",
     ("crashed", "running", "is_leader"): "member.role",
     ("entry", "last_index"): "member.log",
     ("transfer_leadership",): "campaign() on the other member",
@@ -33,7 +33,7 @@ ALTERNATIVES = {
     ),
 }
 OPTION_ALTERNATIVES = {
-    ("wait",): "get(key), which waits, or member.store for a local read; put() has wait=False",
+    ("wait",): "the call without it, or member.store for a local read; put() has wait=False",
     ("serializable", "prefix"): "member.store, which has the keys that a member has applied",
     ("to",): "back(steps)",
     ("since",): "where=, or a slice of the list",

@@ -8,13 +8,7 @@ from inspect import isfunction, signature
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from learnetcd.errors import (
-    OutcomeUnknownError,
-    RequestRejectedError,
-    TimeLimitError,
-    UserError,
-    unknown_name_error,
-)
+from learnetcd.errors import TimeLimitError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.stepping.cluster import arguments, notebook
 from learnetcd.stepping.cluster.base import check_filter
@@ -22,22 +16,20 @@ from learnetcd.stepping.cluster.cluster import Cluster
 from learnetcd.stepping.cluster.hooks import Hook, check_function
 from learnetcd.stepping.simulator.language import limits
 from learnetcd.stepping.stage.drawing import command_text
-from learnetcd.stepping.stage.run import Verb
 from learnetcd.stepping.tiny_cluster.api.alternatives import (
     explains_options,
     missing_attribute_error,
 )
 from learnetcd.stepping.tiny_cluster.api.handles import TinyMember, TinyMessage
 from learnetcd.stepping.tiny_cluster.api.hooks import TinyHooks
-from learnetcd.stepping.tiny_cluster.client import Response
+from learnetcd.stepping.tiny_cluster.api.requests import LIMIT_MS, SentRequest, TinyWatch
+from learnetcd.stepping.tiny_cluster.client import RequestVerb
 from learnetcd.stepping.tiny_cluster.events import parse_types
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun, title_of
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 
-LIMIT_MS = 20_000
-"""How long a call waits for a leader or a response."""
 MAX_STEPS = 1000
 """How many steps it takes while the clock stands still."""
 POLL_MS = 2000
@@ -227,18 +219,46 @@ class TinyCluster:
         self._run.seek(self._run.number - arguments.whole_number("steps", steps))
 
     @explains_options
-    def put(self, key: str, value: str, *, wait: bool = True) -> int | None:
+    def put(self, key: str, value: str, *, wait: bool = True, ttl: int | None = None) -> int | None:
         """Write a key at the leader, and return the store's new index.
 
-        With `wait=False`, only send the request.
+        With `wait=False`, only send the request. A `ttl`, in seconds, is for a copy to which you
+        have added TTLs: the tiny edition rejects it.
         """
-        response = self._request(key, arguments.text("A value", value), wait=wait)
+        options = {} if ttl is None else {"ttl": str(arguments.whole_number("ttl", ttl))}
+        request = self._send("put", key, arguments.text("A value", value), **options)
+        response = request.response(wait=wait)
         return response.index if wait else None
 
     @explains_options
     def get(self, key: str) -> str | None:
-        """Read a key through the leader's log, and return its value or None."""
-        return self._request(key, None, wait=True).value
+        """Make a quorum read at the leader, and return the key's value or None."""
+        return self._send("get", key).response().value
+
+    @explains_options
+    def delete(self, key: str) -> int:
+        """Delete a key at the leader. Return 1, or 0 if it did not exist."""
+        return 1 if self._send("delete", key).response().action else 0
+
+    @explains_options
+    def compare_and_swap(self, key: str, expected: str | None, value: str) -> bool:
+        """Write a key only if `get` would return `expected`, and return whether it did."""
+        if expected is None:
+            condition = {"prevExist": "false"}
+        else:
+            condition = {"prevValue": arguments.text("The expected value", expected)}
+        request = self._send("put", key, arguments.text("A value", value), **condition)
+        return request.response().state == "ok"
+
+    @explains_options
+    def watch(self, key: str, *, revision: int = 0) -> TinyWatch:
+        """Watch at the leader for a key's next change, or its first at `revision` or later.
+
+        As in etcd's v2 API, the watch ends after one change.
+        """
+        index = arguments.whole_number("revision", revision)
+        options = {"waitIndex": str(index)} if index else {}
+        return TinyWatch(self._send("watch", key, **options))
 
     def partition(self, *groups: Iterable[TinyMember | str] | TinyMember | str) -> None:
         """Split the network into groups. Omitted members form another group."""
@@ -267,25 +287,17 @@ class TinyCluster:
                 raise UserError("A TinyCluster heals all links at once. Use heal() or partition().")
         self._perform(Command("heal"))
 
-    def _request(self, key: str, value: str | None, *, wait: bool) -> Response:
+    def _send(
+        self, verb: RequestVerb, key: str, value: str | None = None, **options: str
+    ) -> SentRequest:
         if not arguments.text("A key", key):
             raise UserError("Expected a key, such as 'x', but got an empty string.")
         if self.leader is None:  # let the election finish, so that its steps come first
             self._run_until(self._is_settled, "No leader was elected")
-        verb: Verb = "get" if value is None else "put"
-        number = len(self._run.moment.responses)
-        self._perform(Command(verb, str(self.leader), key=key, value=value))
-
-        def response() -> Response:
-            return self._run.moment.responses[number]
-
-        if wait:
-            self._run_until(lambda: response().state != "waiting", "No response arrived")
-        if response().state == "unknown":
-            raise OutcomeUnknownError(f"{verb} {key}: {response().text}.{self._failure_note()}")
-        if response().state == "failed":
-            raise RequestRejectedError(f"{verb} {key}: {response().text}.")
-        return response()
+        command = Command(verb, str(self.leader), key=key, value=value, options=options)
+        request = SentRequest(self, command)
+        self._perform(command)
+        return request
 
     def _is_settled(self) -> bool:
         return self.leader is not None and self._run.moment.is_quiet
