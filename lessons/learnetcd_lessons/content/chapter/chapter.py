@@ -301,11 +301,7 @@ class Chapter:
     def exercise_solved_by(self, symbol: str) -> Code | None:
         """Return the exercise that this symbol solves. Its listing is folded."""
         codes = (exercise for exercise in self.exercises if isinstance(exercise, Code))
-        for exercise in codes:
-            is_own_solution = symbol.startswith(f"{self.package}.{exercise.name}.solution:")
-            if is_own_solution or symbol in exercise.reference_symbols:
-                return exercise
-        return None
+        return next((exercise for exercise in codes if symbol in exercise.reference_symbols), None)
 
     def solution_in(self, part: lesson.Part) -> lesson.Prose | None:
         """Return a part of the text as folded prose, if it gives an exercise away."""
