@@ -15,7 +15,7 @@ from functools import lru_cache
 from itertools import combinations
 from typing import Any, Protocol
 
-from learnetcd.stepping.labels import Label, abbreviation, key_label, pair_label
+from learnetcd.stepping.labels import Label, abbreviation, key_label, option, pair_label
 from learnetcd.stepping.stage import model
 from learnetcd.stepping.stage.meters import vote_meters, with_commit_meters
 from learnetcd.stepping.stage.model import EntryState, Fate, MessageKind, Waypoint
@@ -112,6 +112,8 @@ class Animation:
         messages: Iterable[model.Message] = (),
         meters: Iterable[model.Meter] = (),
         now_ms: int = 0,
+        *,
+        is_at_risk: bool = False,
     ) -> model.Frame:
         """Draw the cluster, with only the end of the logs and the place where they diverge."""
         last = max(member.last_index for member in members)
@@ -136,6 +138,7 @@ class Animation:
             last_index=last,
             violation="",
             diverges_at=diverges_at,
+            is_at_risk=is_at_risk,
         )
         return with_commit_meters(frame)
 
@@ -169,6 +172,10 @@ class Animation:
         log: LogView,
         commit_index: int,
         is_saved: Callable[[Entry], bool] = lambda _: True,
+        *,
+        is_ruled_out: Callable[[Entry], bool] = lambda _: False,
+        applied_index: int = 0,
+        diverges_at: int = 0,
     ) -> model.Member:
         """Draw a member, without its timer. Its role may be "down"."""
 
@@ -176,8 +183,17 @@ class Animation:
             state: EntryState = "committed" if entry.index <= commit_index else "disk"
             if not is_saved(entry):
                 state = "memory"
-            return model.Tile(entry.index, entry.term, command_text(entry.command), state)
+            return model.Tile(
+                entry.index,
+                entry.term,
+                command_text(entry.command),
+                state,
+                applied=entry.index <= applied_index,
+                conflicts=entry.index > commit_index and is_ruled_out(entry),
+            )
 
+        earlier = log.entries[:-MAX_TILES] if diverges_at else ()
+        divergence = [entry for entry in earlier if entry.index in (diverges_at - 1, diverges_at)]
         last_index = log.entries[-1].index if log.entries else log.snapshot.index
         return model.Member(
             id=self.ids[name],
@@ -189,7 +205,7 @@ class Animation:
             voted_for=self.ids.get(voted_for, 0),
             timer=None,
             timer_ms=None,
-            log=tuple(map(tile, log.entries[-MAX_TILES:])),
+            log=tuple(map(tile, [*divergence, *log.entries[-MAX_TILES:]])),
             last_index=last_index,
             commit_index=commit_index,
             snapshot_index=log.snapshot.index,
@@ -197,10 +213,7 @@ class Animation:
 
     def message(self, message: Message, key: str) -> model.Message:
         """Draw a message at rest. The key distinguishes it from the others on its link."""
-        try:
-            kind, label = message_kind_and_label(message)
-        except (AttributeError, TypeError):  # a student has changed its fields
-            kind, label = "other", type(message.body).__name__
+        kind, label = message_kind_and_label(message)
         sender = self.ids[message.sender]
         receiver = self.ids[message.receiver]
         message_id = f"{sender}-{receiver}-{key}"
@@ -230,8 +243,16 @@ def arrival(message: model.Message) -> model.Flight:
 
 def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
     """How to draw a message. A copy has classes of its own, so they are matched by name."""
-    body: Any = message.body
+    try:
+        return _kind_and_label(message.body)
+    except (AttributeError, TypeError):  # a student has changed its fields
+        return "other", _own_label(message.body)
+
+
+def _kind_and_label(body: Any) -> tuple[MessageKind, str]:  # noqa: ANN401 (a student's class)
     match type(body).__name__:
+        case "RequestVote" | "RequestVoteReply" if _flags(body):  # such as `pre_vote`
+            return "other", _own_label(body)
         case "RequestVote":
             return "vote-request", "vote?"
         case "RequestVoteReply" if body.granted:
@@ -253,8 +274,26 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
             return "snapshot", "snapshot"
         case "ForwardProposal":
             return "other", Label(abbreviation("forward ", "fwd "), command_text(body.command))
-        case name:
-            return "other", name
+        case _:
+            return "other", _own_label(body)
+
+
+def _own_label(body: object) -> str:
+    """A student's name for a message: `✗ PreVoteReply`, or `RequestVote(pre_vote)`."""
+    name = type(body).__name__
+    if flags := _flags(body):
+        name += f"({','.join(flags)})"
+    match getattr(body, "granted", None):
+        case True:
+            return f"✓ {name}"
+        case False:
+            return f"✗ {name}"
+    return name
+
+
+def _flags(body: object) -> list[str]:
+    fields = getattr(body, "__dict__", {})
+    return [name for name, value in fields.items() if value is True and name != "granted"]
 
 
 def index_in(value: object) -> int:
@@ -278,11 +317,34 @@ def _summarize(command: str) -> str:
     except ValueError:
         request = None
     match request:
-        case [_, "GET", key, _, *_] | {"method": "GET", "key": key}:
-            return Label("get ", key_label(str(key).removeprefix("/")), verb="get")
-        case [_, _, key, value, *_] | {"key": key, "value": value}:
-            return pair_label(str(key).removeprefix("/"), str(value))
+        case [_, str(method), str(key), value, *others] if method.isidentifier():
+            return _request_text(method.lower(), key, value, _conditions(others))
+        case {"method": str(method), "key": str(key)}:
+            return _request_text(method.lower(), key, request.get("value", ""))
+        case {"key": str(key), "value": value} if value:
+            return _request_text("put", key, value)
     return command
+
+
+def _request_text(verb: str, path: str, value: object, conditions: str = "") -> Label:
+    key = path.removeprefix("/")
+    if verb in ("put", "set"):
+        return Label(pair_label(key, str(value)), option(conditions))
+    if verb == "delete":
+        return Label("-", key_label(key), verb=verb)
+    return Label(f"{verb} ", key_label(key), verb=verb) if key else Label(verb, verb=verb)
+
+
+def _conditions(fields: Sequence[object]) -> str:
+    """The first condition among the fields that follow a request's value."""
+    match fields:
+        case [bool() | None, str(value), *_]:
+            return f"prevValue {value}"
+        case [bool() | None, None, int(index), *_]:
+            return f"prevIndex {index}"
+        case [bool(exists), *_]:
+            return f"prevExist {json.dumps(exists)}"
+    return ""
 
 
 def _first_conflict(members: Sequence[model.Member]) -> int:

@@ -11,6 +11,7 @@ from learnetcd.errors import UserError
 from learnetcd.events import Event, Origin
 from learnetcd.stepping.cluster.entry import Entry
 from learnetcd.stepping.cluster.hooks import ALL_EVENTS, EventTypes, parse_event_types
+from learnetcd.stepping.tiny_cluster.captions.words import kind_of
 from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.tiny import raft
 
@@ -122,7 +123,7 @@ def _election_events(step: Step) -> Iterator[tuple[type[Event], Fields]]:
         yield events.LeaderLearned, {**term, "leader": new.leader}
     for packet in step.shown:
         message = packet.message
-        if type(message.body).__name__ == "RequestVoteReply" and hasattr(message.body, "granted"):
+        if kind_of(packet) in ("ballot", "crossed-ballot"):
             kind = events.VoteGranted if message.body.granted else events.VoteRejected
             vote = {"candidate": message.receiver, "term": message.term, "pre_vote": False}
             yield kind, {**vote, "reason": f"it replied {message.body}"}

@@ -9,12 +9,14 @@ from learnetcd.stepping import stage
 from learnetcd.stepping.stage.animation.journeys import client_message
 from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departure
 from learnetcd.stepping.stage.frames.members import with_outdated_leaders
+from learnetcd.stepping.stage.meters import empty_meter
+from learnetcd.stepping.tiny_cluster.cards import draw_members
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES
-from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.world import Packet, World
 
 MAX_CLIENTS = 3
+UNANSWERED = ("waiting", "watching")
 QUORUM = len(NAMES) // 2 + 1
 IDS = {name: number for number, name in enumerate(NAMES, start=1)}
 
@@ -28,8 +30,7 @@ def draw(
     """
     members = []
     meters: list[stage.Meter] = []
-    for state in world.states.values():
-        member = _member(animation, state, world.tick_ms)
+    for state, member in zip(world.states.values(), draw_members(animation, world), strict=True):
         if state.voters is not None and (state.role == "candidate" or state.name == winner):
             meters += animation.votes(member, state.voters)
         elif state.match_index is not None and counts_copies:
@@ -40,6 +41,7 @@ def draw(
         messages=messages(animation, world),
         meters=meters,
         now_ms=world.now_ms,
+        is_at_risk=bool(world.safety.violations),
     )
     links = []
     for link in frame.links:
@@ -50,8 +52,10 @@ def draw(
         for name, machine in world.machines.items()
         if machine.failure
     ]
+    has_led = frame.last_index > 0 or any(member.role == "leader" for member in members)
     return replace(
         frame,
+        empty_meter=None if has_led else empty_meter(len(NAMES)),
         links=tuple(links),
         groups=_groups(world),
         violation=world.safety.violation,
@@ -66,17 +70,14 @@ def messages(animation: Animation, world: World) -> tuple[stage.Message, ...]:
 
 def drawn(animation: Animation, packet: Packet) -> stage.Message:
     """A packet at rest on its link."""
-    message = animation.message(packet.message, f"{packet.number}-0")
-    if message.kind == "other" and packet.is_heartbeat:
-        return replace(message, kind="heartbeat")
-    return message
+    return animation.message(packet.message, f"{packet.number}-0")
 
 
 def clients(
     requests: Sequence[Request], earlier: Sequence[stage.Client]
 ) -> tuple[stage.Client, ...]:
     """The latest request, and those that were still waiting in the previous frame."""
-    waiting = {client.id for client in earlier if client.state == "waiting"}
+    waiting = {client.id for client in earlier if client.state in UNANSWERED}
     shown = [
         request
         for request in requests
@@ -109,40 +110,27 @@ def client_flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Fl
         if client.id not in earlier and client.id > max(earlier, default=0):
             message = client_message(client, "request")
             yield stage.Flight(message, departs=0, arrives=0.5, start=0, end=1, fate="arrives")
-        has_responded = client.state != "waiting" and after.members[client.member - 1].up
+        has_responded = client.state not in UNANSWERED and after.members[client.member - 1].up
         if has_responded and client != earlier.get(client.id):
             message = client_message(client, "response")
             yield stage.Flight(message, departs=0.5, arrives=1, start=0, end=1, fate="arrives")
 
 
-def with_timers_run_down(beat: stage.Beat) -> stage.Beat:
-    """Start a beat with the timers running down, until those of the new candidates expire."""
+def with_timers_run_down(beat: stage.Beat, names: Sequence[str]) -> stage.Beat:
+    """Start a beat with the timers running down, until those of some members expire."""
     members = []
     for old, new in zip(beat.before.members, beat.after.members, strict=True):
-        has_expired = old.timer is not None and new.term > old.term
+        has_expired = old.timer is not None and new.name in names
         members.append(replace(old, timer=0.0 if has_expired else new.timer))
     return replace(beat, ready=replace(beat.before, members=tuple(members)))
 
 
-def _member(animation: Animation, state: State, tick_ms: int) -> stage.Member:
-    member = animation.member(
-        state.name,
-        state.role,
-        state.term,
-        state.voted_for,
-        state.log,
-        state.commit_index,
-        is_saved=state.durable.holds,
-    )
-    if state.timer is None:
-        return member
-    ticks_left, ticks = state.timer
-    return replace(member, timer=ticks_left / ticks, timer_ms=ticks_left * tick_ms)
-
-
 def _client(request: Request) -> stage.Client:
     response = request.response
-    return stage.Client(request.id, IDS[request.name], request.label, response.state, response.text)
+    state = response.state
+    if request.verb == "watch" and state == "waiting":
+        state = "watching"
+    return stage.Client(request.id, IDS[request.name], request.label, state, response.text)
 
 
 def _groups(world: World) -> tuple[tuple[int, ...], ...]:

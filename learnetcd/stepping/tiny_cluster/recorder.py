@@ -152,6 +152,8 @@ class Recorder(Stepper):
             if not skips_routine:
                 for packet in filter(None, [step.packet, *step.sent]):
                     packet.is_routine = False
+            if step.packet and step.woken:
+                step.packet.is_routine = False
             if self._is_notable(step):
                 return step
             self.report(step, is_skipped=True)
@@ -220,7 +222,10 @@ class Recorder(Stepper):
         code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
         occurrences = self.journal.end_beat()
         beat = replace(animation.beats[-1], citation=cite(step), code=code, occurrences=occurrences)
-        return frames.with_timers_run_down(beat) if step.effect == "timeout" else beat
+        if step.cause != "tick" or step.effect != "timeout":
+            return beat
+        expired = [own.name for own in step.by_member() if own.effect == "timeout"]
+        return frames.with_timers_run_down(beat, expired)
 
 
 def _landmarks(step: Step) -> tuple[object, ...]:

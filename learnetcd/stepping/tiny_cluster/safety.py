@@ -46,6 +46,16 @@ class Safety:
         worst = f"{self._lost_write or self._lost_no_op} {self._two_leaders}".strip()
         return worst or " ".join(violation.reason for violation in self.violations[:1])
 
+    def is_ruled_out(self, entry: Entry) -> bool:
+        """Whether an entry conflicts with a committed one."""
+        if entry.index in self._committed:
+            committed, _ = self._committed[entry.index]
+            return entry.term != committed.term
+        if not self._committed:
+            return False
+        last, _ = self._committed[max(self._committed)]
+        return entry.index > last.index and entry.term < last.term  # terms never decrease in a log
+
     def check(self, states: Sequence[State]) -> None:
         """Check the cluster after a step."""
         losses = []

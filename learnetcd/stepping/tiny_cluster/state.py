@@ -48,6 +48,13 @@ class Log:
         position = entry.index - self.snapshot.index - 1
         return position < 0 or entry in self.entries[position : position + 1]
 
+    def first_conflict(self, other: Log) -> int:
+        """The first index at which two logs have entries of different terms, or 0."""
+        start = max(self.snapshot.index, other.snapshot.index)
+        ours = self.entries[start - self.snapshot.index :]
+        theirs = other.entries[start - other.snapshot.index :]
+        return next((a.index for a, b in zip(ours, theirs, strict=False) if a.term != b.term), 0)
+
 
 EMPTY_LOG = Log(Snapshot(0, 0, ""), ())
 
@@ -72,12 +79,15 @@ class State:
     store: dict[str, str] = field(default_factory=dict)
     versions: dict[str, object] = field(default_factory=dict, compare=False)
     """The `modified_index` of each key, which a compare-and-swap depends on."""
+    store_index: object = field(default=None, compare=False)
+    """How many changes its store has counted, if it counts them."""
     timer: tuple[int, int] | None = field(default=None, compare=False)
     """The ticks that are left of its election timeout, and its whole length."""
     voters: frozenset[str] | None = field(default=None, compare=False)
     """The members whose votes a candidate or a leader has counted."""
     match_index: Mapping[str, int] | None = field(default=None, compare=False)
     """How far a leader knows each peer's log to match its own."""
+    next_index: Mapping[str, int] | None = field(default=None, compare=False)
 
     @property
     def is_up(self) -> bool:
@@ -124,9 +134,11 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
         applied_index=getattr(member, "applied_index", raft.commit_index),
         store={key: str(node.value) for key, node in nodes.items()},
         versions={key: getattr(node, "modified_index", None) for key, node in nodes.items()},
+        store_index=getattr(member.store, "index", None),
         timer=None if role == "leader" else _timer(raft),
         voters=_voters(raft) if role in ("candidate", "leader") else None,
-        match_index=_match_index(raft) if role == "leader" else None,
+        match_index=_indexes(raft, "match_index") if role == "leader" else None,
+        next_index=_indexes(raft, "next_index") if role == "leader" else None,
     )
 
 
@@ -155,11 +167,11 @@ def _voters(raft: Any) -> frozenset[str] | None:  # noqa: ANN401
     return frozenset(votes) if isinstance(votes, set) else None
 
 
-def _match_index(raft: Any) -> dict[str, int] | None:  # noqa: ANN401
-    matches = getattr(raft, "match_index", None)
-    if not isinstance(matches, dict):
+def _indexes(raft: object, attribute: str) -> dict[str, int] | None:
+    indexes = getattr(raft, attribute, None)
+    if not isinstance(indexes, dict):
         return None
-    return {peer: index for peer, index in matches.items() if isinstance(index, int)}
+    return {peer: index for peer, index in indexes.items() if isinstance(index, int)}
 
 
 def _nodes(store: object) -> dict[str, Any]:

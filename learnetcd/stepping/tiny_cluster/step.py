@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
@@ -60,6 +61,10 @@ class Step:
     """Why a power failure would have done harm before the step, if it would."""
     is_unsynced: bool = False
     """Whether one would do harm after the step."""
+    gates: list[Gate] = field(default_factory=list)
+    """The gates that tasks have reached in this step."""
+    is_ruled_out: Callable[[Entry], bool] = lambda _: False
+    """Whether an entry conflicts with a committed one."""
 
     def by_member(self) -> list[Step]:
         """The same step, once about each member. A tick can change all of them."""
@@ -79,6 +84,48 @@ class Step:
     def is_queued(self) -> bool:
         """Whether a message has arrived while the member's loop was busy."""
         return self.cause == "message" and not self.received
+
+    @property
+    def woken(self) -> list[Request]:
+        """The requests whose handlers have become ready to respond."""
+        return [gate.request for gate in self.gates if gate.kind == "response" and gate.request]
+
+    @property
+    def has_timed_out(self) -> bool:
+        """Whether the election timer has run out and started again, even without an election."""
+        if self.cause != "tick" or not (self.old.timer and self.new.timer):
+            return False
+        ticks_before, _ = self.old.timer
+        ticks_left, _ = self.new.timer
+        return ticks_before == 1 and ticks_left > 1
+
+    @property
+    def installs_snapshot(self) -> bool:
+        """Whether the log has a new snapshot that did not come from the member's own entries."""
+        snapshot = self.new.log.snapshot
+        if snapshot == self.old.log.snapshot or not self.received:
+            return False
+        own = {(entry.index, entry.term) for entry in self.old.log.entries}
+        return (snapshot.index, snapshot.term) not in own or snapshot.index > self.new.applied_index
+
+    @property
+    def restores_store(self) -> bool:
+        """Whether the store has skipped ahead to a snapshot."""
+        log = self.new.log if self.installs_snapshot else self.old.log
+        return self.old.applied_index < log.snapshot.index <= self.new.applied_index
+
+    @property
+    def discarded(self) -> list[Entry]:
+        """The entries that have left the log, unless its snapshot includes them."""
+        log = self.new.log
+        if log.entries[: len(self.old.log.entries)] == self.old.log.entries:
+            return []
+        is_replaced = self.installs_snapshot
+        return [
+            entry
+            for entry in self.old.log.entries
+            if not log.holds(entry) or (is_replaced and self.is_ruled_out(entry))
+        ]
 
     @property
     def saved(self) -> list[Entry]:
@@ -124,6 +171,8 @@ class Step:
     @property
     def appended(self) -> list[Entry]:
         """The entries that are new in the member's log."""
+        if self.new.log == self.old.log:
+            return []
         return [entry for entry in self.new.log.entries if not self.old.log.holds(entry)]
 
     @property
@@ -137,6 +186,8 @@ class Step:
         return self._entries_between(self.old.applied_index, self.new.applied_index)
 
     def _entries_between(self, after: int, last: int) -> list[Entry]:
+        if last <= after:
+            return []
         entries = self.new.log.with_compacted(self.old.log)
         return [entry for entry in entries if after < entry.index <= last]
 
@@ -153,10 +204,10 @@ class Step:
         has_voted = (old.voted_for, old.term) != (new.voted_for, new.term) and bool(new.voted_for)
         changes: dict[Effect, bool] = {
             "elected": has_new_role and new.role == "leader",
-            "timeout": has_new_role and new.role == "candidate",
-            "deposed": has_new_role and old.role == "leader",
+            "timeout": (has_new_role and new.role == "candidate") or self.has_timed_out,
+            "deposed": has_new_role and old.role == "leader" and not self.discarded,
             "snapshot": new.log.snapshot != old.log.snapshot,
-            "stored": bool(self.appended),
+            "stored": bool(self.appended or self.discarded),
             "commit": bool(self.committed),
             "vote": has_voted,
             "follow": has_new_role or old.leader != new.leader,

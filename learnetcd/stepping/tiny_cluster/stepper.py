@@ -11,6 +11,7 @@ from learnetcd.stepping.stage.drawing import Animation
 from learnetcd.stepping.tiny_cluster import frames
 from learnetcd.stepping.tiny_cluster.client import CONNECTION_LOST, Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES, Gate
+from learnetcd.stepping.tiny_cluster.routine import classify
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet, World
@@ -47,8 +48,11 @@ class Stepper:
             machine.calls = []
             machine.taken = step.taken[name] = []
         step.risk = self._risk(step.name)
+        step.is_ruled_out = world.safety.is_ruled_out
+        pending = set(world.pending)
         if cause:
             await cause()
+        step.gates = [one for one in world.pending if isinstance(one, Gate) and one not in pending]
         step.after = world.states
         step.violations = world.safety.violations[earlier_violations:]
         if step.cause == "request":
@@ -59,7 +63,7 @@ class Stepper:
             if machine.failure and machine.failure is not earlier_failures[name]:
                 step.failures[name] = machine.failure
         for packet in step.sent:
-            _classify(packet, step)
+            classify(packet, step, world)
         if step.failures or step.cause == "tick":
             changed = [name for name in NAMES if step.before[name] != step.after[name]]
             senders = sorted(step.sent, key=lambda packet: packet.is_routine)
@@ -117,7 +121,9 @@ class Stepper:
             return
         if step.cause == "fsync" and step.gate and step.gate.name == name and not step.saved:
             journal.note(name, "saved", step.synced)
-        journal.observe(name, _status(step.new))
+        if step.has_timed_out and step.new.term == step.old.term:
+            journal.note(name, "pre-campaigned")
+        journal.observe(name, _status(step.new), step.discarded if step.installs_snapshot else ())
 
     def _id(self, item: object) -> str:
         if isinstance(item, Request):
@@ -140,21 +146,3 @@ def _status(state: State) -> Status:
         state.log.entries,
         state.durable.entries,
     )
-
-
-def _classify(packet: Packet, step: Step) -> None:
-    """Recognize heartbeats by who sends them and why, since each design has its own messages."""
-    sender = packet.message.sender
-    is_leader = step.after[sender].role == "leader"
-    is_idle = step.cause == "tick" or (step.packet is not None and step.packet.is_routine)
-    body = packet.message.body
-    is_empty = not any(name in repr(body) for name in ("Entry(", "Snapshot("))
-    is_append = type(body).__name__ == "AppendEntries"
-    packet.is_heartbeat = is_leader and is_empty and (is_append or is_idle)
-    if packet.is_heartbeat:
-        packet.is_routine = is_idle and step.before[sender] == step.after[sender]
-    elif step.packet and not is_leader:
-        packet.answers_heartbeat = step.packet.is_heartbeat
-        packet.is_routine = (
-            step.packet.is_heartbeat and step.packet.message.term == packet.message.term
-        )

@@ -45,8 +45,12 @@ class Packet:
     data: bytes
     is_heartbeat: bool = False
     answers_heartbeat: bool = False
+    is_periodic: bool = False
+    """An idle cluster would send it too."""
+    is_probe: bool = False
+    """A leader has sent it on behalf of a read, so the reply matters."""
     is_routine: bool = False
-    """It is an idle heartbeat or the reply to a heartbeat, and has not been shown."""
+    """It is periodic, and has not been shown."""
 
 
 def time_to_wakeup_ms(limit_ms: int) -> int:

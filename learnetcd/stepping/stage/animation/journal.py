@@ -178,8 +178,11 @@ class Journal:
         self._faults[self._ids[name]] = self._causes[name][-1]
         self.statuses[name] = self.statuses[name]._replace(role="down")
 
-    def observe(self, name: str, new: Status) -> None:
-        """Add the changes that have led to a member's new status."""
+    def observe(self, name: str, new: Status, superseded: Sequence[Entry] = ()) -> None:
+        """Add the changes that have led to a member's new status.
+
+        The `superseded` entries have given way to a snapshot that does not include them.
+        """
         old = self.statuses[name]
         self.statuses[name] = new
         if new == old:
@@ -195,12 +198,13 @@ class Journal:
                 self.note(name, "elected")
             return
         self._observe_role(name, old, new)
-        self._note_entries(name, "discarded", gone, self._causes[name])
+        self._note_entries(name, "discarded", superseded or gone, self._causes[name])
         self._observe_writes(name, "appended", _without(new.entries, old.entries))
         self._observe_writes(name, "saved", _without(new.saved, old.saved))
         inputs = [self._sent[cause].kind for cause in self._causes[name] if cause in self._sent]
         is_compacted = new.snapshot_index > old.snapshot_index
-        if is_compacted and "snapshot" in inputs:
+        last_index = old.entries[-1].index if old.entries else old.snapshot_index
+        if is_compacted and ("snapshot" in inputs or superseded or new.snapshot_index > last_index):
             self.note(name, "installed-snapshot", new.snapshot_index)
             return
         self._observe_commit(name, old, new)

@@ -9,23 +9,31 @@ from learnetcd.stepping.stage.reasons.messages import RULES
 from learnetcd.stepping.tiny_cluster.captions.words import (
     Words,
     entries_text,
+    is_added,
     kind_of,
     noun,
     sends_text,
+    short,
 )
 from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
 
 VOTE_RULE = RULES["vote-request"].rule
 MAJORITY_RULE = "A candidate needs the votes of a majority: two of three, including its own."
-COMMIT_RULE = "A leader commits an entry of its own term once a majority has it on disk."
+COMMIT_RULE = "A leader commits an entry of its own term once a majority has acknowledged it."
 MATCH_RULE = RULES["entry"].rule
 
 
 def describe_arrival(step: Step, packet: Packet) -> Words:
     """Say what has arrived, and why it has changed so little."""
     message = packet.message
-    if message.term < step.old.term:
+    for request in step.woken:
+        return Words(
+            f"{step.name} receives {noun(packet)} from {message.sender}, "
+            f"and can now respond to {short(request.label.without_options)}.",
+            f"The request's handler has woken up. The message is {message.body}.",
+        )
+    if message.term < step.old.term and not is_added(packet):
         outcome = sends_text(step) if step.shown else "ignores it"
         return Words(
             f"{step.name} gets {noun(packet)} from old term {message.term}, and {outcome}.",
@@ -42,14 +50,15 @@ def describe_arrival(step: Step, packet: Packet) -> Words:
             return _reply(step, packet)
     if type(message.body).__name__ == "ForwardProposal" and step.new.role != "leader":
         return _plainly(step, packet, "Only a leader may append a command to the log.")
-    return _plainly(step, packet, f"The message is {message.body}.")
+    return _plainly(step, packet, f"The message is {message.body}, of term {message.term}.")
 
 
 def describe_vote_request(step: Step, packet: Packet) -> Words:
     """A member has cast no new vote."""
     new = step.new
     candidate = packet.message.sender
-    if new.voted_for == candidate or "ballot" in _replies(step):
+    is_denied = "crossed-ballot" in _replies(step) or (step.is_syncing and not step.sent)
+    if new.voted_for == candidate or new.term != packet.message.term or not is_denied:
         return _plainly(step, packet, VOTE_RULE)
     denial = f"{step.name} denies {candidate} its vote in term {packet.message.term}"
     if new.voted_for:
@@ -90,9 +99,11 @@ def _append(step: Step, packet: Packet) -> Words:
         return Words(f"{rejection}.", MATCH_RULE)
     if kind_of(packet) == "heartbeat":
         why = "A follower starts an election unless it keeps hearing from its leader."
-        if step.new.timer is None:
+        if step.new.timer is None or packet.is_probe:
             return _plainly(step, packet, why)
         ticks_left, ticks = step.new.timer
+        if ticks_left == ticks and step.new.timer == step.old.timer:  # a reset would not show
+            return _plainly(step, packet, why)
         verb = "resets" if ticks_left == ticks else "arrives, but does not reset"
         return Words(f"{leader}'s heartbeat {verb} {name}'s election timer.", why)
     why = "A leader sends entries again until it has their acknowledgment."
@@ -136,15 +147,13 @@ def _reply(step: Step, packet: Packet) -> Words:
 
 
 def _plainly(step: Step, packet: Packet, why: str) -> Words:
-    outcome = "does not act on it"
+    outcome = "sends nothing"
     if step.shown:
         outcome = sends_text(step)
     elif step.sent:
         outcome = "replies"
     elif step.is_syncing:
         outcome = "writes to its WAL"
-    elif step.new.role == "leader":
-        outcome = "sends nothing"
     sender = packet.message.sender
     return Words(f"{step.name} receives {noun(packet)} from {sender}, and {outcome}.", why)
 

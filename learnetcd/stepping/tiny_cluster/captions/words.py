@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from learnetcd.stepping.labels import Label, fit_label
-from learnetcd.stepping.stage.drawing import NOUNS, Animation, command_text
+from learnetcd.stepping.labels import Label, fit_label, key_label
+from learnetcd.stepping.stage.drawing import NOUNS, command_text, message_kind_and_label
+from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.stepping.stage.sentence import MAX_LABEL_WIDTH
-from learnetcd.stepping.tiny_cluster.frames import drawn
-from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
 from learnetcd.tiny.raft import Entry
+
+MAX_PAIR_LENGTH = 20
+"""Two writes whose names are longer than this are only counted."""
 
 
 class Words(NamedTuple):
@@ -33,27 +35,55 @@ def sends_text(step: Step) -> str:
 
 def kind_of(packet: Packet) -> str:
     """How a message is drawn."""
-    return drawn(Animation(NAMES), packet).kind
+    kind, _ = message_kind_and_label(packet.message)
+    return kind
+
+
+def is_added(packet: Packet) -> bool:
+    """Whether a message is one that the tiny edition does not have."""
+    return kind_of(packet) == "other" and type(packet.message.body).__name__ != "ForwardProposal"
 
 
 def noun(packet: Packet) -> str:
-    """`a vote request`."""
-    message = drawn(Animation(NAMES), packet)
-    if message.kind == "ack" and packet.answers_heartbeat:
+    """`a vote request`, or the name of an added message."""
+    kind, label = message_kind_and_label(packet.message)
+    if kind == "ack" and packet.answers_heartbeat:
         return "a heartbeat reply"
-    if type(packet.message.body).__name__ == "ForwardProposal":
-        return "a forwarded request"
-    return NOUNS.get(message.kind, message.label)
+    return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
+
+
+def command_noun(command: str) -> str:
+    """`x=1`, `the read` or `the delete of x`."""
+    if not command:
+        return "the no-op"
+    label = Label(command_text(command))
+    if label.verb == "delete":
+        return f"the delete of {short(key_label(label.key))}"
+    return "the read" if label.verb == "get" else short(label)
 
 
 def entries_text(entries: Sequence[Entry]) -> str:
     """`x=1`, or `3 entries`."""
-    if len(entries) > 1:
-        return f"{len(entries)} entries"
-    if not entries[0].command:
-        return "the no-op"
-    text = command_text(entries[0].command)
-    return "the read" if Label(text).verb == "get" else short(text)
+    return f"{len(entries)} entries" if len(entries) > 1 else command_noun(entries[0].command)
+
+
+def writes_among(entries: Sequence[Entry]) -> list[Entry]:
+    """The entries that are neither no-ops nor reads."""
+    commands = (entry for entry in entries if entry.command)
+    return [entry for entry in commands if Label(command_text(entry.command)).verb != "get"]
+
+
+def writes_text(entries: Sequence[Entry]) -> str:
+    """Name only the writes among some entries, if there are any: `x=1 and y=2`, or `3 writes`."""
+    nouns = [command_noun(entry.command) for entry in writes_among(entries)]
+    if len(nouns) > 1 and (len(nouns) > 2 or len(listed(nouns)) > MAX_PAIR_LENGTH):
+        return f"{len(nouns)} writes"
+    return listed(nouns) if nouns else entries_text(entries)
+
+
+def first_that_fits(*captions: str) -> str:
+    """The first of some wordings that is short enough for a caption, or else the last."""
+    return next((one for one in captions if len(one.split()) <= MAX_CAPTION_WORDS), captions[-1])
 
 
 def short(text: str) -> str:

@@ -1,0 +1,180 @@
+"""The words for an input of a member's loop: a tick, a message or a command."""
+
+from __future__ import annotations
+
+from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.tiny_cluster.captions.arrivals import (
+    COMMIT_RULE,
+    MAJORITY_RULE,
+    VOTE_RULE,
+    describe_arrival,
+    describe_vote_request,
+)
+from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
+from learnetcd.stepping.tiny_cluster.captions.words import (
+    Words,
+    command_noun,
+    first_that_fits,
+    is_added,
+    kind_of,
+    listed,
+    noun,
+    short,
+)
+from learnetcd.stepping.tiny_cluster.frames import QUORUM
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.step import Effect, Step
+
+REASONS: dict[Effect, str] = {
+    "elected": MAJORITY_RULE,
+    "timeout": "A member that hears from no leader for an election timeout starts a new term.",
+    "deposed": "A leader must step down when it sees a later term.",
+    "snapshot": "A snapshot is a copy of the store, which replaces the entries that produced it.",
+    "stored": "A new entry is only in memory until its fsync returns.",
+    "commit": COMMIT_RULE,
+    "vote": VOTE_RULE,
+    "follow": "Every message carries its sender's term, which is how members learn of new terms.",
+    "": "A store may change only by applying committed entries, or the members would disagree.",
+}
+
+
+def describe_input(step: Step) -> Words:
+    """Say what the member has taken from its inbox, and what that has changed."""
+    name = step.name
+    packet = step.packet
+    if packet and step.is_queued:
+        return Words(
+            f"{name} receives {noun(packet)} from {packet.message.sender}. "
+            "It waits, because the loop is busy.",
+            "The loop finishes with one input, including its fsync, before it takes the next.",
+        )
+    if step.cause == "tick" and (words := _simultaneous_timeouts(step)):
+        return words
+    if not (step.effect or step.applied or step.old.store != step.new.store):
+        return describe_arrival(step, packet) if packet else _without_effect(step)
+    if packet and step.effect == "follow" and kind_of(packet) == "vote-request":
+        return describe_vote_request(step, packet)
+    changes = clauses(step) or ["sends nothing"]
+    caption = _caption(step, changes)
+    why = f"{_reason(step)} {_durability(step)}".strip()
+    if packet and is_added(packet):
+        why += f" The message is {packet.message.body}."
+    return Words(caption, why, f"{name} leads" if step.effect == "elected" else "")
+
+
+def _simultaneous_timeouts(step: Step) -> Words | None:
+    states = [own.new for own in step.by_member() if own.effect == "timeout"]
+    if len(states) < 2:
+        return None
+    start = f"{listed(state.name for state in states)} time out together"
+    if all(state.role == "candidate" for state in states):
+        why = f"{REASONS['timeout']} They may split the vote."
+        return Words(f"{start}, and become candidates.", why)
+    return Words(f"{start}.", "Their election timers have run out on the same tick.")
+
+
+def _caption(step: Step, changes: list[str]) -> str:
+    """The cause and the changes. The picture shows a message too, so it goes if room runs out."""
+    name = step.name
+    brief = f"{name} {joined(changes)}."
+    if len(step.taken[name]) > 1:
+        cause = f"takes {len(step.taken[name])} inputs at once"
+    elif packet := step.packet:
+        if premise := _premise(step):
+            return first_that_fits(f"{premise}, so {brief}", brief)
+        cause = f"receives {noun(packet)} from {packet.message.sender}"
+        if step.effect == "deposed" and packet.message.term > step.old.term:
+            cause = (
+                f"sees term {packet.message.term} in {noun(packet)} from {packet.message.sender}"
+            )
+    elif step.gate:
+        return f"{name} {joined([_proposal(step, step.gate.command), *changes])}."
+    elif step.effect == "timeout":
+        cause = "times out"
+    elif step.effect == "snapshot":
+        return brief
+    else:
+        return first_that_fits(f"{name}'s timer fires, and it {joined(changes)}.", brief)
+    return first_that_fits(f"{name} {joined([cause, *changes])}.", brief)
+
+
+def _premise(step: Step) -> str:
+    """What a message has established, if the members' states bear it out."""
+    assert step.packet
+    message = step.packet.message
+    sender = message.sender
+    match step.effect, kind_of(step.packet):
+        case "elected", "ballot" if message.term == step.new.term:
+            return f"{sender}'s vote makes a majority"
+        case "commit", "ack" if step.after[sender].log.holds(step.committed[-1]):
+            return f"{sender}'s acknowledgment makes a majority"
+        case "commit", "heartbeat":
+            return f"{sender}'s heartbeat carries a new commit index"
+        case "commit", "entry":
+            return f"{sender}'s AppendEntries carries a new commit index"
+    return ""
+
+
+def _proposal(step: Step, command: str) -> str:
+    """A copy may put commands into the inbox that are not meant for the log."""
+    is_forwarded = any(getattr(one.message.body, "command", "") == command for one in step.shown)
+    if step.appended or is_forwarded:
+        return f"proposes {command_noun(command)}"
+    return f"takes {short(command_text(command))} from its inbox"
+
+
+def _without_effect(step: Step) -> Words:
+    """A tick or a command has left the member's role, vote, log and store as they were."""
+    is_leader = step.new.role == "leader"
+    if step.gate:
+        why = "Only a leader may append a command, so a follower forwards it if it knows one."
+        if is_leader or any(map(is_added, step.shown)):
+            why = "This command has not entered the log."
+        return Words(_caption(step, clauses(step) or ["does not append it"]), why)
+    why = "A leader sends on every tick, to prevent elections and to replace lost messages."
+    if not is_leader or all(map(is_added, step.shown)):
+        why = "One of its tasks was waiting for the clock."
+    return Words(_caption(step, clauses(step) or ["writes to its disk"]), why)
+
+
+def _reason(step: Step) -> str:
+    """The rule behind a change, but only if its condition holds. A copy may have other rules."""
+    name = step.name
+    has_new_term = step.new.term != step.old.term
+    match step.effect:
+        case "timeout" if step.packet:
+            return "A message has made it start an election."
+        case "timeout" if not has_new_term:
+            return f"Its election timer has run out, but {name} stays in term {step.new.term}."
+        case "follow" if step.new.leader and not has_new_term:
+            return "A member learns who leads its term from the leader's messages."
+        case "deposed" | "follow" if not has_new_term:
+            return f"{name} has seen no later term, so its code has another reason."
+        case "stored" if step.discarded:
+            return "A follower may discard entries only from the first conflict with its leader."
+        case "commit" if step.new.role != "leader":
+            return "A follower applies an entry once it learns that the leader has committed it."
+        case "commit" if step.committed[-1].term != step.new.term:
+            entry = step.committed[-1]
+            return f"{COMMIT_RULE} But entry {entry.index} is of the earlier term {entry.term}."
+        case "commit" if len(step.committed) > 1:
+            return f"{COMMIT_RULE} That also commits all entries before it."
+    return REASONS[step.effect]
+
+
+def _durability(step: Step) -> str:
+    """How the step's effect relates to the disk."""
+    if step.sends_before_saving:
+        return f"{step.name} has sent a promise that a power failure could still break."
+    if step.is_syncing:
+        return f"{step.name} has written to its WAL, and waits for the fsync."
+    if step.effect == "snapshot" and step.new.durable.snapshot != step.new.log.snapshot:
+        return "It is not on disk yet."
+    if step.effect == "commit":
+        entry = step.committed[-1]
+        disks = sum(state.durable.holds(entry) for state in step.after.values())
+        if disks < QUORUM:
+            return f"But entry {entry.index} is durable on only {disks} of {len(NAMES)} disks."
+    if step.is_unsynced and step.effect:
+        return f"{step.name}'s WAL has data that no fsync has made durable."
+    return ""

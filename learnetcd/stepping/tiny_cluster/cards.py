@@ -1,0 +1,62 @@
+"""A member as the stage draws it: its card and its log."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import combinations
+
+from learnetcd.stepping import stage
+from learnetcd.stepping.stage.drawing import Animation
+from learnetcd.stepping.stage.model import Progress
+from learnetcd.stepping.tiny_cluster.state import State
+from learnetcd.stepping.tiny_cluster.world import World
+
+
+def draw_members(animation: Animation, world: World) -> list[stage.Member]:
+    """The members as they are now, with what has changed since the previous beat."""
+    states = world.states.values()
+    conflicts = (a.log.first_conflict(b.log) for a, b in combinations(states, 2))
+    diverges_at = min(filter(None, conflicts), default=0)
+    members = [_member(animation, state, world, diverges_at) for state in states]
+    if not animation.beats:
+        return members
+    return list(map(_with_past, members, animation.beats[-1].after.members))
+
+
+def _member(animation: Animation, state: State, world: World, diverges_at: int) -> stage.Member:
+    member = animation.member(
+        state.name,
+        state.role,
+        state.term,
+        state.voted_for,
+        state.log,
+        state.commit_index,
+        is_saved=state.durable.holds,
+        is_ruled_out=world.safety.is_ruled_out,
+        applied_index=state.applied_index,
+        diverges_at=diverges_at,
+    )
+    if state.timer:
+        ticks_left, ticks = state.timer
+        return replace(
+            member,
+            timer=ticks_left / ticks,
+            timer_ms=ticks_left * world.tick_ms,
+            timeout_ms=ticks * world.tick_ms,
+        )
+    if state.match_index and state.next_index:
+        progress = [
+            Progress(id_, state.match_index[peer], state.next_index[peer])
+            for peer, id_ in animation.ids.items()
+            if peer != state.name and peer in state.match_index and peer in state.next_index
+        ]
+        return replace(member, progress=tuple(progress))
+    return member
+
+
+def _with_past(member: stage.Member, old: stage.Member) -> stage.Member:
+    if (member.term, member.role) == (old.term, old.role):
+        return member
+    was_term = old.term if old.term != member.term else 0
+    was_leader = old.role == "leader" and member.role != "leader"
+    return replace(member, was_term=was_term, was_leader=was_leader)
