@@ -319,6 +319,8 @@ def _summarize(command: str) -> str:
     match request:
         case [_, str(method), str(key), value, *others] if method.isidentifier():
             return _request_text(method.lower(), key, value, _conditions(others))
+        case [_, str(method), *_] if method.isalpha() and method.isupper():
+            return method.lower()
         case {"method": str(method), "key": str(key)}:
             return _request_text(method.lower(), key, request.get("value", ""))
         case {"key": str(key), "value": value} if value:

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from itertools import combinations
 
 from learnetcd.stepping import stage
 from learnetcd.stepping.stage.drawing import Animation
 from learnetcd.stepping.stage.model import Progress
+from learnetcd.stepping.tiny_cluster.safety import Safety
 from learnetcd.stepping.tiny_cluster.state import State
 from learnetcd.stepping.tiny_cluster.world import World
+from learnetcd.tiny.raft import Entry
 
 
 def draw_members(animation: Animation, world: World) -> list[stage.Member]:
@@ -20,7 +23,10 @@ def draw_members(animation: Animation, world: World) -> list[stage.Member]:
     members = [_member(animation, state, world, diverges_at) for state in states]
     if not animation.beats:
         return members
-    return list(map(_with_past, members, animation.beats[-1].after.members))
+    earlier = animation.beats[-1].after.members
+    if world.safety.violations:
+        members = list(map(partial(_with_lost_entries, world.safety), members, earlier))
+    return list(map(_with_past, members, earlier))
 
 
 def _member(animation: Animation, state: State, world: World, diverges_at: int) -> stage.Member:
@@ -52,6 +58,17 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
         ]
         return replace(member, progress=tuple(progress))
     return member
+
+
+def _with_lost_entries(safety: Safety, member: stage.Member, old: stage.Member) -> stage.Member:
+    """Keep showing the committed entries that others have overwritten."""
+    log = []
+    for tile in member.log:
+        earlier = old.tile_at(tile.index)
+        if earlier and safety.is_ruled_out(Entry(tile.index, tile.term, "")):
+            tile = replace(tile, was=earlier.was)
+        log.append(tile)
+    return replace(member, log=tuple(log))
 
 
 def _with_past(member: stage.Member, old: stage.Member) -> stage.Member:

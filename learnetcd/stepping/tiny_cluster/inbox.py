@@ -6,6 +6,9 @@ from typing import TYPE_CHECKING
 
 import trio
 
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.stage.drawing import command_text
+
 if TYPE_CHECKING:
     from learnetcd.stepping.tiny_cluster.client import Request
     from learnetcd.stepping.tiny_cluster.machine import Machine
@@ -47,9 +50,12 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     def _request_of(self, item: object) -> Request | None:
         if not isinstance(item, str):
             return None
+        # A read that skips the log keeps waiting without a command, while writes pass it.
+        label = Label(command_text(item))
+        is_write = bool(label.key) and label.verb != "get"
         for request in self._machine.world.requests:
             is_new = request.response.state == "waiting" and not request.command
-            needs_log = request.method != "GET" or request.is_quorum_read
+            needs_log = request.method != "GET" or (request.is_quorum_read and not is_write)
             if is_new and needs_log and request.name == self._machine.name:
                 request.command = item
                 return request

@@ -58,10 +58,12 @@ def _role(step: Step) -> Iterator[str]:
 
 
 def _log(step: Step) -> Iterator[str]:
-    if discarded := step.discarded:
+    discarded = step.discarded
+    if discarded:
         yield f"discards {writes_text(discarded)}"
     if step.installs_snapshot:
-        yield "replaces its log with the snapshot"
+        is_named = step.packet and kind_of(step.packet) == "snapshot" and step.old.role != "leader"
+        yield "replaces its log with it" if is_named and not discarded else "installs a snapshot"
     elif step.appended and step.effect != "elected":
         commands = [entry.command for entry in step.appended]
         if step.gate and commands == [step.gate.command]:

@@ -57,6 +57,8 @@ def describe_input(step: Step) -> Words:
     changes = clauses(step) or ["sends nothing"]
     caption = _caption(step, changes)
     why = f"{_reason(step)} {_durability(step)}".strip()
+    if step.cause == "proposal" and not any(step.taken[name]):
+        why = f"No client is waiting for this command. {why}"
     if packet and is_added(packet):
         why += f" The message is {packet.message.body}."
     return Words(caption, why, f"{name} leads" if step.effect == "elected" else "")

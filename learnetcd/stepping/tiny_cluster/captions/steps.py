@@ -152,7 +152,9 @@ def _fsync(step: Step) -> Words:
     what = entries_text(step.saved) if step.saved else step.synced
     caption = f"{step.name}'s fsync makes {what} durable."
     if changes := clauses(step):
-        with_reply = [sends_text(step), *changes] if step.shown and step.applied else changes
+        with_reply = changes
+        if step.shown and sends_text(step) not in changes:
+            with_reply = [sends_text(step), *changes]
         caption = first_that_fits(
             f"{caption} It {joined(with_reply)}.",
             f"{caption} It {joined(changes)}.",
@@ -161,6 +163,8 @@ def _fsync(step: Step) -> Words:
     why = "The synced data now survives a power failure, and the member's loop continues."
     if step.is_unsynced:
         why = "An fsync covers one file or one directory. Another change is not durable yet."
+        if step.new.durable.snapshot != step.new.log.snapshot:
+            why += " After a power failure, recovery would not find the new snapshot."
     return Words(caption, why)
 
 
