@@ -84,6 +84,9 @@ def assert_meters_agree_with_their_marks(frame: Frame) -> None:
         count = (meter.kind, meter.owner)
         halves = [other for other in frame.meters if (other.kind, other.owner) == count]
         is_past_mark = all(len(half.yes) >= half.needed for half in halves)
+        if meter.kind == "commit" and meter.reached and not frame.is_at_risk:
+            (leader,) = (member for member in frame.members if member.id == meter.owner)
+            assert leader.tile_at(meter.index).term == leader.term, meter  # Raft §5.4.2
         assert meter.needed == meter.slots // 2 + 1
         assert is_past_mark or not meter.reached, meter
         assert meter.reached or not is_past_mark or "earlier term" in meter.text, meter

@@ -1,5 +1,5 @@
 // Draws frames on the page's `stage`, and reports shapes that overlap or leave the picture, and text that
-// leaves its shape.
+// leaves its shape, and messages that rest beyond a cut.
 async (json) => {
   const SHAPES = `.disc, .crown, .vote rect, .client rect, .message:not(.dot) :is(rect, .arrow), .slot rect,
     .empty rect, .count, .switch span:last-child`;
@@ -36,6 +36,17 @@ async (json) => {
         if (touch) report(a.node, b.node);
       }
     });
+    for (const { id, sender, receiver } of [...frame.messages, ...(frame.lost ?? [])]) {
+      const link = frame.links.find(({ a, b }) => a === Math.min(sender, receiver) && b === Math.max(sender, receiver));
+      if (!link || (sender === link.a ? link.a_to_b : link.b_to_a)) continue;
+      for (const [node, box] of measure(`[data-element="message-${id}"] rect`)) {
+        const at = outline(node, box);
+        const [behind, ahead] = [sender, receiver]
+          .map((member) => outline(...measure(`[data-element="member-${member}"] .disc`)[0]))
+          .map(({ x, y }) => Math.hypot(x - at.x, y - at.y));
+        if (behind >= ahead) found.push(`${title}, step ${frame.step}: ${id} rests beyond a cut`);
+      }
+    }
     for (const [node, box] of measure(TEXTS)) {
       if (box.width && !isInside(box, node.parentNode.querySelector("rect").getBoundingClientRect(), 2)) report(node);
     }

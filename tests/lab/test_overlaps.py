@@ -14,6 +14,7 @@ from learnetcd.views.widgets.stage_page import render_stage_page
 from learnetcd.views.widgets.stage_script import build_script
 from tests.lab.conftest import PAGE_ERRORS
 from tests.shipped import drawn_runs
+from tests.stepping.stage.test_after_a_fault import partitioned_write
 
 OVERLAPS = (Path(__file__).parent / "overlaps.js").read_text(encoding="utf-8")
 BOARD_OVERLAPS = (Path(__file__).parent / "board_overlaps.js").read_text(encoding="utf-8")
@@ -100,3 +101,8 @@ def test_nothing_overlaps_in_shipped_runs_or_with_any_number_of_members(page: Pa
     found = overlaps(page, OVERLAPS, distinct_frames(clusters))
     assert found + overlaps(page, BOARD_OVERLAPS, boards) == []
     assert PAGE_ERRORS == []
+
+
+def test_no_message_rests_beyond_a_cut(page: Page):
+    scripts = [build_script(partitioned_write(members), MAX_BEATS) for members in (3, 5)]
+    assert overlaps(page, OVERLAPS, distinct_frames(scripts)) == []

@@ -89,8 +89,8 @@ def _compare(facts: VoteFacts) -> str:
     index, own_index = facts.candidate_last_index, facts.last_index
     if not index and not own_index:
         return "both logs are empty"
-    theirs = f"{index}@{facts.candidate_last_term}" if index else "empty"
-    own = f"{own_index}@{facts.last_term}" if own_index else "empty"
+    theirs = f"entry {index} of term {facts.candidate_last_term}" if index else "empty"
+    own = f"entry {own_index} of term {facts.last_term}" if own_index else "empty"
     state = "up to date" if _candidate_is_up_to_date(facts) else "behind"
     return f"{member_name(facts.candidate)}'s log is {state} ({theirs} vs. {own})"
 

@@ -246,6 +246,19 @@ def are_in_contact(world: World, member: int, other: int) -> bool:
     return (member, other) not in blocked and (other, member) not in blocked
 
 
+def synced_index(world: World, member: int) -> int:
+    """How far a running member's log is synced.
+
+    Its `durable_index` lags behind this if its term has changed during an fsync.
+    """
+    running = world.member(member)
+    log = running.raft.log
+    if log.pending_snapshot:
+        return log.durable_index
+    limits = [batch.entries[0].index - 1 for batch in running.unsaved if batch.entries]
+    return max(log.durable_index, min([log.saving_index, *limits]))
+
+
 def reaches_a_quorum(world: World, member: int) -> bool:
     """Whether the member can communicate with a majority of the voters."""
     voters = raft_of(world, member).configuration.voters

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.etcd.member.request import V3MemberResponse
 from learnetcd.etcd.raft import messages
 from learnetcd.etcd.tracing import (
     TraceEvent,
@@ -15,6 +16,7 @@ from learnetcd.etcd.tracing import (
     storage,
     v3,
 )
+from learnetcd.etcd.wire.rpcpb.errors import NOT_FOR_LEARNERS, RpcError
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.replay import code_of_call, code_of_event, listing
 from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
@@ -53,6 +55,7 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
 """In a picture other than Raft's, these events come first."""
 
 AFTER_FSYNC = "learnetcd.etcd.raft.send_after_sync:handle_saved"
+LEARNER_CHECK = "learnetcd.etcd.api_v3.state:needs_voter"
 
 HANDLERS: dict[type[messages.Message], str] = {
     messages.RequestVoteReply: "raft.election:count_vote",
@@ -124,7 +127,17 @@ def code_of_beat(
     step, member, event = min(events, key=rank)
     if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
         return code_of_call(timeline, step.number, member, AFTER_FSYNC)
+    if _is_rejection_by_learner(event):  # the server rejects it before the member sees it
+        return code_of_call(timeline, step.number, member, LEARNER_CHECK)
     return code_of_event(timeline, step.number, member, event)
+
+
+def _is_rejection_by_learner(event: TraceEvent) -> bool:
+    match event:
+        case clients.RequestAnswered(answer=V3MemberResponse(refused=RpcError(status=status))):
+            return status == NOT_FOR_LEARNERS
+        case _:
+            return False
 
 
 def _code_of_noted_snapshot(

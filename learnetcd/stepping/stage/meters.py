@@ -104,16 +104,33 @@ def copies_known_to(member: MemberView, voters: Voters) -> Copies | None:
     return Copies(groups, ((member.id, member.durable_index), *matches))
 
 
-def with_commit_meters(frame: Frame, subjects: Mapping[int, int] | None = None) -> Frame:
-    """Give each leader the meter of one entry: the next to commit, or its index in `subjects`."""
+def with_commit_meters(
+    frame: Frame, subjects: Mapping[int, int] | None = None, committers: Collection[int] = ()
+) -> Frame:
+    """Give each leader the meter of one entry: the next to commit, or its index in `subjects`.
+
+    A committed entry of an earlier term has none, because another leader counted it. The exception
+    is a leader among the `committers`, which has just done so itself, against Raft §5.4.2.
+    """
     meters = [meter for meter in frame.meters if meter.kind != "commit"]
     for member in frame.members:
         if member.copies is None:
             continue
         index = (subjects or {}).get(member.id) or _next_to_commit(member)
-        if tile := member.tile_at(index):
+        tile = member.tile_at(index)
+        if tile is None:
+            continue
+        if tile.term == member.term or index > member.commit_index or member.id in committers:
             meters += _commit_meters(member, member.copies, tile, frame)
     return replace(frame, meters=tuple(meters))
+
+
+def counted_index(leader: Member, index: int) -> int:
+    """The entry whose count decides about this one: an earlier term's commits with a later one."""
+    for tile in leader.log:
+        if index <= tile.index <= leader.commit_index and tile.term == leader.term:
+            return tile.index
+    return index
 
 
 def _next_to_commit(leader: Member) -> int:

@@ -322,6 +322,12 @@ class Frame:
         texts |= {message.label for message in self.drawn_messages}
         return texts.union(*((client.request, client.response) for client in self.clients))
 
+    def is_blocked(self, message: Message) -> bool:
+        """Whether a message's link is cut in its direction."""
+        cuts = {(link.a, link.b) for link in self.links if not link.a_to_b}
+        cuts |= {(link.b, link.a) for link in self.links if not link.b_to_a}
+        return (message.sender, message.receiver) in cuts
+
     def name(self, member: int) -> str:
         """The name of a member, or `client`."""
         for other in self.members:

@@ -10,6 +10,7 @@ from collections.abc import Hashable, Iterator
 from dataclasses import replace
 
 from learnetcd.etcd.raft.messages import AppendEntries, ForwardProposal, Heartbeat, HeartbeatReply
+from learnetcd.etcd.raft.ready import Save
 from learnetcd.etcd.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.etcd.tracing import replication as log
 from learnetcd.stepping.simulator import decisions, load, world_queries
@@ -142,6 +143,21 @@ class Step:
     is_manual_drop: bool
     client_updates: tuple[tuple[ClientRecord, ClientRecord], ...]
     """The requests that got a response or an event, or have ended: each before and after."""
+    synced: tuple[Save, ...]
+    """The batches whose fsync has completed."""
+
+    @property
+    def saved_indexes(self) -> range:
+        """The entries that its fsync has put on disk.
+
+        `EntriesDurable` reports them later, or never, if the term has changed during the fsync.
+        """
+        indexes = []
+        for batch in self.synced:
+            if batch.snapshot:
+                indexes.append(batch.snapshot.index)
+            indexes += (entry.index for entry in batch.entries)
+        return range(min(indexes), indexes[-1] + 1) if indexes else range(0)
 
     def has(self, kind: type[TraceEvent]) -> bool:
         """Whether an event of this class happened."""
@@ -176,6 +192,7 @@ class Tracer:
         earlier_violations = len(world_queries.violations(world))
         member = world_queries.member_of(decision)
         earlier_state = _role_term_and_log(world, member)
+        unsaved = tuple(world.member(member).unsaved) if world.alive(member) else ()
         world.decide(decision)
         has_changed = _role_term_and_log(world, member) != earlier_state
         cause = self._classify_cause(decision)
@@ -199,7 +216,13 @@ class Tracer:
             is_lost=is_lost,
             is_manual_drop=is_manual,
             client_updates=tuple(self._client_updates(decision)),
+            synced=self._synced_among(unsaved),
         )
+
+    def _synced_among(self, batches: tuple[Save, ...]) -> tuple[Save, ...]:
+        syncs = (event for _, event in self._events if isinstance(event, storage.LogSynced))
+        last = max((sync.batch for sync in syncs), default=0)
+        return tuple(batch for batch in batches if batch.batch <= last)
 
     def _client_updates(self, decision: Decision) -> Iterator[tuple[ClientRecord, ClientRecord]]:
         requests = self.world.clients

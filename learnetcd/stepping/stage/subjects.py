@@ -10,13 +10,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import pairwise
 
 from learnetcd.etcd.tracing import TraceEvent, clients, membership
 from learnetcd.etcd.tracing import replication as log
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stepping.stage.meters import with_commit_meters
+from learnetcd.stepping.stage.meters import counted_index, with_commit_meters
 from learnetcd.stepping.stage.model import CLIENT, Beat, Frame, Member, Message, Tile, map_frames
 from learnetcd.stepping.stage.nouns import colored, element_looks, link_words, names_in_frame
 from learnetcd.stepping.stage.sentence import Sentence
@@ -139,14 +140,25 @@ def with_subject_entry(beat: Beat, tiles: Sequence[Tile]) -> Beat:
     if not tiles:
         return beat
     entries = {(tile.index, tile.term) for tile in tiles}
-    indexes = {}
+    indexes = []
+    counted = {}
     for leader in beat.after.members:
         own = [tile.index for tile in leader.log if (tile.index, tile.term) in entries]
         if leader.copies and own:
-            indexes[leader.id] = own[-1]
-    index = max(indexes.values(), default=max(tile.index for tile in tiles))
-    beat = map_frames(beat, partial(with_commit_meters, subjects=indexes))
-    return replace(beat, subject_index=index)
+            indexes.append(own[-1])
+            counted[leader.id] = counted_index(leader, own[-1])
+    index = max(indexes, default=max(tile.index for tile in tiles))
+    add_meters = partial(with_commit_meters, subjects=counted, committers=set(_committers(beat)))
+    return replace(map_frames(beat, add_meters), subject_index=index)
+
+
+def _committers(beat: Beat) -> Iterator[int]:
+    """The members whose commit index advances while they lead."""
+    for before, after in pairwise([beat.before, *(hop.after for hop in beat.hops)]):
+        earlier = {member.id: member.commit_index for member in before.members}
+        for member in after.members:
+            if member.role == "leader" and member.commit_index > earlier.get(member.id, 0):
+                yield member.id
 
 
 def _named_entries(beat: Beat, listed: Sequence[str]) -> list[Tile]:

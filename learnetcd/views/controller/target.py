@@ -45,12 +45,7 @@ class Target:
         match mark:
             case Arrow() if mark.ending in UNDER_WAY:
                 return Target("flight", name=mark.id)
-            case (
-                Arrow(ending="bends", sender=int(member))
-                | Arrow(receiver=int(member))
-                | Arrow(sender=int(member))
-                | Note(party=int(member))
-            ):
+            case Arrow(receiver=int(member)) | Arrow(sender=int(member)) | Note(party=int(member)):
                 return Target("row", member, mark.step, name=mark.id)
             case _:
                 return Target("row", index=mark.step, name=mark.id)

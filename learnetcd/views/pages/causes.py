@@ -25,7 +25,7 @@ def add_causes(subject: Subject, selected: Target, page: Page) -> None:
         page.add(Heading("What led to it"))
     for mark in marks:
         match mark:
-            case Arrow() if mark.ending != "bends":
+            case Arrow():
                 text = _with_fate(mark)
                 page.add(TableRow(text, label=f"{name(mark.sender)} → {name(mark.receiver)}"))
             case Note():
@@ -35,6 +35,8 @@ def add_causes(subject: Subject, selected: Target, page: Page) -> None:
 
 
 def _with_fate(arrow: Arrow) -> str:
+    if arrow.delay:
+        return Label(arrow.label, ", ", arrow.delay)
     if arrow.ending != "lost":
         return arrow.label
     if isinstance(arrow.sender, str):

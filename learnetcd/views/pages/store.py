@@ -12,6 +12,7 @@ The v2 store is shown if the run uses it.
 
 from __future__ import annotations
 
+from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.labels import fit_label, pair_label
 from learnetcd.stepping.session.views import KeyspaceView, KeyView
 from learnetcd.stepping.session.views.v3_store import V3KeyView, V3StoreView
@@ -36,6 +37,14 @@ def build(subject: Subject, page: Page) -> None:
     if not member.alive:
         page.say(f"{member.name} is down, so it serves no reads.", "dim")
         return
+    _add_stores(subject, page)
+    if member.applied_index < member.last_index:
+        page.add(Heading())
+        page.say(_describe_unapplied(subject))
+
+
+def _add_stores(subject: Subject, page: Page) -> None:
+    member = subject.member_view
     v3 = member.v3_store(MAX_KEYS)
     v2 = member.keyspace(MAX_KEYS)
     v2_title = f"v2 store: etcd index {v2.etcd_index}"
@@ -70,7 +79,24 @@ def summary(subject: Subject) -> str:
     return f"{shown}, …" if len(keys) > SUMMARY_KEYS else shown
 
 
+def _describe_unapplied(subject: Subject) -> str:
+    """Why the store lags behind the log, which after a restart would look like data loss."""
+    member = subject.member_view
+    first = member.applied_index + 1
+    entries = describe_entries(first, member.last_index)
+    waiting = f"{member.name} has {entries} in its log, waiting to be applied."
+    if first <= member.commit_index:
+        return waiting
+    tiles = (one.tile_at(first) for one in subject.beat.after.members if one.id == member.id)
+    if any(tile and tile.state == "committed" for tile in tiles):
+        return f"{waiting} The restart has set its commit index back, until a leader advances it."
+    return f"{waiting} It applies only what it knows to be committed."
+
+
 def _no_keys(subject: Subject, api: str) -> str:
+    member = subject.member_view
+    if member.applied_index < member.last_index:
+        return "no keys yet"
     return no_keys_text(subject.cluster, api) if subject.has_keys else "no keys"
 
 

@@ -289,7 +289,7 @@ def test_demo_5_an_old_entry_on_a_majority_is_not_committed():
     """,
     )
     rejection = session.why_not(Subject.vote(2, 3)).lines[0][1]
-    assert rejection.startswith("S3's log is behind (1@2 vs. 2@3)")
+    assert rejection.startswith("S3's log is behind (entry 1 of term 2 vs. entry 2 of term 3)")
     play(
         session,
         """

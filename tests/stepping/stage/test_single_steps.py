@@ -71,7 +71,8 @@ def diagram_of(stage):
 def describe(mark):
     match mark:
         case Arrow():
-            return f"{mark.sender}>{mark.receiver} {mark.label} {mark.ending}"
+            text = f"{mark.sender}>{mark.receiver} {mark.label} {mark.ending}"
+            return f"{text}, {mark.delay}" if mark.delay else text
         case Note():
             return f"{mark.party} {mark.text}"
     return mark.text
@@ -171,7 +172,8 @@ def test_every_effect_of_a_scene_has_a_caption_and_a_reason(scene):
 
 def test_a_leader_sends_before_it_crashes_and_a_timeout_is_no_message():
     rows = told(played(ELECTION, "put S2 x=1", "crash S2", "→"))
-    order = ["2>1 x=1 bends", "2 ✕ crashed", "client no response", "2>1 x=1 arrives", "1 saves x=1"]
+    late = "2>1 x=1 arrives, sent before S2 crashed"
+    order = ["2 ✕ crashed", "client no response", late, "1 saves x=1"]
     assert [row for row in rows if row in order] == order
 
 
@@ -246,7 +248,7 @@ def test_the_tally_follows_the_caption_when_writes_overlap():
 
 def test_an_acknowledgment_leaves_before_its_sender_saves_the_next_entry():
     rows = told(played(ELECTION, "put S2 x=1", "put S2 x=2", "→→→"))
-    assert rows.index("1>2 ack 2 bends") < rows.index("1 saves x=2")
+    assert "1>2 ack 2 arrives, sent before saving entry 3" in rows
 
 
 def test_going_back_undoes_one_step_of_a_programs_run():
@@ -313,9 +315,9 @@ def test_an_entry_that_a_later_leader_has_committed_needs_no_more_copies():
     assert meter.text == "1 of 3: committed elsewhere"
 
 
-def test_a_read_without_a_leader_has_a_note():
-    stage = played("v3 get S1 x")
-    assert "1 gets no read index" in map(describe, marks_of(stage))
+def test_a_read_without_a_leader_has_one_note_however_often_it_is_retried():
+    stage = played("crash S2", "crash S3", "v3 get S1 x", "run 4000 ms")
+    assert told(stage).count("1 no leader") == 1
 
 
 def test_next_tells_an_fsync_before_its_acknowledgment_counts():

@@ -108,14 +108,14 @@ def test_a_write_is_not_credited_with_the_commit_of_the_entry_that_replaced_it()
     assert [row.label for row in rows_of(controller)] == ["HTTP server", "Raft", "WAL"]
 
 
-def test_a_crash_names_the_lost_entry_and_a_restart_what_it_replays():
+def test_a_crash_names_the_lost_entry_and_a_restart_what_it_loads():
     controller = after("put S1 x=1", "settle", "put S1 y=2", picture="raft")
     while controller.session.view().members[1].last_index < 2:
         controller.do("effect")
     controller.session.crash(2)
     assert controller.stage.view().beat.caption == "S2 crashes before its fsync, and loses y=2."
     controller.session.restart(2)
-    assert controller.stage.view().beat.caption.endswith("replays entry 1 from its WAL.")
+    assert controller.stage.view().beat.caption.endswith("loads entry 1 from its WAL.")
     assert code_of(controller).function == "recover"
 
 

@@ -137,7 +137,7 @@ class Commands:
             app.cycle_explanation()
 
     def do_escape(self) -> None:
-        """Close one thing: the selection, the pane, a question, a lesson's page or the tour."""
+        """Close one thing: the selection, the pane, a question, a page, a picture or the tour."""
         app = self.app
         controller = self.controller
         has_notice = bool(controller.notice)
@@ -151,6 +151,8 @@ class Commands:
             controller.card = None
         elif app.guide is not None:
             app.shows_page = not (app.shows_page and app.main_screen.is_short_and_narrow)
+        elif self.player.stage.chosen_picture not in ("", "raft") and not has_notice:
+            self.player.show_picture("raft")
         elif self.player.hints.is_touring and not has_notice:
             self._end_tour()
             controller.notice = tour.SKIPPED

@@ -34,7 +34,13 @@ ESSENTIAL_KEYS = (
     ("q", "quit"),
 )
 
-MESSAGE_SYMBOLS = {"●──▶": "delivered", "●╌╌▷": "under way", "✕": "lost", "♥": "heartbeat"}
+MESSAGE_SYMBOLS = {
+    "●──▶": "delivered",
+    "○": "late",
+    "●╌╌▷": "under way",
+    "✕": "lost",
+    "♥": "heartbeat",
+}
 ENTRY_SYMBOLS = {
     "(x=1) ?": "in memory",
     "x=1": "on disk",

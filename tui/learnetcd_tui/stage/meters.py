@@ -6,6 +6,7 @@ S2 counts copies of x=1   S2   S1   S3 (ack on the way)   2 of 3: committed
 from __future__ import annotations
 
 from learnetcd.stepping.stage import Beat, Frame, Meter
+from learnetcd.stepping.stage.meters import counted_index
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.grid import clip_text
 
@@ -31,7 +32,13 @@ def meters_of(beat: Beat, frame: Frame) -> list[Meter]:
         if meter.id in beat.subjects or (meter.id, meter.index) not in settled or not meter.reached
     ]
     if beat.subject_index:
-        meters = [meter for meter in meters if meter.index in (0, beat.subject_index)]
+        leaders = (member for member in beat.after.members if member.copies)
+        counted = {(leader.id, counted_index(leader, beat.subject_index)) for leader in leaders}
+        meters = [
+            meter
+            for meter in meters
+            if meter.index in (0, beat.subject_index) or (meter.owner, meter.index) in counted
+        ]
     if not meters:
         return [frame.empty_meter] if frame.empty_meter else []
     return [meter for meter in meters if meter.id == max(meters, key=rank).id]
@@ -67,8 +74,6 @@ def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
     if meter.group:
         return []
     members = {member.id: member for member in frame.members}
-    cut_links = {(link.a, link.b) for link in frame.links if not link.a_to_b}
-    cut_links |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
     senders: list[int] = []
     for message in frame.messages:
         if (message.kind, message.receiver) != (RESPONSES.get(meter.kind), meter.owner):
@@ -78,7 +83,7 @@ def _members_on_the_way(meter: Meter, frame: Frame) -> list[int]:
         is_current = (
             message.term >= members[meter.owner].term and message.match_index >= meter.index
         )
-        can_count = sender.role != "learner" and (sender.id, meter.owner) not in cut_links
+        can_count = sender.role != "learner" and not frame.is_blocked(message)
         if is_open and is_current and can_count:
             senders.append(sender.id)
     return senders

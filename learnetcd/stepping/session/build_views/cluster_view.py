@@ -200,6 +200,7 @@ class ClusterViewBuilder:
         shows_changes = before is not None
         return marks.lazy_entry_views(
             raft.log,
+            world_queries.synced_index(self.world, member),
             partial(self.truth.is_ruled_out, holder=member),
             log_before,
             shows_changes,

@@ -46,6 +46,7 @@ def mark_of(log: RaftLog, index: int) -> Mark:
 
 def lazy_entry_views(
     log: RaftLog,
+    synced_index: int,
     is_ruled_out: Callable[[Entry], bool],
     before: RaftLog | None,
     shows_changes: bool,
@@ -63,6 +64,8 @@ def lazy_entry_views(
     def build_entry_view(entry: Entry) -> EntryView:
         mark = mark_of(log, entry.index)
         is_new = shows_changes and (before is None or entry_differs(before, entry, mark))
+        if mark is Mark.STORED and entry.index <= synced_index:
+            mark = Mark.DURABLE
         conflicts = is_ruled_out(entry)
         text = payload_text(entry.payload, api)
         return EntryView(
@@ -169,7 +172,8 @@ def file_views(disk: Disk) -> tuple[FileView, ...]:
 
 def snapshot_file(term: int, index: int) -> FileView:
     """The file of a snapshot."""
-    return FileView(f"snap/{SnapshotName(term, index)}", f"the store as of entry {index}@{term}")
+    about = f"the store as of entry {index} of term {term}"
+    return FileView(f"snap/{SnapshotName(term, index)}", about)
 
 
 def describe_after_crash(disk: Disk, surviving: int = 0) -> str:
@@ -183,9 +187,11 @@ def describe_after_crash(disk: Disk, surviving: int = 0) -> str:
 def format_stored_state(stored: StoredState) -> str:
     """The contents of a disk in one line: `term 2, vote S1, x=1, y=2`."""
     parts = [hard_state_text(stored.hard_state)]
-    if stored.snapshot.index:
-        parts.append(f"snapshot {stored.snapshot.index}@{stored.snapshot.term}")
-    parts.append(_format_entries(stored.entries))
+    snapshot = stored.snapshot
+    if snapshot.index:
+        parts.append(f"a snapshot up to entry {snapshot.index} of term {snapshot.term}")
+    if stored.entries or not snapshot.index:
+        parts.append(_format_entries(stored.entries))
     return ", ".join(parts)
 
 

@@ -5,7 +5,7 @@
 
     S2 does not vote for S3 in term 2.
       - it already voted for S1 in term 2                              Raft §5.2, §5.4.1
-      + S3's log is up to date (1@1 vs. 1@1)
+      + S3's log is up to date (entry 1 of term 1 vs. entry 1 of term 1)
 
 To explain why a member does *not* vote for a candidate, this module builds the RequestVote that the
 candidate would send now and applies the voter's own rule to it. A request with a higher term first

@@ -208,10 +208,10 @@ def _describe_recovery(log: RaftLog) -> str:
     if not log.last_index:
         return "with the term and vote from its WAL."
     if not log.snapshot_index:
-        return f"and replays {entries} from its WAL."
+        return f"and loads {entries} from its WAL."
     if log.last_index == log.snapshot_index:
         return f"and loads its snapshot up to entry {log.snapshot_index}."
-    return f"loads its snapshot, and replays {entries}."
+    return f"and loads its snapshot and {entries}."
 
 
 def _no_quorum(world: World) -> Reason:

@@ -10,6 +10,7 @@ from learnetcd.stepping.simulator.clients import RequestQueued
 from learnetcd.stepping.simulator.formatting import message_noun
 from learnetcd.stepping.simulator.interventions import decode_message
 from learnetcd.stepping.simulator.sentences import event_sentence
+from learnetcd.stepping.stage.captions.fsyncs import saved_in_log
 from learnetcd.stepping.stage.captions.phrases import Caption, entries_noun, pronoun, say
 from learnetcd.stepping.stage.captions.replication import sync_caption
 from learnetcd.stepping.stage.nouns import CaptionSubject
@@ -117,16 +118,15 @@ def _fsync_caption(step: Step, who: CaptionSubject, span: Span) -> Caption:
     if disks.is_lying(span.after, who.members[0]):
         return sync_caption(who, span.after)
     sent = [packet.message for packet in step.sent]
-    for _, event in step.events:
-        if isinstance(event, log.EntriesDurable):
-            template = "{who:'s} fsync puts {entries} on disk."
-            if step.has(log.MatchAdvanced):
-                template = "{who:'s} fsync puts {entries} on disk, so its own copy now counts."
-            elif any(isinstance(message, AppendEntriesReply) for message in sent):
-                template = "{who:'s} fsync puts {entries} on disk, so it acknowledges {them}."
-            entries = entries_noun(span.after, who.members, event.first, event.last)
-            them = pronoun(event.first, event.last)
-            return say(template, disks.SYNC, who=who, entries=entries, them=them)
+    if saved := saved_in_log(step, span.after):
+        template = "{who:'s} fsync puts {entries} on disk."
+        if step.has(log.MatchAdvanced):
+            template = "{who:'s} fsync puts {entries} on disk, so its own copy now counts."
+        elif any(isinstance(message, AppendEntriesReply) for message in sent):
+            template = "{who:'s} fsync puts {entries} on disk, so it acknowledges {them}."
+        entries = entries_noun(span.after, who.members, saved[0], saved[-1])
+        them = pronoun(saved[0], saved[-1])
+        return say(template, disks.SYNC, who=who, entries=entries, them=them)
     if step.has(elections.VoteCounted):
         return say("{who:'s} fsync completes, so its own vote now counts.", disks.SYNC, who=who)
     if any(isinstance(message, RequestVoteReply) and message.granted for message in sent):

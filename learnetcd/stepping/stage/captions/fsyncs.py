@@ -9,13 +9,16 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from learnetcd.etcd.raft.messages import AppendEntriesReply, RequestVoteReply
-from learnetcd.etcd.tracing.replication import EntriesDurable
 from learnetcd.etcd.tracing.storage import LogSynced
+from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.simulator.world_queries import member_of
 from learnetcd.stepping.stage.captions.chains import Chain
 from learnetcd.stepping.stage.captions.phrases import entries_noun, pronoun
 from learnetcd.stepping.stage.nouns import CaptionSubject
 from learnetcd.stepping.stage.reasons.disks import is_lying
 from learnetcd.stepping.stage.sentence import Noun, Sentence, compose
+from learnetcd.stepping.stage.steps import Step
 from learnetcd.stepping.stage.subjects import entry_ids
 
 
@@ -52,20 +55,30 @@ def fsync_sentences(chains: Iterable[Chain]) -> Iterator[Sentence]:
 def _describe(member: int, chains: list[Chain]) -> Fsync | None:
     steps = [chain.steps[0] for chain in chains]
     sent = [packet.message for step in steps for packet in step.sent]
-    events = [event for step in steps for _, event in step.events]
-    saved = [event for event in events if isinstance(event, EntriesDurable)]
+    world = chains[-1].span.after
+    saved = [index for step in steps for index in saved_in_log(step, world)]
     has_voted = any(isinstance(reply, RequestVoteReply) and reply.granted for reply in sent)
     if not saved and not has_voted:
         return None
-    world = chains[-1].span.after
     if is_lying(world, member):
         return Fsync("{who} {who:fsync}, but nothing is really saved.")
     if not saved:
         return Fsync("{who} {who:fsync} and {who:send} {votes}.")
-    first = min(event.first for event in saved)
-    last = saved[-1].last
+    first = min(saved)
+    last = saved[-1]
     template = "{who} {who:fsync} {entries}."
     replies = [reply for reply in sent if isinstance(reply, AppendEntriesReply)]
     if any(not reply.rejected and reply.index >= last for reply in replies):
         template = "{who} {who:fsync} {entries} and {who:acknowledge} {them}."
     return Fsync(template, entries_noun(world, [member], first, last).text, first, last)
+
+
+def saved_in_log(step: Step, world: World) -> list[int]:
+    """The indexes that a step has saved, except those that were overwritten during the fsync."""
+    log = GroundTruth(world).logs[member_of(step.decision)]
+    terms = {entry.index: entry.term for batch in step.synced for entry in batch.entries}
+    return [
+        index
+        for index in step.saved_indexes
+        if index < log.first_index or log.term_at(index) == terms.get(index)
+    ]

@@ -189,9 +189,8 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, span: Spa
 
 def _syncs(member: int, index: int, span: Span) -> bool:
     """Whether a member's fsync of an entry is in this beat, so that no earlier one has told it."""
-    events = (event for step in span.steps for emitter, event in step.events if emitter == member)
-    saved = (event for event in events if isinstance(event, replication.EntriesDurable))
-    return any(event.first <= index <= event.last for event in saved)
+    own = (step for step in span.steps if world_queries.member_of(step.decision) == member)
+    return any(index in step.saved_indexes for step in own)
 
 
 def committed_entries(event: replication.EntryCommitted, who: CaptionSubject, span: Span) -> Noun:

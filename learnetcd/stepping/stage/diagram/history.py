@@ -9,6 +9,7 @@ from functools import cached_property, lru_cache
 from learnetcd.stepping.stage.captions.deferred_endings import defer_endings
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.diagram.causes import condense
+from learnetcd.stepping.stage.diagram.delays import SENT_EARLIER
 from learnetcd.stepping.stage.diagram.order import describe_move, lane_order
 from learnetcd.stepping.stage.diagram.rows import BeatSection, SequenceDiagram, build_diagram
 from learnetcd.stepping.stage.model import Beat, Client, Frame, StageView
@@ -43,7 +44,9 @@ class History:
             selected = bisect_left(self._view.stops, selected_step, key=lambda stop: stop.step)
             oldest = min(oldest, selected - FURTHER_BEATS)
         diagram = self._diagram_from(oldest)
-        if len(diagram.rows) <= rows:
+        visible = [*diagram.rows[-rows - 1 :], *diagram.pending]
+        lacks_departure = any(row.delay == SENT_EARLIER for row in visible)
+        if len(diagram.rows) <= rows or lacks_departure:
             return self._diagram_from(oldest - FURTHER_BEATS)
         return diagram
 
@@ -147,4 +150,5 @@ def _build_section(key: _Same, last: int, single_steps: frozenset[int]) -> BeatS
     beat = key.beat
     occurrences = condense(as_seen(item) for item in beat.occurrences if item.step <= last)
     backdrop = Backdrop.of(beat.before).including(beat.after)
-    return BeatSection(backdrop, beat.before.now_ms, tuple(occurrences))
+    held = frozenset(message.id for message in beat.before.messages if message.held)
+    return BeatSection(backdrop, beat.before.now_ms, tuple(occurrences), held)

@@ -12,29 +12,19 @@ from learnetcd.stepping.stage.diagram.backdrop import Backdrop
 from learnetcd.stepping.stage.model import MessageKind
 from learnetcd.stepping.stage.occurrences import ChangeKind, Party
 
-Ending = Literal["arrives", "lost", "bends", "travels", "held", "doomed"]
-"""With "bends", it continues on a later row. A doomed message has no way to its receiver."""
+Ending = Literal["arrives", "lost", "travels", "held", "doomed"]
+"""A doomed message has no way to its receiver."""
 
 UNDER_WAY = ("travels", "held", "doomed")
 
-Origin = Literal["dot", "track", "sent earlier", "duplicate"]
-"""Where an arrow begins. With the last two, it has no dot, and says this instead."""
+Origin = Literal["dot", "late", "duplicate"]
+"""With the last two, its sender did not send it on this row, so its dot is hollow."""
 
 Tone = Literal["plain", "vote", "leader", "entry", "committed", "fault"]
 
 
-class Track(NamedTuple):
-    """The column in which a bent arrow runs downward: beside its receiver, toward its sender."""
-
-    message: str
-    sender: Party
-    receiver: Party
-    number: int
-    """0 is the nearest to the receiver."""
-
-
 class Arrow(NamedTuple):
-    """A message, or one of the two horizontal parts of a bent one."""
+    """A message."""
 
     id: str
     step: int
@@ -44,32 +34,25 @@ class Arrow(NamedTuple):
     label: str
     ending: Ending
     origin: Origin = "dot"
-    track: Track | None = None
+    delay: str = ""
+    """Why it is late: `held`, `sent before S1 crashed`. Empty if it cannot arrive anyway."""
     repeats: int = 1
     """How many idle heartbeats it stands for. The ID and the step are those of one of them."""
-    was_held: bool = False
     sent_at_ms: int = 0
 
     @property
     def remark(self) -> str:
-        """What follows its label: `×4`, `(sent earlier)`; usually nothing."""
-        parts = []
-        if self.repeats > 1:
-            parts.append(f"×{self.repeats}")
-        if self.origin in ("sent earlier", "duplicate"):
-            parts.append(f"({self.origin})")
-        elif self.was_held and self.origin == "track":
-            parts.append("(held)")
-        elif self.ending == "doomed":
-            parts.append("(blocked)")
-        return " ".join(parts)
-
-    @property
-    def short_remark(self) -> str:
-        """The same for a narrow lane."""
+        """What follows its label: `×4`, `(blocked)`; usually nothing."""
         if self.repeats > 1:
             return f"×{self.repeats}"
-        return {"sent earlier": "(earlier)", "duplicate": "(copy)"}.get(self.origin, self.remark)
+        if self.origin == "duplicate":
+            return "(copy)"
+        return "(blocked)" if self.ending == "doomed" else ""
+
+    def with_ending(self, ending: Ending) -> Arrow:
+        """The arrow with its fate."""
+        delay = self.delay if ending in ("arrives", "travels") else ""
+        return self._replace(ending=ending, delay=delay)
 
 
 class Note(NamedTuple):
@@ -114,5 +97,8 @@ class DiagramRow(NamedTuple):
     """The latest step that it shows."""
     marks: tuple[Mark, ...] = ()
     waited_ms: int = 0
-    tracks: tuple[Track, ...] = ()
-    """The bent arrows that pass through it, or end in it."""
+
+    @property
+    def delay(self) -> str:
+        """Why its arrows are late. They share a row only if they share that."""
+        return next((mark.delay for mark in self.marks if isinstance(mark, Arrow)), "")

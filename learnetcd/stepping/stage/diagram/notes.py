@@ -52,7 +52,7 @@ WORDINGS: dict[ChangeKind, Wording] = {
     "installed-snapshot": Wording("installs snapshot", "installs", "entry"),
     "reconfigured": Wording("new membership", "membership", "plain"),
     "confirmed-read": Wording("✓ read may proceed", "✓ read", "committed"),
-    "dropped-read": Wording("gets no read index", "no leader", "plain"),
+    "dropped-read": Wording("no leader", "no leader", "plain"),
     "dropped-request": Wording("drops the request", "drops it", "fault"),
     "expired": Wording("expired:", "expiry", "plain"),
     "no-response": Wording("no response", "no response", "fault"),

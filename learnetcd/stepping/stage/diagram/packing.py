@@ -68,6 +68,8 @@ def _can_share(a: Mark, b: Mark, order: Sequence[int], backdrop: Backdrop) -> bo
         return False
     if a.sender == b.receiver or a.receiver == b.sender:
         return False
+    if (a.origin, a.delay) != (b.origin, b.delay):
+        return False
     are_apart = abs(a.sent_at_ms - b.sent_at_ms) > SAME_MOMENT_MS
     if a.sender == b.sender and are_apart and min(a.repeats, b.repeats) == 1:
         return False  # one dot would make them look like one broadcast
@@ -83,7 +85,7 @@ def _can_share(a: Mark, b: Mark, order: Sequence[int], backdrop: Backdrop) -> bo
 
 def _are_one_round(a: Arrow, b: Arrow) -> bool:
     """Whether two heartbeats can be one line, with a head at each receiver or one at a wall."""
-    if a.kind != "heartbeat" or a.origin != "dot":
+    if a.kind != "heartbeat":
         return False
-    looks = attrgetter("sender", "label", "ending", "origin", "repeats")
+    looks = attrgetter("sender", "label", "ending", "repeats")
     return a.receiver != b.receiver and looks(a) == looks(b)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.bends import bent_messages, blocked_messages
 from learnetcd.stepping.stage.diagram.causes import is_routine, with_causes
+from learnetcd.stepping.stage.diagram.delays import HELD, SENT_EARLIER, reasons_for_delay
 from learnetcd.stepping.stage.diagram.model import (
     Arrow,
     DiagramRow,
@@ -15,10 +15,8 @@ from learnetcd.stepping.stage.diagram.model import (
     Ending,
     Mark,
     Origin,
-    Track,
 )
 from learnetcd.stepping.stage.diagram.notes import build_note, implied_changes
-from learnetcd.stepping.stage.diagram.order import lane_of
 from learnetcd.stepping.stage.diagram.packing import pack
 from learnetcd.stepping.stage.model import Beat, Frame, Message
 from learnetcd.stepping.stage.occurrences import (
@@ -26,16 +24,15 @@ from learnetcd.stepping.stage.occurrences import (
     Change,
     NetworkChange,
     Occurrence,
+    Party,
     Transit,
 )
 
 MIN_WAIT_MS = 500
 """A shorter wait gets no row."""
 
-MAX_TRACKS = 3
-"""How many arrows can bend at once on each side of a receiver."""
-
 REPLIES = ("heartbeat-reply", "ack")
+ELECTION_MESSAGES = ("vote-request", "ballot", "crossed-ballot")
 
 
 class BeatSection(NamedTuple):
@@ -44,6 +41,8 @@ class BeatSection(NamedTuple):
     backdrop: Backdrop
     starts_at_ms: int
     occurrences: tuple[Occurrence, ...]
+    held: frozenset[str]
+    """The IDs of the messages that are held when it starts."""
 
 
 class SequenceDiagram(NamedTuple):
@@ -74,8 +73,8 @@ def build_diagram(
     if move:
         builder.announce(move)
     past = [row for beat in builder.beats for row in pack(beat, order)]
-    rows = list(_with_tracks([*past, *pack(builder.pending_rows(current.after), order)]))
-    return SequenceDiagram(rows[: len(past)], rows[len(past) :], occurrences)
+    pending = pack(builder.pending_rows(current.after), order)
+    return SequenceDiagram(past, pending, occurrences)
 
 
 def pending_messages(frame: Frame) -> list[Message]:
@@ -103,12 +102,11 @@ class _Builder:
         self._latest_ms = first.starts_at_ms
         effects = (item.id for item in occurrences if not is_routine(item))
         self._needed = with_causes(occurrences, effects)
-        self._bent = bent_messages(occurrences, first.backdrop.cuts)
-        self._blocked = blocked_messages(occurrences)
-        transits = [item for item in occurrences if isinstance(item, Transit)]
-        self._held = {item.id for item in transits if item.phase == "held"}
+        self._delays = dict.fromkeys(first.held, HELD)
+        self._delays |= reasons_for_delay(occurrences, first.backdrop)
         self._in_flight: dict[str, Arrow] = {}
-        """How the arrow of each message continues."""
+        self._leaderless: set[Party] = set()
+        """The members with a note that a read finds no leader. Its retries get none."""
         self._folds: dict[Arrow, tuple[list[DiagramRow], int]] = {}
         """Where each kind of idle arrow has been drawn since anything else happened."""
 
@@ -124,8 +122,7 @@ class _Builder:
                 case Transit(phase="arrived" | "lost"):
                     self._arrive(item, shows_replies=shows_replies)
                 case Change() if item.id not in implied:
-                    note = build_note(item, section.occurrences)
-                    self._draw(note, item.at_ms, self._backdrop.after(item))
+                    self._note(item, section)
                 case NetworkChange() if self._backdrop.after(item) != self._backdrop:
                     backdrop = self._backdrop.after(item)
                     divider = _divider(item, self._backdrop, backdrop, self._order)
@@ -155,43 +152,30 @@ class _Builder:
             elif not backdrop.can_deliver(message.sender, message.receiver):
                 ending = "doomed"
             arrow = self._in_flight.get(message.id) or _arrow_from_earlier(message)
-            yield DiagramRow(backdrop, arrow.step, (arrow._replace(ending=ending),))
+            yield DiagramRow(backdrop, arrow.step, (arrow.with_ending(ending),))
+
+    def _note(self, change: Change, section: BeatSection) -> None:
+        if change.kind == "dropped-read":
+            if change.party in self._leaderless:
+                return
+            self._leaderless.add(change.party)
+        note = build_note(change, section.occurrences)
+        self._draw(note, change.at_ms, self._backdrop.after(change))
 
     def _depart(self, sent: Transit) -> None:
-        if sent.phase == "duplicated":
-            arrow = _arrow(sent, "duplicate")
-        elif sent.id not in self._bent:
-            arrow = _arrow(sent, "dot")
-        elif track := self._free_track(sent):
-            arrow = _arrow(sent, "track")._replace(track=track, was_held=sent.id in self._held)
-            self._draw(arrow._replace(origin="dot", ending="bends"), sent.at_ms, self._backdrop)
-        else:
-            arrow = _arrow(sent, "sent earlier")
-        self._in_flight[sent.id] = arrow
-
-    def _free_track(self, sent: Transit) -> Track | None:
-        """A column for a message to bend in. An idle heartbeat or its reply gets none."""
-        if sent.id not in self._needed:
-            return None
-        if sent.link in self._backdrop.cuts or sent.id in self._blocked:
-            return None  # its way to the column would lead through the wall
-        taken = {
-            arrow.track.number
-            for arrow in self._in_flight.values()
-            if arrow.track and _approach(arrow, self._order) == _approach(sent, self._order)
-        }
-        for number in range(MAX_TRACKS):
-            if number not in taken:
-                return Track(sent.id, sent.sender, sent.receiver, number)
-        return None
+        self._in_flight[sent.id] = _arrow(sent, self._delays.get(sent.id, ""))
 
     def _arrive(self, end: Transit, *, shows_replies: bool) -> None:
-        arrow = self._in_flight.pop(end.id, None) or _arrow(end, "sent earlier")
+        arrow = self._in_flight.pop(end.id, None)
+        if arrow is None:
+            arrow = _arrow(end, self._delays.get(end.id, SENT_EARLIER))
         ending: Ending = "lost" if end.phase == "lost" else "arrives"
-        arrow = arrow._replace(step=end.step, ending=ending, repeats=end.repeats)
+        arrow = arrow.with_ending(ending)._replace(step=end.step, repeats=end.repeats)
+        if ending == "arrives" and end.kind not in ELECTION_MESSAGES:
+            self._leaderless.discard(end.receiver)
         # Where some replies are lost, leaving out the others would suggest that all are.
         shows_reply = arrow.origin == "dot" and (shows_replies or self._backdrop.has_one_way_cut)
-        if end.id in self._needed or arrow.track:
+        if end.id in self._needed:
             self._draw(arrow, end.at_ms, self._backdrop)
         elif shows_reply or ending == "lost" or not self._is_idle_reply(end):
             self._fold(arrow)
@@ -235,7 +219,10 @@ def _divider(
     return Divider(change.id, change.step, text, is_fault=bool(faults))
 
 
-def _arrow(transit: Transit, origin: Origin) -> Arrow:
+def _arrow(transit: Transit, delay: str) -> Arrow:
+    origin: Origin = "late" if delay else "dot"
+    if transit.phase == "duplicated":
+        origin = "duplicate"
     return Arrow(
         id=transit.id,
         step=transit.step,
@@ -245,6 +232,7 @@ def _arrow(transit: Transit, origin: Origin) -> Arrow:
         label=transit.label,
         ending="travels",
         origin=origin,
+        delay=delay,
         sent_at_ms=transit.at_ms,
     )
 
@@ -258,24 +246,6 @@ def _arrow_from_earlier(message: Message) -> Arrow:
         receiver=message.receiver,
         label=PLAIN_LABELS.get(message.kind, message.label),
         ending="travels",
-        origin="sent earlier",
+        origin="late",
+        delay=SENT_EARLIER,
     )
-
-
-def _approach(message: Arrow | Transit, order: Sequence[int]) -> tuple[object, bool]:
-    """A message's receiver, and whether it comes from the left."""
-    return message.receiver, lane_of(message.sender, order) < lane_of(message.receiver, order)
-
-
-def _with_tracks(rows: Iterable[DiagramRow]) -> Iterator[DiagramRow]:
-    """Draw each bent arrow through the rows between its two parts."""
-    tracks: list[Track] = []
-    for row in rows:
-        yield row._replace(tracks=tuple(tracks)) if tracks else row
-        for mark in row.marks:
-            if not isinstance(mark, Arrow) or mark.track is None:
-                continue
-            if mark.ending == "bends":
-                tracks.append(mark.track)
-            else:
-                tracks.remove(mark.track)

@@ -13,6 +13,7 @@ from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, ReadKind
 from learnetcd.etcd.raft.config import ReadOption
 from learnetcd.etcd.raft.entry import Entry
+from learnetcd.etcd.raft.replication import collect_commit_facts
 from learnetcd.etcd.tracing import TraceEvent, member_name
 from learnetcd.etcd.tracing.replication import EntryCommitted
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, TxnRequest
@@ -158,14 +159,16 @@ class RequestPath:
         template = "{leader} appends {write} to its log and replicates it."
         self.caption = compose(template, leader=member_name(self.leader), write=write)
         self.reason = replication.APPEND
-        synced = self._add_fsyncs(appended, entry)
+        commit = self._commit_of(entry)
+        quorum = commit.verdict.facts.copies if commit else self.world.member_ids
+        synced = self._add_fsyncs(appended, entry, quorum)
         state = entry_state(self.world, self.id, entry)
         if record.outcome == "done":
             state = APPLIED  # even if the member has crashed since
         if state < COMMITTED:
             self._explain_missing_commit(entry, write)
             return appended
-        committed = self._add_commit(synced, entry)
+        committed = self._add_commit(synced, entry, commit)
         if state < APPLIED:
             return committed
         return self._add_stage(STORE, APPLY_COLUMN, "apply", committed)
@@ -176,10 +179,9 @@ class RequestPath:
         forwarded = self._add_stage(RAFT, _DISPATCH, "forward", received)
         return self._add_stage(member_name(self.leader), _DISPATCH, "append", forwarded)
 
-    def _add_fsyncs(self, appended: str, entry: Entry) -> list[str]:
+    def _add_fsyncs(self, appended: str, entry: Entry, quorum: Collection[int]) -> list[str]:
         """Add the members' fsync stages, and return those that count toward the commit."""
         counted = []
-        quorum = self._quorum_of(entry)
         for member in (self.id, *self.peers):
             row = WAL if member == self.id else member_name(member)
             state = entry_state(self.world, member, entry)
@@ -191,18 +193,18 @@ class RequestPath:
                 counted.append(stage)
         return counted
 
-    def _add_commit(self, synced: list[str], entry: Entry) -> str:
+    def _add_commit(self, synced: list[str], entry: Entry, commit: EntryCommitted | None) -> str:
         """Add the leader's commit, and then this member's if it follows. Return the last stage."""
         is_leader = self.leader == self.id
         leader_row = RAFT if is_leader else member_name(self.leader)
         stage = self._add_stage(leader_row, _COMMIT, "commit", *synced)
         write = Noun(describe_entry(entry, self.world), "committed", (stage,))
-        self.caption = compose("A majority has synced {write}, so it is committed.", write=write)
         self.reason = replication.COMMIT
-        if GroundTruth(self.world).risk:
-            self.caption = compose(
-                "A majority has acknowledged {write}, so it commits.", write=write
-            )
+        template = "A majority has acknowledged {write}, so it is committed."
+        if commit and commit.verdict.facts.entry_term != entry.term:
+            self.reason = replication.INDIRECT_COMMIT
+            template = "A majority has acknowledged a later entry, which commits {write} too."
+        self.caption = compose(template, write=write)
         liars = [member for member in self.world.member_ids if disks.is_lying(self.world, member)]
         if liars:
             self.reason = disks.lying_disk(liars[0])
@@ -238,23 +240,25 @@ class RequestPath:
             self.reason = replication.OVERWRITE
         else:
             copies = f"on {saved} of {len(members)} disks"
-            self.notes[RAFT] = Text(f"not committed: {copies}", "active")
+            self.notes[RAFT] = Text(_describe_count(world, self.leader, entry), "active")
             if status is EntryStatus.RULED_OUT:
                 self.caption = compose("A committed entry conflicts with {write}.", write=write)
                 self.reason = replication.RULED_OUT
             elif saved:
-                template = "So far, {write} is {copies}, and not committed."
+                template = "So far, {write} is {copies}, but no leader has committed it."
+                if _leads_in_term(world, self.leader, entry.term):
+                    template = "Now {write} is {copies}, but the leader awaits acknowledgments."
                 self.caption = compose(template, write=write, copies=copies)
                 self.reason = replication.uncommitted(world, self.leader, entry.index)
 
-    def _quorum_of(self, entry: Entry) -> Collection[int]:
-        """The members that the leader had counted when it committed; all if that is unknown."""
+    def _commit_of(self, entry: Entry) -> EntryCommitted | None:
+        """The event in which a leader committed an entry, if that was recent."""
         context = self.context
         for world in reversed((*context.earlier, context.before)):
             if context.decision_at and GroundTruth(world).commit_index < entry.index:
                 steps = range(world.step + 1, self.world.step + 1)
-                return _counted_copies(world, map(context.decision_at, steps), entry.index)
-        return self.world.member_ids
+                return _find_commit(world, map(context.decision_at, steps), entry.index)
+        return None
 
     def _trace_local_read(self, received: str) -> str:
         for row in (RAFT, WAL, *map(member_name, self.peers)):
@@ -310,17 +314,30 @@ class RequestPath:
             self.arrows.append(BoardArrow(id_, source, tile.id, starts_vertically=fans_out))
 
 
-def _counted_copies(world: World, decisions: Iterable[Decision], index: int) -> Collection[int]:
-    """Replay decisions until a leader commits an index, and return the members that it counts."""
+def _find_commit(world: World, decisions: Iterable[Decision], index: int) -> EntryCommitted | None:
+    """Replay decisions until a leader commits an index."""
     events: list[TraceEvent] = []
     world = world.fork(tracer=lambda _, event: events.append(event))
     for decision in decisions:
         world.decide(decision)
         for event in events:
             if isinstance(event, EntryCommitted) and event.last >= index:
-                return tuple(event.verdict.facts.copies)
+                return event
         events.clear()
-    return world.member_ids
+    return None
+
+
+def _leads_in_term(world: World, member: int, term: int) -> bool:
+    is_leader = world_queries.role_name(world, member) == "leader"
+    return is_leader and world.member(member).raft.term == term
+
+
+def _describe_count(world: World, leader: int, entry: Entry) -> str:
+    """The note on an uncommitted entry: what its leader has counted."""
+    if not _leads_in_term(world, leader, entry.term):
+        return "not committed"
+    facts = collect_commit_facts(world.member(leader).raft, entry.index)
+    return f"not committed: {len(facts.copies)} counted, {facts.needed} needed"
 
 
 def _stage_id(row: str, column: int) -> str:
@@ -345,13 +362,14 @@ def entry_state(world: World, member: int, entry: Entry) -> int:
     running = world.machine(member).member
     if running is None:
         stored = world_queries.stored_state(world, member)
-        return SYNCED if entry in stored.entries[-RECENT_RECORDS:] else MISSING
+        is_compacted = entry.index <= stored.snapshot.index
+        return SYNCED if is_compacted or entry in stored.entries[-RECENT_RECORDS:] else MISSING
     log = running.raft.log
     if entry.index >= log.snapshot_index and not log.matches(entry.index, entry.term):
         return MISSING
     if entry.index <= running.applied_index:
         return APPLIED
-    if entry.index > log.durable_index:
+    if entry.index > world_queries.synced_index(world, member):
         return WRITTEN
     return COMMITTED if entry.index <= log.commit_index else SYNCED
 

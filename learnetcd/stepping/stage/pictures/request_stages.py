@@ -35,6 +35,7 @@ from learnetcd.stepping.session.views.member import RecordView
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.simulator.world_queries import synced_index
 from learnetcd.stepping.stage.captions.requests import describe_response
 from learnetcd.stepping.stage.pictures.request_path import HTTP, RAFT, STORE, WAL, uses_read_index
 
@@ -122,7 +123,8 @@ class _Tracker:
                 text = f"{self._name} forwards it to {member_name(event.leader)}, its leader"
                 self._add("forward", RAFT, text, event)
             case clients.ProposalHeld() if event.request_id == self._record.request_id:
-                self._add("wait", RAFT, f"{self._name} cannot propose it: {event.reason}", event)
+                text = f"{self._name} waits to propose it, because {event.reason}"
+                self._add("wait", RAFT, text, event)
             case replication.LeaderAppended():
                 log = world.member(self._member).raft.log
                 for entry in log.entries(event.first, event.last):
@@ -148,7 +150,7 @@ class _Tracker:
                 text = _describe_record(world, self._member, entry)
                 self._add("fsync", WAL, f"{text}, not synced", event)
                 self._has_record = _find_record(world, self._member, entry) is not None
-            case replication.EntriesDurable() if event.first <= index <= event.last:
+            case storage.LogSynced() if index <= synced_index(world, self._member):
                 if written := self.stages.get("fsync"):
                     text = _describe_record(world, self._member, entry)
                     self.stages["fsync"] = replace(written, text=f"{text}, synced")

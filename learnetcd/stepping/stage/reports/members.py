@@ -106,8 +106,8 @@ def _report_log(report: Report, member: int, event: TraceEvent) -> None:
             add("appended", first, last, _requests_in(report, member, range(first, last + 1)))
         case replication.EntriesAccepted(first=first, last=last) if not event.already_there:
             add("appended", first, last, [])
-        case replication.EntriesDurable(first=first, last=last):
-            add("saved", first, last, entry_names("appended", member, range(first, last + 1)))
+        case storage.LogSynced() if report.step.saved_indexes:
+            _report_save(report, member)
         case replication.EntryCommitted(first=first, last=last):
             copies = [
                 f"saved-{member}-{last}" if holder == member else f"counted-{member}-{holder}"
@@ -126,6 +126,18 @@ def _report_log(report: Report, member: int, event: TraceEvent) -> None:
         case storage.SnapshotSaved(index=index):
             causes = [f"committed-{member}-{index}"]
             report.add_change("took-snapshot", member, str(index), causes=causes)
+
+
+def _report_save(report: Report, member: int) -> None:
+    """Name what the fsync has saved, even if the log in memory has replaced it since."""
+    indexes = report.step.saved_indexes
+    entries = {entry.index: entry for batch in report.step.synced for entry in batch.entries}
+    text = "snapshot"
+    if last := entries.get(indexes[-1]):
+        text = entry_label(last, GroundTruth(report.span.after).logs[member])
+    causes = entry_names("appended", member, indexes)
+    names = entry_names("saved", member, indexes)
+    report.add_change("saved", member, text, indexes=indexes, causes=causes, names=names)
 
 
 def _report_service(report: Report, member: int, event: TraceEvent) -> None:

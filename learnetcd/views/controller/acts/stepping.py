@@ -5,7 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.step_sizes import StepSize
+from learnetcd.stepping.stage.pictures.catalog import RAFT
+from learnetcd.stepping.stage.pictures.member import MEMBER
 from learnetcd.views.controller import idle_time, playback
 from learnetcd.views.controller.arguments import parse_number
 
@@ -19,7 +23,22 @@ MAX_WAIT_MS = 60_000
 def step_forward(controller: Controller, step_size: StepSize) -> None:
     """Pause, and take one step of the given size."""
     controller.pause()
+    _reveal_election(controller)
     controller.session.forward(step_size)
+
+
+def _reveal_election(controller: Controller) -> None:
+    """Leave the picture of a finished request if an election would pass behind it."""
+    session = controller.session
+    stage = controller.stage
+    if stage.chosen_picture != MEMBER.name or not isinstance(session, Session):
+        return
+    with session.lock:
+        world = session.history.timeline.world
+        roles = {world_queries.role_name(world, member) for member in world.alive_ids}
+        is_stable = world_queries.can_commit(world) and "candidate" not in roles
+        if not (is_stable or world.clients.pending):
+            stage.show(RAFT)
 
 
 def step(controller: Controller, text: str) -> None:
@@ -53,6 +72,7 @@ def next_event(controller: Controller, text: str) -> None:
 def next_beat(controller: Controller, words: str) -> None:
     """Play the next beat of the stage, or skip recorded idle time."""
     controller.pause()
+    _reveal_election(controller)
     stage = controller.stage
     view = stage.view()
     if not view.at_end and (number := idle_time.beat_beyond_fold(view, +1)):

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Flight, Frame, Stage
+from learnetcd.stepping.stage.animation.journeys import LOST_AT
 from learnetcd.stepping.stage.model import Hop
 from learnetcd.views.figures.stage.board_animation import BoardAnimationBuilder
 from learnetcd.views.figures.stage.caption import caption
@@ -210,7 +211,9 @@ class AnimationBuilder(KeyframeAnimation):
             self._fade_in(sprite, begins, layout.position_on_link(message, flight.start))
         keys = self.tracks[self.messages[message.id]]
         rests = layout.resting_positions(beat.after).get(message.id)
-        goal = rests or layout.position_on_link(message, flight.end)
+        is_stopped = flight.fate != "arrives" and beat.after.is_blocked(message)
+        end = min(flight.end, LOST_AT) if is_stopped else flight.end
+        goal = rests or layout.position_on_link(message, end)
         keys.append(Keyframe(departs, keys[-1].at, opacity=1))
         if hop < flight.moves_in(len(beat.hops))[-1]:
             keys.append(Keyframe(arrives, keys[-1].at.toward(goal, 0.5), opacity=1))

@@ -131,7 +131,8 @@ class RingLayout:
             start = self.position_on_link(message, 0)
             goal = self.positions[message.receiver]
             # Try percentages of the way that are clear of both ends, nearest to the true one first.
-            parts = sorted(range(22, 79, 2), key=lambda part: abs(part - 100 * message.position))
+            stop = 50 if frame.is_blocked(message) else 79  # a cut is in the middle of its link
+            parts = sorted(range(22, stop, 2), key=lambda part: abs(part - 100 * message.position))
             for box in (start.toward(goal, part / 100) for part in parts):
                 if not any(box.overlaps(other) for other in taken):
                     placed[message.id] = box

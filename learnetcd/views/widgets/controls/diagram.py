@@ -71,9 +71,9 @@ def _mark_to_json(mark: Mark) -> dict[str, Any]:
     if isinstance(mark, Note):
         return fields | {"shape": "note", "party": mark.party, "tone": mark.tone}
     if isinstance(mark, Arrow):
-        names = ("kind", "sender", "receiver", "origin", "ending")
+        names = ("kind", "sender", "receiver", "origin", "ending", "delay")
         fields |= {name: getattr(mark, name) for name in names}
-        return fields | {"shape": "arrow", "track": mark.track.number if mark.track else 0}
+        return fields | {"shape": "arrow"}
     return fields | {"shape": "divider", "tone": "fault" if mark.is_fault else "plain"}
 
 

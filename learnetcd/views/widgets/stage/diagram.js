@@ -10,9 +10,6 @@ const MIN_NOTE = 166;
 const HEAD = 8;
 /** What a note needs besides its text. */
 const PADDING = 10;
-/** Between a receiver and the nearest bent arrow, and between two of those. */
-const FIRST_TRACK = 18;
-const TRACK = 7;
 /** The font size of the pane's text at which one unit is one pixel. */
 const BASE_FONT = 14;
 
@@ -21,7 +18,7 @@ const PENDING_ROWS = 4;
 /** How far an arrow that has not arrived is drawn. */
 const PART_OF_THE_WAY = 0.72;
 /** @type {Record<string, string>} */
-const FATES = { lost: "lost", travels: "on its way", held: "held", doomed: "cannot arrive", bends: "sent" };
+const FATES = { lost: "lost", travels: "on its way", held: "held", doomed: "cannot arrive" };
 
 /** @typedef {{x: (party: Party) => number, name: (party: Party) => string, lane: number, width: number}} Lanes */
 
@@ -64,7 +61,7 @@ export class Diagram {
       x: (party) => (parties.indexOf(party) + 0.5) * lane,
       name: (party) => names.get(party) ?? "",
     };
-    const rows = diagram.rows.flatMap((row) => splitIfCrowded(row, lane));
+    const rows = diagram.rows.flatMap((row) => splitIfCrowded(row, lane)).flatMap(withRemark);
     const height = ROW * Math.max(2, rows.length + 0.5);
     const attributes = {
       viewBox: `0 0 ${lanes.width} ${height}`,
@@ -119,6 +116,23 @@ function splitIfCrowded(row, lane) {
   return isCrowded ? row.marks.map((mark) => ({ ...row, marks: [mark] })) : [row];
 }
 
+/** A lane is too narrow for the reason of a delay, which gets a row below its arrows.
+ * @type {(row: DiagramRow) => DiagramRow[]} */
+function withRemark(row) {
+  const arrows = row.marks.filter((mark) => mark.shape === "arrow");
+  if (!arrows[0]?.delay) return [row];
+  const parties = arrows.flatMap(({ sender, receiver }) => [sender, receiver]);
+  return [row, { ...row, marks: [], remark: { text: `(${arrows[0].delay})`, parties } }];
+}
+
+/** @type {(remark: NonNullable<DiagramRow["remark"]>, lanes: Lanes) => Shape} */
+function remarkText({ text: words, parties }, lanes) {
+  const columns = parties.map(lanes.x);
+  const middle = (Math.min(...columns) + Math.max(...columns)) / 2;
+  const half = widthOf(words) / 2;
+  return text(Math.max(half, Math.min(middle, lanes.width - half)), -6, words, "dim");
+}
+
 /** @param {number} number */
 const rowCenter = (number) => ROW * (number + 0.6);
 
@@ -140,6 +154,7 @@ function backdrop(row, number, lanes, beat) {
       group(middle, "current", [rectangle(lanes.width, ROW, 0)]),
     ...states.map((state) => state || undefined),
     ...wallsOf(row, lanes).map((x) => line({ x, y: -ROW / 2 }, { x, y: ROW / 2 }, "wall")),
+    row.remark && remarkText(row.remark, lanes),
     waited_ms > 0 && text(middle.x, 0, `${(waited_ms / 1000).toFixed(1)} s later`, "dim"),
   ]);
 }
@@ -149,16 +164,13 @@ const isUnderWay = (mark) => mark.shape === "arrow" && ["travels", "held", "doom
 
 /** @type {(diagram: DiagramState, lanes: Lanes) => Shape[]} */
 function marks({ rows, selected, chain }, lanes) {
-  // A bent arrow runs down to the last row with its ID. Its first part draws that, behind the rows in between.
-  const lastRows = new Map(rows.flatMap((row, number) => row.marks.map(({ id }) => [id, number])));
-  const latest = rows.findLastIndex((row) => !row.marks.some(isUnderWay));
+  const latest = rows.findLastIndex((row) => !row.remark && !row.marks.some(isUnderWay));
   const present = Math.min(latest + PENDING_ROWS, rows.length - 1);
   return rows.flatMap((row, number) =>
     row.marks.map((mark) => {
       const y = rowCenter(number);
-      const descent = ROW * ((lastRows.get(mark.id) ?? number) - number);
       const { label, look, shapes } =
-        mark.shape === "arrow" ? arrow(mark, row, y + 7, lanes, descent) : note(mark, row, y, lanes);
+        mark.shape === "arrow" ? arrow(mark, row, y + 7, lanes) : note(mark, row, y, lanes);
       const isAnchor = selected ? mark.id === selected : number === present;
       const attributes = {
         key: `${mark.id} ${mark.shape === "arrow" ? mark.origin : ""}`,
@@ -211,43 +223,37 @@ function pill(words, x, y, room) {
   return group({ x, y }, "note-box", [rectangle(widthOf(shown) + 8, ROW - 6, 5), text(0, 0, shown)]);
 }
 
-/** @type {(mark: DiagramArrow, row: DiagramRow, y: number, lanes: Lanes, descent: number) => DrawnMark} */
-function arrow({ kind, sender, receiver, text: words, origin, ending, track }, row, y, lanes, descent) {
+/** @type {(mark: DiagramArrow, row: DiagramRow, y: number, lanes: Lanes) => DrawnMark} */
+function arrow({ kind, sender, receiver, text: words, origin, ending, delay }, row, y, lanes) {
   const [from, to] = [lanes.x(sender), lanes.x(receiver)];
   const direction = Math.sign(to - from);
-  const turn = to - direction * (FIRST_TRACK + TRACK * track);
   let end = to - direction * lanes.lane * (1 - PART_OF_THE_WAY);
   if (ending === "arrives") end = to - direction * 2;
-  else if (ending === "bends") end = turn;
-  else if (origin === "track") end = turn + direction * HEAD;
   const crossed = wallsOf(row, lanes).filter((x) => (x - from) * (to - x) > 0);
   const isBetweenMembers = typeof sender === "number" && typeof receiver === "number";
   const isBlocked = isBetweenMembers && crossed.length > 0 && ["lost", "doomed"].includes(ending);
   if (isBlocked) end = direction > 0 ? Math.min(...crossed) : Math.max(...crossed);
-  const path = `M${origin === "track" ? turn : from},${y}H${end}${ending === "bends" ? `v${descent}` : ""}`;
   // The arrows of a broadcast lie on each other, so each label takes only the last stretch of its own.
   const stretches = row.marks
     .map((other) => (other.shape === "arrow" ? direction * (to - lanes.x(other.receiver)) : 0))
     .filter((length) => length > 0);
-  const stretch = Math.min(Math.abs(to - from), ...stretches);
-  const room = origin === "track" ? lanes.lane - Math.abs(to - turn) : stretch;
-  const center = { x: (origin === "track" ? turn : to) - (direction * room) / 2, y: y - 7 };
+  const room = Math.min(Math.abs(to - from), ...stretches);
+  const center = { x: to - (direction * room) / 2, y: y - 7 };
   if (isBlocked) center.x = (from + end) / 2;
-  const isAlone = row.marks.length === 1 && origin !== "track";
+  const isAlone = row.marks.length === 1;
   const shown = fitted(words, isAlone ? Math.max(room, 1.5 * lanes.lane) : room - 4, "");
-  const isRepeated = isBlocked && stretch < Math.abs(to - end); // a nearer one has the round's label
+  const isRepeated = isBlocked && room < Math.abs(to - end); // a nearer one has the round's label
   const hasCross = ending === "lost" || isBlocked;
-  const hasHead = !hasCross && ending !== "bends";
   return {
-    label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${words}`, FATES[ending]]
+    label: [`${lanes.name(sender)} to ${lanes.name(receiver)}: ${words}`, FATES[ending], delay]
       .filter(Boolean)
       .join(", "),
     look: `is-${kind} ends-${ending}`,
     shapes: [
       group(center, "hit-area", [rectangle(room, ROW - 2, 5)]),
-      shape("path", { class: "shaft", d: path }),
-      origin === "dot" && shape("circle", { cx: from, cy: y, r: 3.5 }),
-      hasHead && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
+      shape("path", { class: "shaft", d: `M${from},${y}H${end}` }),
+      shape("circle", { class: origin === "dot" ? "" : "hollow", cx: from, cy: y, r: 3.5 }),
+      !hasCross && shape("path", { class: "head", d: `M${end},${y}l${-direction * HEAD},-4v8z` }),
       isBlocked &&
         isAlone &&
         Math.abs(to - end) > lanes.lane &&

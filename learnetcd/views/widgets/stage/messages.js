@@ -42,7 +42,7 @@ export function messages(moment, { flights, effect }) {
     const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
     const source = origin ?? between(sender, receiver, start);
     const goal =
-      after.get(message.id) ?? between(sender, receiver, fate === "lost" ? Math.min(end, 0.6) : end);
+      after.get(message.id) ?? between(sender, receiver, fate === "lost" ? Math.min(end, 0.5) : end);
     // A lost message stops, is crossed out, and fades.
     const stop = fate === "lost" ? from + (until - from) / 2 : until;
     const done = moves.map((move) => progress(time, move.from, Math.min(move.until, stop) - move.from));
@@ -150,7 +150,7 @@ function restingPlaces(frame, layout, subjects = []) {
   /** @param {Message} message */
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
   for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
-    const points = candidates(message, layout);
+    const points = candidates(message, layout, isBlocked(message, frame));
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
       points
@@ -174,15 +174,23 @@ function restingPlaces(frame, layout, subjects = []) {
   return places;
 }
 
+/** Whether a message's link is cut in its direction. @type {(message: Message, frame: Frame) => boolean} */
+const isBlocked = ({ sender, receiver }, { links }) =>
+  links.some(
+    ({ a, b, a_to_b, b_to_a }) =>
+      (a === sender && b === receiver && !a_to_b) || (b === sender && a === receiver && !b_to_a),
+  );
+
 /** Points on a link, and then beside it, first on the outside of the ring, where no other link is.
- * @type {(message: Message, layout: Layout) => Point[]} */
-function candidates({ sender, receiver, position }, { at, cluster }) {
+ * @type {(message: Message, layout: Layout, endsAtCut: boolean) => Point[]} */
+function candidates({ sender, receiver, position }, { at, cluster }, endsAtCut) {
   const [from, to] = [at(sender), at(receiver)];
   const center = { x: cluster.width / 2 - from.x, y: cluster.height / 2 - from.y };
   const outward = Math.sign((to.y - from.y) * center.x - (to.x - from.x) * center.y) || 1;
   const length = distance(from, to) || 1;
   const wanted = 0.5 + (position - 0.5) * 0.6;
-  const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + 0.045 * index);
+  const spacing = endsAtCut ? 0.018 : 0.045; // a cut is in the middle of its link
+  const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + spacing * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
   const asides = [0, 16, -16, 32, 46, -32, 62, -46, -62].map((aside) => aside * outward);
   return asides.flatMap((aside) =>

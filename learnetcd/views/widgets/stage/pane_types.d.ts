@@ -85,6 +85,8 @@ interface DiagramRow {
   /** The members that have the wall of a partition on their left. */
   walls: number[];
   waited_ms: number;
+  /** Why the arrows in the row above are late, and between whom to write that. */
+  remark?: { text: string; parties: Party[] };
 }
 
 interface MarkBase {
@@ -101,7 +103,7 @@ interface DiagramArrow extends MarkBase {
   receiver: Party;
   origin: string;
   ending: string;
-  track: number;
+  delay: string;
 }
 
 type DiagramMark =

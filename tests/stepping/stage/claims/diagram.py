@@ -5,12 +5,12 @@ The hooks are on a cluster of their own, which repeats the run's decisions and i
 """
 
 from collections import Counter, defaultdict
-from itertools import combinations, pairwise
+from itertools import pairwise
 
 from learnetcd import Cluster, events
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.simulator.decisions import Drop, Hold
+from learnetcd.stepping.simulator.decisions import Drop, Hold, SetRule
 from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, Divider, Note
 
 NOTES = {
@@ -36,6 +36,17 @@ REQUESTS = {
     "HeartbeatReply": {"Heartbeat"},
     "ForwardReadReply": {"ForwardRead"},
 }
+
+DELAYS = {
+    "crashed": "MemberCrashed",
+    "paused": "MemberPaused",
+    "timed out": "ElectionStarted",
+    "earlier term": "TermChanged",
+    "won": "BecameLeader",
+    "the cut": "LinkCut",
+    "the heal": "LinkHealed",
+}
+"""If the reason for a delay ends in these words, the event happened while it was in flight."""
 
 TURNING_POINTS = ("TermChanged", "BecameLeader", "SteppedDown", "MemberCrashed", "MemberPaused")
 
@@ -110,8 +121,10 @@ class DiagramCheck:
         self.notes_match_events()
         self.tallies_have_their_replies()
         self.replies_have_their_requests()
+        self.acknowledgments_follow_their_saves()
         self.only_idle_exchanges_fold(singled_out)
         self.dots_are_at_departures()
+        self.late_arrows_say_why()
         self.rows_follow_the_run()
 
     def arrivals(self, receiver, above):
@@ -171,7 +184,9 @@ class DiagramCheck:
                 self.expect("tally has its replies", len(shown) >= others_needed, note)
 
     def replies_have_their_requests(self):
-        for y, arrow in self.dots.values():
+        for y, arrow in self.arrows:
+            if arrow.origin == "duplicate":
+                continue
             reply = self.witness.sent[arrow.id]
             if reply.kind not in REQUESTS:
                 continue
@@ -185,6 +200,24 @@ class DiagramCheck:
             self.expect("reply has its request", requests, arrow)
             if direct and self.had_an_effect(arrow.id):
                 self.expect("reply has its request", id_of(direct[0].message) in self.ends, arrow)
+
+    def acknowledgments_follow_their_saves(self):
+        """A member that has received entries is drawn saving them above their acknowledgment."""
+        if any(isinstance(decision, SetRule) for decision in self.witness.decisions):
+            return
+        for y, arrow in self.arrows:
+            if arrow.kind != "ack" or arrow.origin == "duplicate":
+                continue
+            sent = self.witness.sent[arrow.id]
+            index = sent.message.body.index
+            saves = {
+                item.id
+                for item in self.diagram.occurrences
+                if f"saved-{arrow.sender}-{index}" in item.names and item.step <= sent.step
+            }
+            above = [note for row, note in self.notes if row < y and note.party == arrow.sender]
+            is_saved = any(note.id in saves or note.kind == "started" for note in above)
+            self.expect("acknowledgment follows its save", is_saved or not index, arrow)
 
     def had_an_effect(self, message):
         """Whether a message has arrived, and caused more than the reply to a heartbeat."""
@@ -236,6 +269,19 @@ class DiagramCheck:
         for steps in delivered.values():
             self.expect("dots in the order of sending", steps == sorted(steps), steps)
 
+    def late_arrows_say_why(self):
+        witness = self.witness
+        for _, arrow in self.ends.values():
+            if arrow.origin != "late":
+                continue
+            self.expect("late arrow", bool(arrow.delay) == (arrow.ending == "arrives"), arrow)
+            steps = range(witness.sent[arrow.id].step, arrow.step + 1)
+            meanwhile = [event for step in steps for event in witness.by_step[step]]
+            for words, name in DELAYS.items():
+                if arrow.delay.endswith(words):
+                    members = {number(event.member) for event in meanwhile if event.name == name}
+                    self.expect("reason for a delay", members & set(link(arrow)), arrow)
+
     def rows_follow_the_run(self):
         lifelines = defaultdict(list)
         for y, note in self.notes:
@@ -248,9 +294,6 @@ class DiagramCheck:
         for party, marks in lifelines.items():
             for upper, lower in pairwise(sorted(marks)):
                 self.expect("rows follow the run", upper[1:] <= lower[1:], party, upper, lower)
-        for row in self.diagram.rows:
-            for a, b in combinations(row.tracks, 2):
-                self.expect("tracks are apart", a[1:] != b[1:], a, b)
 
 
 def link(arrow):

@@ -44,6 +44,9 @@ def check_story(beat, witness, expect):
     for members in re.findall(rf"to its log and sends \w+ to {MEMBERS}", beat.caption):
         receivers = {event.receiver.name for event in named(events, "MessageSent")}
         expect("true of each", set(re.findall(r"S\d", members)) <= receivers, beat.caption)
+    for member in re.findall(r"(S\d) restarts .* (?:replays|applies) ", beat.caption):
+        appliers = {event.member.name for event in named(events, "EntryApplied")}
+        expect("loading is not applying", member in appliers, beat.caption)
     check_tallies(beat, expect)
     check_notes(beat, expect)
     if beat.topic in ("commit", "indirect-commit") and not named(events, "MembershipChanged"):
@@ -63,7 +66,7 @@ def check_notes(beat, expect):
     for verb in re.findall(r"which (ignores|rejects) it in term", caption):
         expect("a note has the caption's verb", any(verb in note for note in notes), caption, notes)
     if "cannot get a read index" in caption:
-        expect("a dropped read has a note", any("read index" in note for note in notes), caption)
+        expect("a dropped read has a note", "no leader" in notes, caption)
     commits = [len(change.indexes) for change in changes if change.kind == "committed"]
     if beat.topic == "commit" and len(commits) == 1:
         for count in re.findall(r"(?:commits|majority has) (\d+) entries", caption):
@@ -78,6 +81,7 @@ def check_tallies(beat, expect):
     members = {member.id: member for member in frame.members}
     entries = [id_.split("-") for id_ in Sentence(beat.caption).elements if id_.startswith("entry")]
     indexes = {int(index) for _, _, index in entries}
+    check_commit_rule(frame, expect)
     for meter in meters_of(beat, frame):
         if not meter.owner:
             continue
@@ -88,10 +92,21 @@ def check_tallies(beat, expect):
         if meter.kind == "votes" and owner.role == "candidate":
             expect("a tally names its term", f"term {owner.term}" in meter.wording(24), meter)
         if meter.kind == "commit":
-            expect("one subject", not indexes or meter.index in indexes, beat.caption, line)
+            earlier = {tile.index for tile in owner.log if tile.term < owner.term}
+            is_subject = meter.index in indexes or (meter.reached and indexes & earlier)
+            expect("one subject", not indexes or is_subject, beat.caption, line)
             expect("a check mark means committed", "✓" not in line, line)
             is_doomed = any(tile.conflicts and tile.index == meter.index for tile in owner.log)
             expect("a doomed entry needs nothing", not (is_doomed and "needs" in line), line)
+
+
+def check_commit_rule(frame, expect):
+    """Raft §5.4.2: a count commits only an entry of the leader's own term."""
+    members = {member.id: member for member in frame.members}
+    for meter in frame.meters:
+        if meter.kind == "commit" and meter.reached and not frame.is_at_risk:
+            leader = members[meter.owner]
+            expect("counts its own term", leader.tile_at(meter.index).term == leader.term, meter)
 
 
 def check_causes(beat, witness, expect):

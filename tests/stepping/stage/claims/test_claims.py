@@ -42,7 +42,7 @@ def test_a_run_that_once_had_a_false_claim_is_clean(seed, tmp_path):
     assert audit_run(seed, tmp_path, reader_for(seed)).total() > 100
 
 
-@pytest.mark.parametrize("seed", [*range(12), 770077, 770086, 770108])
+@pytest.mark.parametrize("seed", [*range(12), 770077, 770086, 770108, 790022])
 def test_the_diagram_of_a_stepped_run_agrees_with_the_hooks(seed, tmp_path):
     counts = audit_stepping(seed, tmp_path)
     assert counts["dot at departure"] > 0
@@ -60,7 +60,7 @@ def test_a_scene_is_told_truly_one_message_at_a_time(name):
 
 
 DIAGRAM_FAULTS = {
-    "dot at departure": (rows, "bent_messages", lambda occurrences, cuts: set()),
+    "dot at departure": (rows, "reasons_for_delay", lambda occurrences, start: {}),
     "only idle folds|has its": (rows, "with_causes", lambda occurrences, effects: set(effects)),
     "rows follow the run|has its|dot at": (packing, "_are_independent", lambda a, b: True),
     "touched message": (Cursor, "mark_single_step", lambda cursor, start: None),

@@ -1,10 +1,7 @@
 """The arrow of one message. A dot marks its departure, and its head says what became of it.
 
 ●──── x=1 ───▶   delivered         ●╌╌╌ x=1 ╌╌▷     in flight       ●╌╌ x=1 ╌╌‖   held
-●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed
-
-●── x=1 ─╮       bent
-     x=1 ╰───▶
+●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ○─── x=1 ──▶   late
 """
 
 from __future__ import annotations
@@ -42,13 +39,11 @@ FILLS = {
 
 HEADS = {
     "arrives": "◀▶",
-    "bends": "╭╮",
     "travels": "◁▷",
     "held": "‖‖",
     "lost": "✕✕",
     "doomed": "✕✕",
 }
-TAILS = {"dot": "●●", "track": "╯╰"}
 """The first character is for a left arrow, and the second for a right arrow."""
 
 PADDED_ROOM = 18
@@ -73,9 +68,11 @@ class PlacedArrow:
         self._is_complete = progress >= 1
         self._target = Target.of_mark(arrow)
         self._direction = 1 if lanes.x(arrow.receiver) > lanes.x(arrow.sender) else -1
-        self._start = self._find_start()
+        self._start = lanes.x(arrow.sender)
         length = max(1, round(abs(self._find_end() - self._start) * progress))
         self.tip = self._start + self._direction * length
+        self.ends = (self._start, self.tip)
+        self._room = length - 1
         self.course = (self._start, self._direction)
 
     def draw_line(self, grid: Grid, style: str) -> None:
@@ -84,8 +81,8 @@ class PlacedArrow:
         glyph = "╌" if arrow.ending in UNDER_WAY else "─"
         low, high = sorted((self._start, self.tip))
         grid.put(low, 0, glyph * (high - low + 1), style, self._target)
-        if arrow.origin in TAILS:
-            grid.put(self._start, 0, TAILS[arrow.origin][self._direction > 0], style, self._target)
+        dot = "●" if arrow.origin == "dot" else "○"
+        grid.put(self._start, 0, dot, style, self._target)
 
     def draw_head(self, grid: Grid, style: str) -> None:
         """Draw the head."""
@@ -99,37 +96,32 @@ class PlacedArrow:
             x = self.tip + 2 if self._direction > 0 else self.tip - 1 - width_of(text)
             grid.put(x, 0, text, style, self._target)
 
-    def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str]) -> None:
-        """Draw the label near the sender. At a bent arrow's end, draw it before the corner."""
-        if self._arrow.origin == "track":
-            room = abs(self._start - self._lanes.x(self._arrow.sender)) - 1
-            text = self._text(room, style, neighbors)
-            x = self._start - width_of(text) if self._direction > 0 else self._start + 1
-        else:
-            room = abs(self.tip - self._start) - 1
-            if not self._is_complete and width_of(self._arrow.label) > room:
-                return
-            text = self._text(room, style, neighbors)
-            # The label stays short of the next lifeline or wall, if it fits there.
-            walls = (abs(x - self._start) for x in self._walls_up_to(self.tip))
-            stretch = min(room, max(min([self._lanes.pitch, *walls]) - 2, width_of(text) + 1))
-            gap = (stretch - width_of(text)) // 2
-            x = self._start + 1 + gap if self._direction > 0 else self._start - gap - width_of(text)
+    def has_room_for(self, remark: str) -> bool:
+        """Whether a remark fits after the whole label."""
+        return width_of(f" {self._arrow.label} {remark} ") < self._room
+
+    def draw_label(self, grid: Grid, style: str, neighbors: Iterable[str], delay: str) -> None:
+        """Draw the label near the sender, with the reason for a delay if one is given."""
+        room = self._room
+        if not self._is_complete and width_of(self._arrow.label) > room:
+            return
+        text = self._text(room, style, neighbors, delay)
+        # The label stays short of the next lifeline or wall, if it fits there.
+        walls = (abs(x - self._start) for x in self._walls_up_to(self.tip))
+        stretch = min(room, max(min([self._lanes.pitch, *walls]) - 2, width_of(text) + 1))
+        gap = (stretch - width_of(text)) // 2
+        x = self._start + 1 + gap if self._direction > 0 else self._start - gap - width_of(text)
         grid.put(x, 0, text, style, self._target)
 
-    def _text(self, room: int, style: str, neighbors: Iterable[str]) -> str:
+    def _text(self, room: int, style: str, neighbors: Iterable[str], delay: str) -> str:
         arrow = self._arrow
         label = arrow.label
         for party in (arrow.sender, arrow.receiver):
             if isinstance(party, str) and party not in self._lanes.clients:
                 label = Label(party, ": ", label)
-        sender = self._far_member(arrow.sender, self._start)
-        origin = f"from {sender}" if sender else ""
-        for forms in ([origin], [arrow.remark, arrow.short_remark]):
-            spare = room - width_of(Label(label).abbreviated)
-            fitting = (form for form in forms if width_of(form) < spare)
-            if addition := next(fitting, ""):
-                label = Label(label, " ", addition)
+        for remark in (arrow.remark, delay):
+            if remark and width_of(remark) < room - width_of(Label(label).abbreviated):
+                label = Label(label, " ", remark)
         if style == "focus":
             return f"▸{clip_text(label, room - 2, neighbors)}◂"
         if width_of(label) + 3 <= room:
@@ -144,22 +136,11 @@ class PlacedArrow:
             return self._backdrop.name(party)
         return ""
 
-    def _find_start(self) -> int:
-        arrow = self._arrow
-        if arrow.origin == "dot":
-            return self._lanes.x(arrow.sender)
-        if arrow.track:
-            return self._lanes.track_x(arrow.track)
-        return self._lanes.x(arrow.sender) + 2 * self._direction  # it does not touch the lifeline
-
     def _find_end(self) -> int:
         arrow = self._arrow
         goal = self._lanes.x(arrow.receiver)
         if arrow.ending == "arrives":
             return goal - self._direction
-        if arrow.track:
-            corner = self._lanes.track_x(arrow.track)
-            return corner if arrow.ending == "bends" else goal - 2 * self._direction
         sides = {self._backdrop.side_of(arrow.sender), self._backdrop.side_of(arrow.receiver)}
         walls = self._walls_up_to(goal)
         if walls and len(sides) == 2 and all(sides):

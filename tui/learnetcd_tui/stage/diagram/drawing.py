@@ -100,7 +100,7 @@ class Viewport:
         state = self._state
         view = state.view
         if self._lit:
-            lit = self._lit & {*_ids(row), *(track.message for track in row.tracks)}
+            lit = self._lit & _ids(row)
             selected = state.selected_mark if state.selected_mark in lit else ""
             return Emphasis("faint", selected=selected, lit=lit)
         if row.step < view.beat.first and not _is_pending(row):
@@ -159,9 +159,7 @@ def _long_labels(rows: Iterable[DiagramRow]) -> Iterator[str]:
 
 def _line_with(text: str, below: DiagramRow) -> DiagramRow:
     """A line across the diagram that is not a part of the run."""
-    return DiagramRow(
-        below.backdrop, marks=(Divider("", 0, text, is_fault=False),), tracks=below.tracks
-    )
+    return DiagramRow(below.backdrop, marks=(Divider("", 0, text, is_fault=False),))
 
 
 def _draw_legend(state: StageState, lanes: Lanes) -> Line:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import Track
 from learnetcd.stepping.stage.diagram.order import walls
 from learnetcd.stepping.stage.occurrences import Party
 from learnetcd_tui.canvas import Target
@@ -61,14 +60,6 @@ class Lanes:
         if party in self.clients:
             return self.left(party) + self.client_width // 2
         return 0 if isinstance(party, str) else self.width - 1
-
-    def track_x(self, track: Track) -> int:
-        """The column in which a bent arrow runs downward."""
-        distance = 3 + track.number
-        if self.pitch >= FULL_PITCH - 2:
-            distance = 4 + 2 * track.number
-        goal = self.x(track.receiver)
-        return goal - distance if self.x(track.sender) < goal else goal + distance
 
     def walls(self, backdrop: Backdrop) -> dict[int, tuple[int, int]]:
         """The column of each wall, with the members on its two sides."""

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from learnetcd.stepping.labels import Label
-from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Note, Track
+from learnetcd.stepping.stage.diagram.delays import SENT_EARLIER
+from learnetcd.stepping.stage.diagram.model import Arrow, DiagramRow, Divider, Note
 from learnetcd.stepping.stage.occurrences import Party
 from learnetcd.stepping.stage.sentence import Look
 from learnetcd_tui.canvas import Line, Target, width_of
@@ -64,7 +65,6 @@ def draw_row(
     """Draw a row. Where its labels are shortened, they stay distinct from `neighbors`."""
     grid = Grid(lanes.width, 1)
     draw_lifelines(grid, lanes, row.backdrop, is_faint=emphasis.age == "faint")
-    _draw_tracks(grid, row.tracks, lanes, emphasis)
     if row.waited_ms:
         x = lanes.x(lanes.clients[0]) + 2
         grid.put(x, 0, f"+{row.waited_ms / 1000:.1f} s ", emphasis.quiet)
@@ -81,12 +81,6 @@ def draw_row(
     return grid.lines()[0]
 
 
-def _draw_tracks(grid: Grid, tracks: Iterable[Track], lanes: Lanes, emphasis: Emphasis) -> None:
-    for track in tracks:
-        style = "strong" if track.message in emphasis.lit else emphasis.quiet
-        grid.put(lanes.track_x(track), 0, "┆", style)
-
-
 def _draw_divider(
     grid: Grid, divider: Divider, row: DiagramRow, lanes: Lanes, emphasis: Emphasis
 ) -> None:
@@ -99,7 +93,6 @@ def _draw_divider(
     target = Target.of_mark(divider) if divider.id else None
     grid.put(0, 0, "╌" * lanes.width, line_style, target)
     draw_walls(grid, 0, lanes, row.backdrop)
-    _draw_tracks(grid, row.tracks, lanes, emphasis)
     if divider.id and divider.id == emphasis.selected:
         grid.put(2, 0, f"▸{divider.text}◂", "focus", target)
     else:
@@ -155,8 +148,6 @@ def _draw_arrows(
     grid: Grid, row: DiagramRow, lanes: Lanes, emphasis: Emphasis, neighbors: frozenset[str]
 ) -> None:
     arrows = [mark for mark in row.marks if isinstance(mark, Arrow)]
-    if not arrows:
-        return  # or else the tracks would be drawn over a note
     arrows.sort(key=lambda arrow: arrow.id in emphasis.lit)  # where two overlap, a cause is on top
     styled = [
         (PlacedArrow(arrow, lanes, row.backdrop, emphasis.progress), _arrow_styles(arrow, emphasis))
@@ -164,17 +155,36 @@ def _draw_arrows(
     ]
     for placed, styles in styled:
         placed.draw_line(grid, styles.line)
-    ending = {arrow.track for arrow in arrows}
-    _draw_tracks(grid, (track for track in row.tracks if track not in ending), lanes, emphasis)
+    delay = ""
+    if row.delay and emphasis.progress >= 1:
+        delay = _place_delay(grid, row.delay, [placed for placed, _ in styled], emphasis.quiet)
     # The heartbeats of one round share a line, and so a label.
     labeled = {placed.course: (placed, styles) for placed, styles in styled}
     for placed, styles in labeled.values():
-        placed.draw_label(grid, styles.label, neighbors)
+        placed.draw_label(grid, styles.label, neighbors, delay)
     tips = [placed.tip for placed, _ in styled]
     for placed, styles in styled:
         placed.draw_head(grid, styles.head)
         if tips.count(placed.tip) == 1:
             placed.draw_receiver(grid, styles.head)
+
+
+def _place_delay(grid: Grid, reason: str, arrows: Sequence[PlacedArrow], style: str) -> str:
+    """Return the reason for a delay if it fits on the arrows, or else draw it beside them."""
+    ends = [x for arrow in arrows for x in arrow.ends]
+    for form in (reason, reason.removeprefix("sent "), SENT_EARLIER, "late"):
+        text = f"({form})"
+        if all(arrow.has_room_for(text) for arrow in arrows):
+            return text
+        width = width_of(text)
+        places = [min(ends) - 1 - width, max(ends) + 2]
+        if ends[0] > ends[1]:
+            places.reverse()  # the sender's side comes first
+        for x in places:
+            if 0 <= x <= grid.width - width:
+                grid.put(x, 0, text, style)
+                return ""
+    return ""
 
 
 def _arrow_styles(arrow: Arrow, emphasis: Emphasis) -> Styles:

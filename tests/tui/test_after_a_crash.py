@@ -1,0 +1,35 @@
+"""After a crash, the screen says where the data is, and shows the election."""
+
+import pytest
+from screen_helpers import ELECTION, LARGE, SMALL, new_app
+from terminal_user import screen_after
+
+PUT = (*ELECTION, "P", "enter")
+WRITE = (*PUT, *["right"] * 4)
+
+
+def test_a_restarted_store_says_that_its_entries_wait():
+    screen = screen_after(new_app(), *WRITE, "KUk", size=SMALL)
+    assert "waiting to be applied. The restart" in screen
+    assert "P puts one" not in screen
+
+
+@pytest.mark.parametrize("size", [SMALL, LARGE])
+def test_a_late_arrow_has_a_hollow_dot_and_a_reason(size):
+    rows = screen_after(new_app(), *PUT, "K", "right", size=size).splitlines()
+    (row,) = (row for row in rows if "(sent before S2 crashed)" in row)
+    assert "─○─" in row
+    assert row.count("x=1") == 2
+
+
+@pytest.mark.parametrize("key", ["right", ".", "escape"])
+def test_an_election_does_not_pass_behind_a_finished_write(key):
+    app = new_app()
+    screen_after(app, *WRITE, "tab", "K", key)
+    assert app.player.stage.view().picture == "raft"
+
+
+def test_a_write_keeps_its_fsync_after_a_snapshot_and_a_crash():
+    screen = screen_after(new_app(), *WRITE, "tab", "/take snapshot", "enter", "K", size=SMALL)
+    assert "inside S2 (down)" in screen
+    assert screen.count("[fsync") == 3
