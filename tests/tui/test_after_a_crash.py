@@ -1,8 +1,9 @@
 """After a crash, the screen says where the data is, and shows the election."""
 
 import pytest
-from screen_helpers import ELECTION, LARGE, SMALL, new_app
-from terminal_user import screen_after
+
+from tests.tui.screen_helpers import ELECTION, LARGE, SMALL, new_app
+from tests.tui.terminal_user import screen_after
 
 PUT = (*ELECTION, "P", "enter")
 WRITE = (*PUT, *["right"] * 4)
