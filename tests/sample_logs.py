@@ -2,10 +2,11 @@
 
 from functools import cache
 
+from learnetcd import Cluster
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Beat, Frame, Stage
-from learnetcd.stepping.stage.frames.log_columns import fit_columns, known_indexes
+from learnetcd.stepping.stage.frames.log_columns import Widths, fit_columns, tiles_by_index
 
 
 def repaired_logs() -> Stage:
@@ -34,7 +35,36 @@ def repair_beats() -> tuple[Beat, ...]:
     return repaired_logs().beats()
 
 
+def stage_after(*commands: str) -> Stage:
+    session = Session(new_cluster())
+    for command in commands:
+        session.act(command)
+        session.act("settle")
+    return Stage(session)
+
+
+def puts(member: str, count: int, key: str = "x") -> list[str]:
+    return [f"put {member} {key}={number}" for number in range(count)]
+
+
+@cache
+def varied_beats() -> tuple[Beat, ...]:
+    """A repair, and a member that lags behind a snapshot and the start of the frame."""
+    cluster = Cluster(3, snapshot_entries=8, keep_entries=0)
+    cluster.put("x", "0")
+    cluster["S3"].crash()
+    for number in range(14):
+        cluster.put("y", str(number))
+    return *repair_beats(), *Stage(cluster._runner.session).beats()
+
+
+def sample_widths(frame: Frame) -> Widths:
+    whole = {index: 9 + 8 * (index % 3) for index in tiles_by_index(frame)}
+    return Widths(whole, readable=20, least=15, even=11, term=4, snapshot=11, fold=5, digit=1)
+
+
 def shown_indexes(frame: Frame, count: int) -> list[int]:
     """The indexes that are drawn if there is room for only a few."""
-    wanted = dict.fromkeys(known_indexes(frame), 1)
-    return list(fit_columns(frame, wanted, frame.last_index, count, narrow=1, readable=1))
+    whole = dict.fromkeys(tiles_by_index(frame), 1)
+    widths = Widths(whole, readable=1, least=1, even=1, term=1, snapshot=0, fold=0, digit=0)
+    return [one.first for one in fit_columns(frame, (), widths, count) if one.kind != "fold"]

@@ -7,11 +7,11 @@ from playwright.sync_api import expect
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import to_json
-from learnetcd.stepping.stage.frames.log_columns import fit_columns, known_indexes, wide_index
+from learnetcd.stepping.stage.frames.log_columns import fit_columns, fold_text, named_indexes
 from learnetcd.views.widgets import scripts
 from tests.lab.stage_page import StagePage
 from tests.lab.test_pane import LAID_OUT
-from tests.sample_logs import repair_beats, repaired_logs
+from tests.sample_logs import puts, repaired_logs, sample_widths, stage_after, varied_beats
 
 CELL = {"width": 934, "height": 650}
 """A cell of JupyterLab at 1366x768."""
@@ -20,8 +20,10 @@ SMALLEST_TEXT = """() => Math.min(...[...document.querySelectorAll(".picture tex
   .filter((text) => text.getBoundingClientRect().width)
   .map((text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a))"""
 
-FIT = """(json) => JSON.parse(json).map(([beat, wanted, room]) =>
-  [...columns.fitColumns(beat.after, new Map(wanted), columns.wideIndex(beat), room, 4, 15)])"""
+FIT = """(json) => JSON.parse(json).flatMap(([beat, widths, whole, rooms]) => rooms.map((room) =>
+  columns
+    .fitColumns(beat.after, columns.namedIndexes(beat), { ...widths, whole: new Map(whole) }, room)
+    .map((one) => [one, beat.after.members.map((member) => columns.foldText(member, one))])))"""
 
 
 @pytest.fixture(autouse=True)
@@ -33,28 +35,37 @@ def cell(page):
 def test_the_browser_chooses_the_same_columns_as_python(page):
     cases = []
     expected = []
-    for beat in (beat for beat in repair_beats() if beat.after.last_index):
-        wanted = {index: 12 + 5 * (index % 3) for index in known_indexes(beat.after)}
-        subject = wide_index(beat.after, beat.subjects, beat.subject_index)
-        for room in (21, 40, 90):
-            cases.append([to_json(beat), list(wanted.items()), room])
-            widths = fit_columns(beat.after, wanted, subject, room, 4, 15)
-            expected.append(list(map(list, widths.items())))
+    rooms = (21, 40, 60, 90)
+    for beat in varied_beats():
+        widths = sample_widths(beat.after)
+        named = named_indexes(beat.after, beat.subjects, beat.subject_index)
+        cases.append([to_json(beat), widths._asdict(), list(widths.whole.items()), rooms])
+        for room in rooms:
+            expected.append(
+                [
+                    [one._asdict(), [fold_text(member, one) for member in beat.after.members]]
+                    for one in fit_columns(beat.after, named, widths, room)
+                ]
+            )
     page.add_script_tag(content=f"const columns = {scripts.script('stage/log_columns.js')};")
     assert page.evaluate(FIT, json.dumps(cases)) == expected
 
 
 def test_more_room_shows_more_entries(page):
-    view = StagePage(page, repaired_logs().session)
-    tiles = view.stage.locator(".row.leads .tile")
-    expect(tiles).to_have_count(10)
-    expect(view.stage.locator(".row.leads .stretch")).to_have_text(["term 1 ✓", "term 2 ✓"])
+    view = StagePage(page, stage_after("elect S1", *puts("S1", 12)).session)
+    texts = view.stage.locator(".row.leads .tile > .code")
+    expect(texts).to_have_count(7)
     view.press("Details")
-    expect(tiles).to_have_count(5)
-    expect(view.stage.locator(".gap")).to_have_count(1)
-    page.set_viewport_size({"width": 1366, "height": 768})
-    view.press("Full screen")
-    expect(tiles).to_have_count(8)
+    expect(texts).to_have_text(["x=10", "x=11"])
+    expect(view.stage.locator(".row.leads .log-fold > text")).to_have_text(["… ✓"])
+    expect(view.stage.get_by_text("1–11", exact=True)).to_be_visible()
+
+
+def test_three_short_entries_are_readable_beside_the_pane(page):
+    view = StagePage(page, stage_after("elect S1", *puts("S1", 2)).session)
+    view.press("Details")
+    page.evaluate(LAID_OUT)
+    expect(view.stage.locator(".row.leads .tile > .code")).to_have_text(["no-op", "x=0", "x=1"])
 
 
 def test_the_pane_moves_below_the_controls_before_text_gets_small(page):

@@ -3,11 +3,15 @@
     draw_cluster(session, session.view()).svg
 
 Above the picture are the time and the state of the invariants, and below it any sentences.
+A still cannot be hovered over, so it names the votes, and logs that do not fit beside the ring go
+below it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import sys
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from learnetcd.stepping.labels.wrapping import break_lines
 from learnetcd.stepping.session.real.read_only import ReadableSession
@@ -15,18 +19,32 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClusterView
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.frames import frame_from_view, frame_from_world
+from learnetcd.stepping.stage.frames.log_columns import Column, fit_columns
 from learnetcd.util.text import printable
 from learnetcd.views.figures.cluster_text import describe_cluster, safety_status, title_of
 from learnetcd.views.figures.figure import Figure
-from learnetcd.views.figures.stage.colors import DIM, FAULT, INK
-from learnetcd.views.figures.stage.stage_layout import PixelBox, cells_in, lay_out
-from learnetcd.views.figures.stage.stage_sprites import text
-from learnetcd.views.figures.stage.stage_still import WIDE, image, picture, placed
+from learnetcd.views.figures.stage.board_labels import MAX_DISPLAYED_WIDTH
+from learnetcd.views.figures.stage.colors import DIM, FAULT, INK, VOTE, WHITE
+from learnetcd.views.figures.stage.entry_sprites import column_sprites, measure_columns
+from learnetcd.views.figures.stage.stage_layout import (
+    NAME_WIDTH,
+    PixelBox,
+    RingLayout,
+    cells_in,
+    lay_out,
+    prose_width,
+)
+from learnetcd.views.figures.stage.stage_sprites import draw_rectangle, text
+from learnetcd.views.figures.stage.stage_still import WIDE, assemble, image, picture, placed
 from learnetcd.views.figures.svg import Markup
 from learnetcd.views.figures.symbols import for_screen_reader, format_ms
 
 MARGIN = 14
 LINE_HEIGHT = 20
+LOG_HEIGHT = 52
+LOG_HEADING_HEIGHT = 30
+LOGS_LEFT = MARGIN + NAME_WIDTH
+TAG_HEIGHT = 18
 
 
 def draw_cluster(
@@ -48,15 +66,70 @@ def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Fig
     status += (f"rule off: {rule}" for rule in view.broken_rules)
     heading = _draw_lines([" · ".join(status)], FAULT if view.violated else DIM)
     captions = _draw_lines(sentences, INK)
-    layout = lay_out([frame], WIDE)
+    shapes, layout = _draw_picture(frame)
     top = LINE_HEIGHT * len(heading) + MARGIN / 2
     bottom = top + layout.height
     height = bottom + LINE_HEIGHT * len(captions) + MARGIN / 2
-    cluster = placed(PixelBox(0, top), picture(frame, layout, subjects=()))
+    cluster = placed(PixelBox(0, top), shapes)
     parts = *heading, cluster, placed(PixelBox(0, bottom), *captions)
     return Figure(
-        image(WIDE, height, title_of(view), *parts, description=for_screen_reader(words)), words
+        image(layout.width, height, title_of(view), *parts, description=for_screen_reader(words)),
+        words,
     )
+
+
+def _draw_picture(frame: Frame) -> tuple[Markup, RingLayout]:
+    """The ring and the logs, with a layout that has grown to hold them."""
+    layout = lay_out([frame], WIDE)
+    blocks = []
+    if (row := layout.first_log) and _width_of(_whole_columns(frame, row.height)) > row.width:
+        layout = lay_out([replace(frame, last_index=0)], WIDE)
+        blocks = _wrap_columns(_whole_columns(frame, LOG_HEIGHT))
+    parts = [picture(frame, layout, subjects=()), *_draw_votes(frame, layout)]
+    for columns in blocks:
+        width = _width_of(columns)
+        top = layout.height + LOG_HEADING_HEIGHT
+        layout = replace(
+            layout,
+            width=max(layout.width, LOGS_LEFT + width + MARGIN),
+            height=top + LOG_HEIGHT * len(frame.members),
+            first_log=PixelBox(LOGS_LEFT + width / 2, top + LOG_HEIGHT / 2, width, LOG_HEIGHT),
+        )
+        parts.append(assemble(column_sprites(frame, layout, columns, subjects=())))
+    return Markup("".join(parts)), layout
+
+
+def _whole_columns(frame: Frame, row_height: float) -> list[Column]:
+    """A column for each entry of a frame, just wide enough for its text."""
+    widths = measure_columns(frame, row_height)._replace(even=0)
+    return fit_columns(frame, (), widths, room=sys.maxsize)
+
+
+def _wrap_columns(columns: Sequence[Column]) -> list[list[Column]]:
+    """Break the logs into blocks, because a wider image would be displayed with smaller text."""
+    blocks: list[list[Column]] = [[]]
+    for column in columns:
+        if LOGS_LEFT + _width_of(blocks[-1]) + column.width + MARGIN > MAX_DISPLAYED_WIDTH:
+            blocks.append([])
+        blocks[-1].append(column)
+    return blocks
+
+
+def _width_of(columns: Sequence[Column]) -> int:
+    return sum(column.width for column in columns)
+
+
+def _draw_votes(frame: Frame, layout: RingLayout) -> Iterator[Markup]:
+    """A tag below each running member that has voted for another in its term."""
+    names = {member.id: member.name for member in frame.members}
+    for member in frame.members:
+        if member.up and member.voted_for in names and member.voted_for != member.id:
+            words = f"voted for {names[member.voted_for]}"
+            x, y = layout.positions[member.id].center
+            tag = PixelBox(x, y + layout.radius + 3, prose_width(words) + MARGIN, TAG_HEIGHT)
+            yield placed(
+                tag, draw_rectangle(tag, TAG_HEIGHT / 2, WHITE, VOTE), text(0, 0, words, VOTE)
+            )
 
 
 def _draw_lines(sentences: Sequence[str], ink: str) -> list[Markup]:

@@ -1,6 +1,5 @@
-"""The logs show their length, in the terminal and in stored pictures."""
+"""A log entry is readable or folded, in the terminal and in stored pictures."""
 
-import re
 from dataclasses import replace
 
 import pytest
@@ -8,17 +7,25 @@ import pytest
 from learnetcd import Cluster
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.frames.log_columns import (
-    committed_stretches,
+    Column,
     fit_columns,
-    index_label,
-    known_indexes,
+    fold_text,
+    named_indexes,
+    tiles_by_index,
 )
 from learnetcd.views.figures.stage.stage_still import WIDE, captioned_frame
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.logs import draw_logs
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.timing import duration_s
-from tests.sample_logs import repair_beats, repaired_logs
+from tests.sample_logs import (
+    puts,
+    repair_beats,
+    repaired_logs,
+    sample_widths,
+    stage_after,
+    varied_beats,
+)
 
 
 @pytest.fixture(scope="module")
@@ -30,48 +37,67 @@ def rows_of(state, width):
     return [line.text for line in draw_logs(state, width)]
 
 
-@pytest.mark.parametrize("subject", [1, 6, 10])
-def test_the_oldest_columns_shrink_first_and_only_then_are_any_left_out(subject):
-    frame = repair_beats()[-1].after
-    wanted = dict.fromkeys(known_indexes(frame), 20)
-    for room in range(30, 210):
-        widths = fit_columns(frame, wanted, subject, room, narrow=4, readable=15)
-        assert sum(widths.values()) <= room
-        assert frame.diverges_at in widths
-        assert widths.pop(subject) >= 15
-        others = list(widths.values())
-        assert others == sorted(others)
-        assert len(others) == 9 or set(others) == {4}
+def words_after(*commands, width=80):
+    rows = rows_of(Player(stage_after(*commands)).state(), width)
+    return [" ".join(row.split()) for row in rows]
 
 
-def test_a_terminal_shows_ten_long_entries_and_the_leaders_indexes(state):
-    indexes = [str(index) for index in range(1, 11)]
-    assert rows_of(state, 80)[0].split() == ["log", *indexes]
-    header, repaired, *_ = rows_of(state, 120)
-    assert header.split() == ["log", *indexes, "commit", "match", "next"]
-    assert "entry 6 was /config/db/host=db4" in repaired
+@pytest.mark.parametrize("room", [40, 55, 74, 110, 300])
+def test_each_index_is_readable_or_folded_unless_it_conflicts(room):
+    for beat in varied_beats():
+        frame = beat.after
+        widths = sample_widths(frame)
+        named = named_indexes(frame, beat.subjects, beat.subject_index)
+        columns = fit_columns(frame, named, widths, room)
+        covered = [index for one in columns for index in range(one.first, one.last + 1)]
+        assert covered == list(range(1, frame.last_index + 1))
+        assert sum(column.width for column in columns) <= room
+        texts = {one.first: one.width for one in columns if one.kind == "text"}
+        assert set(named[:1]) <= texts.keys()
+        assert all(texts[index] >= min(widths.least, widths.whole[index]) for index in texts)
+        for column in columns:
+            if column.kind == "term":
+                tiles = tiles_by_index(frame)[column.first]
+                assert len({one.term for one in tiles}) > 1 or any(one.conflicts for one in tiles)
+        if room >= 74:
+            assert {frame.diverges_at, frame.last_index} & widths.whole.keys() <= texts.keys()
+        if room == 300:
+            assert texts == {index: max(11, width) for index, width in widths.whole.items()}
 
 
-def test_a_stretch_ends_at_a_new_term_a_gap_and_a_subject():
-    member = repair_beats()[-1].after.members[0]
-    stretches = committed_stretches(member, [1, 2, 4, 5, 6, 7, 8, 9], ["entry-1-8"])
-    assert [[tile.index for tile in one] for one in stretches] == [[1, 2], [4, 5], [6, 7], [9]]
-
-
-def test_only_committed_entries_join_a_stretch():
+def test_a_fold_has_a_check_mark_only_if_all_of_it_is_committed():
     for member in (member for beat in repair_beats() for member in beat.after.members):
-        for stretch in committed_stretches(member, range(11), ()):
-            assert stretch[-1].index <= member.commit_index
+        for last in range(1, 11):
+            text = fold_text(member, Column(1, last, 5, "fold"))
+            assert ("✓" in text) == (last <= member.commit_index)
 
 
-def test_a_stretch_has_one_term_and_one_check_mark(state):
-    assert rows_of(state, 80)[1].split()[1:6] == ["t1·", "·", "·", "·", "✓"]
-    assert captioned_frame(repair_beats()[-1], WIDE).count(">term 1 ✓<") == 3
+def test_settled_entries_fold_only_when_room_runs_out():
+    commands = "elect S1", *puts("S1", 8)
+    assert words_after(*commands, width=100)[0] == "log 1 2 3 4 5 6 7 8 9"
+    header, leader, *_ = words_after(*commands, width=50)
+    assert header == "log 1–5 6 7 8 9"
+    assert leader == "S1 ★ … ✓ t1 x=4 ✓ x=5 ✓ x=6 ✓ x=7 ✓"
 
 
-def test_the_first_heading_shows_that_earlier_entries_are_left_out():
-    frame = repair_beats()[-1].after
-    assert [index_label(frame, index, [3, 4]) for index in (3, 4)] == ["…3", "4"]
+def test_what_a_lagging_member_lacks_folds_after_its_first_entry():
+    header, *_, lagging = words_after(
+        "elect S1", *puts("S1", 3), "crash S3", *puts("S1", 9, "color")
+    )
+    assert header == "log 1–4 5 6–10 11 12 13"
+    assert lagging == "S3 … ✓"
+
+
+def test_a_long_conflict_has_text_at_its_start_and_then_terms():
+    lost = puts("S1", 5, "/config/a")
+    rows = words_after("elect S1", "cut 1|23", *lost, "elect S2", *puts("S2", 6, "/config/b"))
+    assert "t1 /config/a=0 ✗ t1✗ t1✗ t1✗ t1✗" in rows[1]
+    assert rows[2].endswith("/config/b=5 ✓")
+
+
+def test_a_repair_shows_the_entries_that_changed_before_what_they_replaced(state):
+    assert all(text in rows_of(state, 80)[1] for text in ("no-op", "host=db7", "host=db8"))
+    assert "entry 6 was /config/db/host=db4" in rows_of(state, 160)[1]
 
 
 def test_a_tally_names_a_long_entry_by_its_index():
@@ -79,7 +105,7 @@ def test_a_tally_names_a_long_entry_by_its_index():
     assert "S2 counts entry 6" in headings
 
 
-def test_selecting_a_narrow_entry_shows_its_text(state):
+def test_selecting_a_folded_entry_shows_its_text(state):
     selected = replace(state, selected=Target("entry", member=1, index=2))
     assert "host=db0" not in rows_of(state, 80)[1]
     assert "/config/db/host=db0" in rows_of(selected, 80)[1]
@@ -92,9 +118,10 @@ def test_the_columns_stay_in_place_during_a_beat(state):
         assert rows_of(moving, 80)[0].startswith(final)
 
 
-def test_a_stored_picture_shows_at_least_eight_long_entries():
-    texts = re.findall(r">…?(\d+)</text>", captioned_frame(repair_beats()[-1], WIDE))
-    assert set(map(int, texts)) >= set(range(3, 11))
+def test_a_stored_picture_folds_the_settled_entries_into_one_tile():
+    svg = captioned_frame(stage_after("elect S1", *puts("S1", 12)).view().beat, WIDE)
+    assert ">1–9<" in svg
+    assert svg.count(">… ✓<") == svg.count(">x=8<") == 3
 
 
 def test_a_snapshot_is_one_tile_and_stands_out_when_it_is_installed():

@@ -89,12 +89,8 @@ def test_long_membership_changes_are_shortened():
 def test_the_logs_show_where_they_diverge_until_they_are_repaired():
     stage = Stage.open("figure7-f", api="scene")
     repair = first_beat(stage, "overwrite")
-    for frame in (stage.beats()[2].after, repair.after):
-        assert [shown_indexes(frame, count) for count in (2, 3, 4)] == [
-            [4, 11],
-            [3, 4, 11],
-            [3, 4, 10, 11],
-        ]
+    assert shown_indexes(stage.beats()[2].after, 4) == [4, 5, 6, 11]
+    assert shown_indexes(repair.after, 4) == [4, 9, 10, 11]
     assert stage.seek(len(stage.beats()) - 1).beat == repair
     assert shown_indexes(stage.next().beat.after, 3) == [9, 10, 11]
 

@@ -61,6 +61,37 @@ def test_a_cluster_draws_the_players_picture_with_whole_entries():
     assert "2 color=green t1" in figure.text
 
 
+@pytest.mark.parametrize(("key", "count"), [("x", 7), ("x", 12), ("/services/web/address", 12)])
+def test_a_drawing_grows_to_show_twelve_entries_at_full_size(key, count):
+    cluster = Cluster(3)
+    for number in range(count):
+        cluster.put(key, str(number))
+    svg = cluster.draw().svg
+    assert all(svg_texts(svg).count(f"{key}={number}") == 3 for number in range(count))
+    root = ElementTree.fromstring(svg)
+    assert root.get("viewBox").split()[2] == root.get("width")
+
+
+def test_a_drawing_of_figure_7_has_no_gap():
+    rows = [
+        "1114455666",
+        "111445566",
+        "1114",
+        "11144556666",
+        "111445566677",
+        "1114444",
+        "11122233333",
+    ]
+    texts = svg_texts(Cluster.from_logs([list(map(int, row)) for row in rows]).draw().svg)
+    assert "".join(text[1] for text in texts if re.fullmatch(r"t\d", text)) == "".join(rows)
+
+
+def test_a_drawing_shows_who_voted_for_whom():
+    cluster = Cluster(3)
+    cluster.put("x", "1")
+    assert svg_texts(cluster.draw().svg).count(f"voted for {cluster.leader}") == 2
+
+
 @pytest.mark.parametrize("scene", SCENES)
 def test_the_text_matches_the_picture(scene: str):
     for view in sampled_views(scene):

@@ -44,10 +44,10 @@ MESSAGE_SYMBOLS = {
 ENTRY_SYMBOLS = {
     "(x=1) ?": "in memory",
     "x=1": "on disk",
-    "· ✓": "committed",
+    "✓": "committed",
     "✗": "to be overwritten",
 }
-SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2"}, ENTRY_SYMBOLS)
+SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2", "…": "folded"}, ENTRY_SYMBOLS)
 
 HELP_WIDTH = 80
 MIN_LABEL_WIDTH = 7

@@ -4,9 +4,8 @@
  S1    t1 no-op ✓    x=1 ✓   t2 (y=2)           2      2     4
  S2 ★  t1 no-op ✓    x=1 ✓   t2 y=2             2
 
-A tag shows where the term changes. Where room is short, old entries have only their term and their
-mark, and committed ones share both, as in `t1·  ·  ✓` (see
-`learnetcd.stepping.stage.frames.log_columns`).
+A tag shows where the term changes. Where room is short, a range of entries is folded into `… ✓`
+(see `learnetcd.stepping.stage.frames.log_columns`).
 """
 
 from __future__ import annotations
@@ -18,23 +17,26 @@ from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage import Frame, Member, Tile
 from learnetcd.stepping.stage.diagram.order import lane_of
 from learnetcd.stepping.stage.frames.log_columns import (
-    committed_stretches,
-    compacted_indexes,
+    Column,
+    Widths,
+    compacted_columns,
     fit_columns,
-    index_label,
-    known_indexes,
-    wide_index,
+    fold_text,
+    has_only_terms,
+    named_indexes,
+    tiles_by_index,
 )
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 from learnetcd_tui.stage.state import StageState
 
-READABLE_WIDTH = 30
+MIN_COMMAND_WIDTH = 11
+READABLE_COMMAND_WIDTH = 16
 MAX_COMMAND_WIDTH = 40
-MIN_COMMAND_ROOM = len(" x=1 ✓")
-MIN_LOSS_WIDTH = len(" entry 1 was x")
+MIN_LOSS_WIDTH = len(" entry 1 was ") + READABLE_COMMAND_WIDTH
 MAX_EVEN_LENGTH = 8
 """Commands up to this length get cells of one width."""
+EVEN_PADDING = 2
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
@@ -60,14 +62,14 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     room = width
     if width >= WIDTH_WITH_INDEXES:
         room -= commit_width + len(INDEX_NAMES[1:]) * INDEX_WIDTH + 1
-    subject = wide_index(beat.after, beat.subjects, beat.subject_index)
+    named = named_indexes(beat.after, beat.subjects, beat.subject_index)
     selected = state.selected
-    if selected and selected.kind == "entry" and selected.index in known_indexes(beat.after):
-        subject = selected.index
+    if selected and selected.kind == "entry" and selected.index in tiles_by_index(beat.after):
+        named.insert(0, selected.index)
     # The columns are those of the beat's end, so that nothing moves during its animation.
-    cell_widths = _lay_out(beat.after, subject, room)
+    columns = _lay_out(beat.after, named, room)
     subjects = beat.subjects if state.hops_played is None and not state.row_caption else ()
-    lines = _draw_rows(frame, subjects, cell_widths, room)
+    lines = _draw_rows(frame, subjects, columns, room)
     if room == width:
         return lines
     leader = max(frame.members, key=lambda member: (bool(member.progress), member.term))
@@ -92,68 +94,47 @@ def _commit_text(member: Member) -> str:
 
 def draw_entries(frame: Frame, subjects: Collection[str], width: int) -> list[Line]:
     """The log indexes, and below them each member's entries."""
-    cell_widths = _lay_out(frame, wide_index(frame, subjects), width)
-    return _draw_rows(frame, subjects, cell_widths, width)
+    columns = _lay_out(frame, named_indexes(frame, subjects), width)
+    return _draw_rows(frame, subjects, columns, width)
 
 
 def _draw_rows(
-    frame: Frame, subjects: Collection[str], cell_widths: dict[int, int], width: int
+    frame: Frame, subjects: Collection[str], columns: Sequence[Column], width: int
 ) -> list[Line]:
     name_width = _name_width(frame)
-    room = width - name_width
-    indexes = list(cell_widths)
-    lines = [_draw_header(frame, cell_widths, name_width, width)]
+    lines = [_draw_header(frame, columns, name_width, width)]
     for member in frame.members:
         line = _draw_name(member, name_width)
-        if indexes and 0 < member.last_index < indexes[0]:  # a blank row would mean an empty log
-            lines.append(line.add(clip_text(f"◂ ends at {member.last_index}", room), "dim"))
-            continue
-        tiles = {tile.index: tile for tile in member.log}
-        compacted = compacted_indexes(member, indexes)
-        quiet = _draw_stretches(member, frame, subjects, cell_widths)
+        if compacted := compacted_columns(member, frame, columns):
+            span = sum(column.width for column in compacted) - 1
+            is_subject = f"snapshot-{member.id}" in subjects
+            line.add(_snapshot_text(span), "on-disk subject" if is_subject else "dim")
+            line.add(" ", "dim")
         term = 0
-        for index, cell_width in cell_widths.items():
-            if index in quiet:
-                line.append(quiet[index])
-                term = tiles[index].term
-            elif tile := tiles.get(index):
-                is_subject = f"entry-{member.id}-{index}" in subjects
-                is_new = tile.term != term or index == frame.diverges_at
-                line.append(_draw_cell(tile, member, cell_width, frame, is_new, is_subject))
+        for column in columns[len(compacted) :]:
+            if column.kind == "fold":
+                line.append(_draw_fold(member, column))
+                term = 0
+            elif tile := member.tile_at(column.first):
+                is_subject = f"entry-{member.id}-{tile.index}" in subjects
+                is_new = tile.term != term or tile.index == frame.diverges_at
+                line.append(_draw_cell(tile, member, column, frame, is_new, is_subject))
                 term = tile.term
-            elif index in compacted[:-1]:
-                continue
-            elif index in compacted:
-                span = sum(cell_widths[covered] + 1 for covered in compacted) - 1
-                is_subject = f"snapshot-{member.id}" in subjects
-                line.add(_snapshot_text(span), "on-disk subject" if is_subject else "dim")
             else:
-                line.add(" " * cell_width)
-            line.add("╎" if _is_before_gap(index, indexes) else " ", "dim")
-        if (loss := _loss_text(member)) and width - line.width >= MIN_LOSS_WIDTH:
+                line.add(" " * (column.width - 1))
+            line.add(" ", "dim")
+        loss = _loss_text(member)
+        if loss and width - line.width >= min(MIN_LOSS_WIDTH, width_of(loss)):
             line.add(clip_text(loss, width - line.width, frame.labels), "cut")
         lines.append(line)
     return lines
 
 
-def _draw_stretches(
-    member: Member, frame: Frame, subjects: Collection[str], cell_widths: dict[int, int]
-) -> dict[int, Line]:
-    """The cells of the narrow committed entries: dots between one tag and one check mark."""
-    narrow = [
-        tile.index
-        for tile in member.log
-        if 0 < cell_widths.get(tile.index, 0) < len(_tag(tile, frame)) + MIN_COMMAND_ROOM
-    ]
-    cells = {}
-    for stretch in committed_stretches(member, narrow, subjects):
-        for tile in stretch:
-            tag = _tag(tile, frame) if tile is stretch[0] else ""
-            mark = MARKS["committed"] if tile is stretch[-1] else "·"
-            text = center_text(tag + mark, cell_widths[tile.index])
-            target = Target("entry", member=member.id, index=tile.index)
-            cells[tile.index] = Line(text, "dim", target)
-    return cells
+def _draw_fold(member: Member, fold: Column) -> Line:
+    """A click on a fold selects its last entry, which unfolds that."""
+    text = fold_text(member, fold)
+    target = Target("entry", member=member.id, index=min(fold.last, member.last_index))
+    return Line(center_text(text, fold.width - 1), "dim", target if text else None)
 
 
 def _tag(tile: Tile, frame: Frame) -> str:
@@ -177,51 +158,60 @@ def _loss_text(member: Member) -> str:
     return ""
 
 
-def _lay_out(frame: Frame, subject: int, width: int) -> dict[int, int]:
-    """The width of each index to show, without the space that follows it."""
-    tiles = [tile for member in frame.members for tile in member.log]
-    digits = len(str(max((tile.term for tile in tiles), default=0)))
-    narrow = max(len("t✓") + digits, len(str(frame.last_index))) + 1
-    wanted = dict.fromkeys(known_indexes(frame), narrow)
-    if not wanted:
-        return {}
-    if all(tile.index != subject for tile in tiles):
-        wanted[subject] = len("[snapshot] ")
-    if frame.shows_terms:  # the text of an entry in a table of logs only repeats its term
-        tiles = [tile for tile in tiles if tile.text != f"t{tile.term}"]
-    wanted |= {index: full + 1 for index, full in _full_widths(tiles, digits).items()}
+def _lay_out(frame: Frame, named: Sequence[int], width: int) -> list[Column]:
+    """The columns. Each width includes the space after the cell."""
+    widths = _measure(frame)
     room = width - _name_width(frame)
-    # What was overwritten matters more than the commands of the other entries.
-    spare = max(0, room - wanted[subject] - narrow * (len(wanted) - 1))
-    room -= min(spare, max(width_of(_loss_text(member)) for member in frame.members))
-    columns = fit_columns(frame, wanted, subject, room, narrow, READABLE_WIDTH)
-    return {index: column - 1 for index, column in columns.items()}
+    if loss := max(width_of(_loss_text(member)) for member in frame.members):
+        # What was overwritten matters more than the entries that have not changed.
+        for reserved in (loss, min(loss, MIN_LOSS_WIDTH)):
+            columns = fit_columns(frame, named, widths, room - reserved)
+            if _readable_indexes(columns, widths) >= {*named, frame.last_index}:
+                return columns
+    return fit_columns(frame, named, widths, room)
 
 
-def _full_widths(tiles: Sequence[Tile], digits: int) -> dict[int, int]:
-    """The width in which each index has its tag, its whole command and its mark."""
-    lengths: dict[int, int] = {}
-    for tile in tiles:
-        length = min(MAX_COMMAND_WIDTH, width_of(Label(tile.text).abbreviated))
-        lengths[tile.index] = max(length, lengths.get(tile.index, 0))
+def _readable_indexes(columns: Sequence[Column], widths: Widths) -> set[int]:
+    cells = [column for column in columns if column.kind != "fold"]
+    return {
+        cell.first for cell in cells if cell.width >= min(widths.readable, widths.whole[cell.first])
+    }
+
+
+def _measure(frame: Frame) -> Widths:
+    """The widths of cells with a tag, a command and a mark."""
+    tiles = tiles_by_index(frame)
+    last_term = max((tile.term for member in frame.members for tile in member.log), default=0)
+    term = max(len(f"t{last_term}✓ "), len(f"{frame.last_index} "))
+    margins = len(f"t{last_term}  ✓ ")
+    lengths = {
+        index: max(width_of(Label(tile.text).abbreviated) for tile in copies)
+        for index, copies in tiles.items()
+        if not has_only_terms(copies, frame)
+    }
+    whole = dict.fromkeys(tiles, term)
+    whole |= {index: min(length, MAX_COMMAND_WIDTH) + margins for index, length in lengths.items()}
     even_length = max((one for one in lengths.values() if one <= MAX_EVEN_LENGTH), default=0)
-    extra = len("t ") + digits + len("  ✓ ")
-    return {index: max(length, even_length) + extra for index, length in lengths.items()}
+    has_snapshot = any(member.snapshot_index for member in frame.members)
+    return Widths(
+        whole,
+        readable=READABLE_COMMAND_WIDTH + margins,
+        least=MIN_COMMAND_WIDTH + margins,
+        even=even_length + margins + EVEN_PADDING,
+        term=term,
+        snapshot=len("[snapshot] "),
+        fold=len("[snap] " if has_snapshot else "to 5 "),
+        digit=1,
+    )
 
 
-def _is_before_gap(index: int, indexes: Sequence[int]) -> bool:
-    return index + 1 not in indexes and index != indexes[-1]
-
-
-def _draw_header(frame: Frame, cell_widths: dict[int, int], name_width: int, width: int) -> Line:
+def _draw_header(frame: Frame, columns: Sequence[Column], name_width: int, width: int) -> Line:
     grid = Grid(width, 1)
     grid.put(0, 0, " log ", "dim")
     end = name_width
-    for index, cell_width in cell_widths.items():
-        label = index_label(frame, index, cell_widths)
-        overhang = max(0, len(label) - cell_width)
-        grid.put(end - overhang, 0, center_text(label, cell_width + overhang), "dim")
-        end += cell_width + 1
+    for column in columns:
+        grid.put(end, 0, center_text(column.heading, column.width - 1), "dim")
+        end += column.width
     states = {_state(tile) for member in frame.members for tile in member.log}
     legends = LEGEND | {"doomed": "✗ conflicts"} if frame.is_at_risk else LEGEND
     meanings = [text for state, text in legends.items() if state in states]
@@ -248,7 +238,7 @@ def _state(tile: Tile) -> str:
 
 
 def _draw_cell(
-    tile: Tile, member: Member, width: int, frame: Frame, is_new: bool, is_subject: bool
+    tile: Tile, member: Member, column: Column, frame: Frame, is_new: bool, is_subject: bool
 ) -> Line:
     """A tag if the term is new, and then as much of the command and its mark as fits."""
     target = Target("entry", member=member.id, index=tile.index)
@@ -256,8 +246,9 @@ def _draw_cell(
     mark = MARKS.get(state, "")
     tag = _tag(tile, frame)
     style = f"{FILLS[state]} subject" if is_subject else STYLES[state]
+    width = column.width - 1
     room = width - len(tag)
-    if room < MIN_COMMAND_ROOM:
+    if column.kind == "term":
         if state == "memory":
             mark = "?"
         return Line(center_text(tag + mark or "·", width), style, target)

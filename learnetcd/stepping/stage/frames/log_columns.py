@@ -1,20 +1,180 @@
 """The columns of the logs beside the cluster: which indexes are shown, and how wide each is.
 
-            1   2   3   4   5   6   7
-     S1 ★  [ snapshot ][1✓][ t2 ✓ ][ /config/db/host=db2 ]
-     S2    [   term 1 ✓   ][1✗]
+            1–4       5        6     7     8–10      11
+     S1 ★  [… ✓][ host=db2 ✓][t2✓][t2✓][ … ✓ ][ port=80 ]
+     S2    [… ✓][ host=db1 ✗][t1✗][t1✗]
 
-The caption's entry is wide. The others shrink to their term and state, the oldest first, and are
-left out only after that. Narrow committed entries of one term are drawn as one *stretch*.
+An entry is readable, or it is in a *fold*: one narrow column for a range of indexes. Only a
+conflict without room for its text has tiles with just a term. Every index is in some column.
 The unit of width is the view's own. `widgets/stage/log_columns.js` has the same rules for the
 browser, which measures its own text.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from itertools import pairwise
+from typing import Literal, NamedTuple
 
 from learnetcd.stepping.stage.model import Frame, Member, Tile
+
+
+class Column(NamedTuple):
+    """One index, or the range of indexes in a fold."""
+
+    first: int
+    last: int
+    width: int
+    kind: Literal["text", "term", "fold"] = "text"
+
+    @property
+    def heading(self) -> str:
+        """`7`, or `1–9`."""
+        return str(self.first) if self.first == self.last else f"{self.first}–{self.last}"
+
+
+class Widths(NamedTuple):
+    """The widths that a view needs for its columns."""
+
+    whole: Mapping[int, int]
+    """For the whole text at each index that has an entry."""
+    readable: int
+    """For a shortened text."""
+    least: int
+    """For the shortest text, which only the most important entries get in place of a fold."""
+    even: int
+    """Shorter texts are padded to this, if there is room."""
+    term: int
+    snapshot: int
+    fold: int
+    digit: int
+    """A fold grows by this much for each character of a heading that is longer than `1–9`."""
+
+
+def fit_columns(frame: Frame, named: Sequence[int], widths: Widths, room: int) -> list[Column]:
+    """Give the room to what matters most, starting with the caption's `named_indexes`."""
+    newest = sorted(widths.whole, reverse=True)
+    tiles = tiles_by_index(frame)
+    conflicts = [index for index in sorted(tiles) if _is_conflict(tiles[index])]
+    unsettled = [index for index in newest if any(one.state != "committed" for one in tiles[index])]
+    ends = sorted(member.last_index for member in frame.members if member.last_index)
+    difference = frame.diverges_at or min(ends, default=0) + 1
+    subject = named[:1] or newest[:1]
+    ranked = [*named, difference, *newest]
+    snapshot_ends = [_last_compacted(member, frame) for member in frame.members]
+
+    plan = _Plan(frame.last_index, widths, room)
+    if not plan.show(newest, widths.readable):
+        plan.show(conflicts[:1], widths.term)
+        plan.show(subject, widths.least)
+        plan.split_after(difference - 1)
+        plan.show([difference], widths.least)
+        plan.show(newest[:1], widths.least)
+        plan.show_each(conflicts, widths.term)
+        plan.show_each(named, widths.least)
+        plan.show(conflicts, widths.least)
+        plan.show([index for index in newest if index > difference], widths.least)
+    for end in snapshot_ends:
+        plan.split_after(end)
+    plan.widen(ranked, widths.readable)
+    plan.show_each([index for index in unsettled if index not in conflicts], widths.readable)
+    for end in ends:
+        plan.split_after(end)
+    plan.widen(subject, room)
+    plan.show_each(newest, widths.readable)
+    plan.widen(ranked, room)
+    plan.pad()
+    columns = plan.columns(plan.shown, plan.splits)
+    if columns and columns[0].kind == "fold" and columns[0].last <= max(snapshot_ends):
+        spare = room - sum(column.width for column in columns[1:])
+        columns[0] = columns[0]._replace(width=max(columns[0].width, min(spare, widths.snapshot)))
+    return columns
+
+
+def _is_conflict(tiles: Sequence[Tile]) -> bool:
+    return any(tile.conflicts or tile.term != tiles[0].term for tile in tiles)
+
+
+class _Plan:
+    """Starts with everything in one fold, and accepts each change that still fits."""
+
+    def __init__(self, last_index: int, widths: Widths, room: int) -> None:
+        self.last_index = last_index
+        self.widths = widths
+        self.room = room
+        self.shown: dict[int, int] = {}
+        self.splits: set[int] = set()
+
+    def show(self, indexes: Iterable[int], limit: int) -> bool:
+        """Widen all of these indexes up to a limit, or none of them."""
+        shown = dict(self.shown)
+        for index in indexes:
+            if index in self.widths.whole:
+                shown[index] = max(shown.get(index, 0), min(limit, self.widths.whole[index]))
+        return self._accept(shown, self.splits)
+
+    def show_each(self, indexes: Iterable[int], limit: int) -> None:
+        """Widen one index after another, until one does not fit."""
+        for index in indexes:
+            if not self.show([index], limit):
+                break
+
+    def widen(self, indexes: Iterable[int], limit: int) -> None:
+        """Give the spare room to those indexes that already have text."""
+        for index in indexes:
+            if self.shown.get(index, 0) > self.widths.term:
+                spare = self._spare(self.shown | {index: 0}, self.splits)
+                self.show([index], min(limit, spare))
+
+    def split_after(self, index: int) -> None:
+        """End a fold at an index."""
+        self._accept(self.shown, self.splits | {index})
+
+    def pad(self) -> None:
+        """Give short texts one width."""
+        shown = dict(self.shown)
+        for index, width in self.shown.items():
+            if width > self.widths.term:
+                shown[index] = max(width, self.widths.even)
+        self._accept(shown, self.splits)
+
+    def columns(self, shown: Mapping[int, int], splits: Collection[int]) -> list[Column]:
+        """A column for each index that is shown, and folds between them."""
+        edges = {0, self.last_index, *splits, *shown, *(index - 1 for index in shown)}
+        columns = []
+        for previous, last in pairwise(sorted(one for one in edges if one <= self.last_index)):
+            if last in shown:
+                has_text = shown[last] > self.widths.term
+                columns.append(Column(last, last, shown[last], "text" if has_text else "term"))
+            else:
+                fold = Column(previous + 1, last, self.widths.fold, "fold")
+                extra = self.widths.digit * max(0, len(fold.heading) - len("1–9"))
+                columns.append(fold._replace(width=fold.width + extra))
+        return columns
+
+    def _spare(self, shown: Mapping[int, int], splits: Collection[int]) -> int:
+        return self.room - sum(column.width for column in self.columns(shown, splits))
+
+    def _accept(self, shown: dict[int, int], splits: set[int]) -> bool:
+        if self._spare(shown, splits) < 0:
+            return False
+        self.shown = shown
+        self.splits = splits
+        return True
+
+
+def tiles_by_index(frame: Frame) -> dict[int, list[Tile]]:
+    """The members' entries at each index that has any."""
+    tiles: dict[int, list[Tile]] = {}
+    for member in frame.members:
+        for tile in member.log:
+            tiles.setdefault(tile.index, []).append(tile)
+    return tiles
+
+
+def has_only_terms(tiles: Sequence[Tile], frame: Frame) -> bool:
+    """Whether entries come from a table of logs, so that their text only repeats their term."""
+    return frame.shows_terms and all(tile.text == f"t{tile.term}" for tile in tiles)
 
 
 def known_indexes(frame: Frame) -> list[int]:
@@ -23,72 +183,43 @@ def known_indexes(frame: Frame) -> list[int]:
     return sorted(indexes.union(range(max(1, frame.first_index), frame.last_index + 1)))
 
 
-def wide_index(frame: Frame, subjects: Collection[str], subject_index: int = 0) -> int:
-    """The index of the beat's subject, or else of an entry that stands out, or else the last.
-
-    Of several overwritten entries it is the first, which the diagram names too.
-    """
+def named_indexes(frame: Frame, subjects: Collection[str], subject_index: int = 0) -> list[int]:
+    """The indexes of a caption's entries: any overwritten ones, its subject, then the newest."""
     named = [
         tile
         for member in frame.members
         for tile in member.log
         if f"entry-{member.id}-{tile.index}" in subjects
     ]
-    if overwritten := [tile.index for tile in named if tile.was]:
-        return min(overwritten)
-    if subject_index in known_indexes(frame):
-        return subject_index
-    return max((tile.index for tile in named), default=frame.last_index)
+    indexes = sorted(tile.index for tile in named if tile.was)
+    if subject_index in tiles_by_index(frame):
+        indexes.append(subject_index)
+    indexes += sorted((tile.index for tile in named), reverse=True)
+    return list(dict.fromkeys(indexes))
 
 
-def fit_columns(
-    frame: Frame, wanted: Mapping[int, int], subject: int, room: int, narrow: int, readable: int
-) -> dict[int, int]:
-    """The width of each index to show, in order.
-
-    `wanted` has the width in which each index shows its text. The subject gives up some of that
-    for more columns, but keeps the width `readable`, or half of the room.
-    """
-    if not wanted:
-        return {}
-    least = min(wanted[subject], readable, room // 2)
-    difference = frame.diverges_at or min(member.last_index for member in frame.members) + 1
-    ranked = [difference, frame.last_index, difference - 1, *sorted(wanted, reverse=True)]
-    others = [index for index in dict.fromkeys(ranked) if index in wanted and index != subject]
-    others = others[: max(1, (room - least) // narrow)]
-    widths = dict.fromkeys(others, narrow)
-    widths[subject] = min(wanted[subject], room - narrow * len(others))
-    for index in sorted(others, reverse=True):
-        if sum(widths.values()) - narrow + wanted[index] > room:
-            break
-        widths[index] = wanted[index]
-    return dict(sorted(widths.items()))
+def fold_text(member: Member, fold: Column) -> str:
+    """What a member has in a fold: `… ✓` if it is all committed, `to 5` if its log ends inside."""
+    if member.last_index < fold.first:
+        return ""
+    if member.last_index < fold.last:
+        return f"to {member.last_index}"
+    if any(tile.conflicts for tile in member.log if tile.index <= fold.last):
+        return "… ✗"
+    if fold.last <= max(member.commit_index, member.marked_index):
+        return "… ✓"
+    return f"to {fold.last}" if member.last_index == fold.last else "…"
 
 
-def committed_stretches(
-    member: Member, narrow: Collection[int], subjects: Collection[str]
-) -> list[list[Tile]]:
-    """The committed entries at the `narrow` indexes, by term, except for any that stand out."""
-    stretches: list[list[Tile]] = []
-    successor = None
-    for tile in member.log:
-        stands_out = tile.conflicts or f"entry-{member.id}-{tile.index}" in subjects
-        if stands_out or tile.state != "committed" or tile.index not in narrow:
-            continue
-        if (tile.index, tile.term) != successor:
-            stretches.append([])
-        stretches[-1].append(tile)
-        successor = (tile.index + 1, tile.term)
-    return stretches
+def compacted_columns(member: Member, frame: Frame, columns: Iterable[Column]) -> list[Column]:
+    """The first columns, in which a member has only its snapshot."""
+    last = _last_compacted(member, frame)
+    return [column for column in columns if column.last <= last]
 
 
-def index_label(frame: Frame, index: int, indexes: Collection[int]) -> str:
-    """A column's heading: `…3` if earlier ones are left out, and none inside every snapshot."""
-    if index == min(indexes):
-        return f"…{index}" if index > 1 else str(index)
-    pair = [index, index + 1]
-    is_inside = all(compacted_indexes(member, pair) == pair for member in frame.members)
-    return "" if is_inside else str(index)
+def _last_compacted(member: Member, frame: Frame) -> int:
+    indexes = compacted_indexes(member, [*known_indexes(frame), member.snapshot_index])
+    return max((one for one in indexes if not member.log or one < member.log[0].index), default=0)
 
 
 def compacted_indexes(member: Member, indexes: Collection[int]) -> list[int]:

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import pairwise
 from math import ceil
 
 from learnetcd.stepping.labels import fit_label, width_in_cells, wrap_label
 from learnetcd.stepping.stage import Frame, Member, Tile
 from learnetcd.stepping.stage.frames.log_columns import (
-    committed_stretches,
-    compacted_indexes,
+    Column,
+    Widths,
+    compacted_columns,
     fit_columns,
-    index_label,
-    known_indexes,
-    wide_index,
+    fold_text,
+    has_only_terms,
+    named_indexes,
+    tiles_by_index,
 )
 from learnetcd.views.figures.stage import colors
 from learnetcd.views.figures.stage.colors import DIM, RULE, WHITE, in_focus
@@ -32,24 +33,27 @@ from learnetcd.views.figures.stage.stage_sprites import (
     SLOT_GAP,
     Layer,
     Sprite,
+    cross,
     draw_rectangle,
     text,
     value,
 )
 from learnetcd.views.figures.svg import Markup, element
 
-NARROW_COLUMN = 24
+TERM_COLUMN = 28
+FOLD_COLUMN = 38
+MIN_TEXT_COLUMN = 54
 PLAIN_COLUMN = 72
-READABLE_COLUMN = 116
+LEAST_COLUMN = 84
+READABLE_COLUMN = 108
 MAX_COLUMN = 260
 MAX_EVEN_COLUMNS = 4
 """A short log has equal columns, and empty slots up to this number."""
-MIN_TEXT_WIDTH = 58
-"""A narrower tile has only its term and its state."""
 NARROW_GAP = 4
 ROW_GAP = 5
 
 TILE_PADDING = 2
+BADGE_CLEARANCE = 10
 TERM_BAND = 16
 """The thickness of the band that shows an entry's term."""
 TRACE_HEIGHT = 30
@@ -69,84 +73,98 @@ def entry_sprites(
     if layout.first_log is None:
         return
     end = end or frame
-    subject = wide_index(end, subjects, subject_index)
-    widths = _column_widths(end, subject, int(layout.first_log.width))
-    yield from _index_sprites(frame, _slots(widths, layout.first_log))
+    named = named_indexes(end, subjects, subject_index)
+    yield from column_sprites(frame, layout, choose_columns(end, named, layout.first_log), subjects)
+
+
+def choose_columns(frame: Frame, named: Sequence[int], row: PixelBox) -> list[Column]:
+    """The columns that fit into a row."""
+    room = round(row.width)
+    widths = measure_columns(frame, row.height)
+    count = min(MAX_EVEN_COLUMNS, room // max([PLAIN_COLUMN, *widths.whole.values()]))
+    if frame.last_index <= count:
+        return [Column(index, index, room // count) for index in range(1, count + 1)]
+    return fit_columns(frame, named, widths, room)
+
+
+def measure_columns(frame: Frame, row_height: float) -> Widths:
+    """The widths that a frame's entries need."""
+    last_term = max(member.term for member in frame.members)
+    longest = max(prose_width(str(frame.last_index)), prose_width(f"t{last_term}"))
+    term = max(TERM_COLUMN, ceil(longest) + SLOT_GAP)
+    whole = {
+        index: term if has_only_terms(tiles, frame) else _whole_width(tiles, row_height)
+        for index, tiles in tiles_by_index(frame).items()
+    }
+    return Widths(
+        whole,
+        readable=READABLE_COLUMN,
+        least=LEAST_COLUMN,
+        even=PLAIN_COLUMN,
+        term=term,
+        snapshot=PLAIN_COLUMN,
+        fold=FOLD_COLUMN,
+        digit=ceil(prose_width("0")),
+    )
+
+
+def _whole_width(tiles: Sequence[Tile], row_height: float) -> int:
+    longest = max(width_in_cells(words) for tile in tiles for words in (tile.text, tile.was))
+    margins = 2 * SLOT_GAP
+    if any(tile.was for tile in tiles):
+        margins += TERM_BAND + SLOT_GAP
+    elif row_height - ROW_GAP < TWO_LINE_HEIGHT:
+        margins += TERM_BAND
+    else:
+        margins += BADGE_CLEARANCE
+    return max(MIN_TEXT_COLUMN, min(ceil(longest * CHARACTER_WIDTH) + margins, MAX_COLUMN))
+
+
+def column_sprites(
+    frame: Frame, layout: RingLayout, columns: Sequence[Column], subjects: Collection[str]
+) -> Iterator[Sprite]:
+    """Some columns of the logs, below their headings."""
+    assert layout.first_log is not None
+    clearance = 12
+    for column, slot in _slots(columns, layout.first_log).items():
+        above = PixelBox(slot.x, slot.y - slot.height / 2 - clearance)
+        yield Sprite(Layer.BACKDROP, text(0, 0, column.heading, DIM), above)
     for member in frame.members:
         row = layout.log_row(member.id)
-        slots = _slots(widths, row)
+        slots = _slots(columns, row)
         yield _empty_log_sprite(member, row, slots)
-        if compacted := compacted_indexes(member, slots):
+        if compacted := compacted_columns(member, frame, columns):
             yield _snapshot_sprite(member, slots[compacted[0]], slots[compacted[-1]], subjects)
-        narrow = [index for index, slot in slots.items() if slot.width < MIN_TEXT_WIDTH]
-        quiet: list[Tile] = []
-        for stretch in committed_stretches(member, narrow, subjects):
-            yield _stretch_sprite(stretch, slots, shows_term=frame.shows_terms)
-            quiet += stretch
-        for entry in member.log:
-            if entry not in quiet and (box := slots.get(entry.index)):
-                markup = _draw_tile(entry, box, layout.labels, shows_term=frame.shows_terms)
+        for column in columns[len(compacted) :]:
+            box = slots[column]
+            if column.kind == "fold":
+                if words := fold_text(member, column):
+                    yield Sprite(Layer.TILE, _draw_fold(words, box), box)
+            elif entry := member.tile_at(column.first):
+                markup = _draw_tile(entry, column, box, layout.labels, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id, entry.index)
 
 
-def _column_widths(frame: Frame, subject: int, room: int) -> dict[int, int]:
-    tiles = [tile for member in frame.members for tile in member.log]
-    count = max(2, min(MAX_EVEN_COLUMNS, room // _whole_width(tiles)))
-    if frame.last_index <= count:
-        return dict.fromkeys(range(1, count + 1), room // count)
-    narrow = max(NARROW_COLUMN, ceil(prose_width(str(frame.last_index))) + SLOT_GAP)
-    wanted = {}
-    for index in known_indexes(frame):
-        column = [tile for tile in tiles if tile.index == index]
-        wanted[index] = _whole_width(column) if column or index == subject else narrow
-    return fit_columns(frame, wanted, subject, room, narrow, READABLE_COLUMN)
-
-
-def _whole_width(tiles: Sequence[Tile]) -> int:
-    texts = [words for tile in tiles for words in (tile.text, tile.was)]
-    longest = max(map(width_in_cells, texts), default=0)
-    margins = TERM_BAND + 2 * SLOT_GAP
-    if any(tile.was for tile in tiles):
-        margins += SLOT_GAP
-    return max(PLAIN_COLUMN, min(ceil(longest * CHARACTER_WIDTH) + margins, MAX_COLUMN))
-
-
-def _slots(widths: dict[int, int], row: PixelBox) -> dict[int, PixelBox]:
+def _slots(columns: Sequence[Column], row: PixelBox) -> dict[Column, PixelBox]:
     slots = {}
     left = row.x - row.width / 2
-    for index, width in widths.items():
-        gap = NARROW_GAP if width < MIN_TEXT_WIDTH else SLOT_GAP
-        slots[index] = PixelBox(left + width / 2, row.y, width - gap, row.height - ROW_GAP)
+    for column in columns:
+        width = column.width
+        gap = SLOT_GAP if column.kind == "text" else NARROW_GAP
+        slots[column] = PixelBox(left + width / 2, row.y, width - gap, row.height - ROW_GAP)
         left += width
     return slots
 
 
-def _index_sprites(frame: Frame, slots: dict[int, PixelBox]) -> Iterator[Sprite]:
-    """The heading of each column, with an ellipsis wherever indexes are skipped."""
-    clearance = 12
-    after_gaps = {index for previous, index in pairwise(slots) if index > previous + 1}
-    for index, slot in slots.items():
-        y = slot.y - slot.height / 2 - clearance
-        if label := index_label(frame, index, slots):
-            yield Sprite(Layer.BACKDROP, text(0, 0, label, DIM), PixelBox(slot.x, y))
-        if index in after_gaps:
-            gap_x = slot.x - (slot.width + NARROW_GAP) / 2
-            yield Sprite(Layer.BACKDROP, text(0, 0, "…", font_weight=BOLD), PixelBox(gap_x, y))
-
-
-def _empty_log_sprite(member: Member, row: PixelBox, slots: dict[int, PixelBox]) -> Sprite:
+def _empty_log_sprite(member: Member, row: PixelBox, slots: dict[Column, PixelBox]) -> Sprite:
     """A member's name, and the outlines of the slots after the end of its log."""
     name_width = 30
     left = row.x - row.width / 2
     name = fit_label(member.name, cells_in(name_width))
     parts = [text(left - name_width / 2, row.y, name, font_weight=BOLD)]
-    if 0 < member.last_index < min(slots):  # empty slots would mean an empty log
-        words = f"◂ ends at {member.last_index}"
-        parts.append(text(left + SLOT_GAP, row.y, words, DIM, text_anchor="start"))
-    else:
-        empty = (slot for index, slot in slots.items() if index > member.last_index)
-        parts += (draw_rectangle(slot, CORNER_RADIUS, "none", RULE, at=slot) for slot in empty)
+    empty = (slot for column, slot in slots.items() if column.first > member.last_index)
+    parts += (draw_rectangle(slot, CORNER_RADIUS, "none", RULE, at=slot) for slot in empty)
     return Sprite(Layer.BACKDROP, Markup("".join(parts)))
 
 
@@ -156,23 +174,9 @@ def _across(first: PixelBox, last: PixelBox) -> PixelBox:
     return PixelBox(left + width / 2, first.y, width, first.height)
 
 
-def _stretch_sprite(
-    stretch: Sequence[Tile], slots: dict[int, PixelBox], *, shows_term: bool
-) -> Sprite:
-    """One pale tile across committed entries of one term. Their texts are a tooltip."""
-    first = stretch[0]
-    box = _across(slots[first.index], slots[stretch[-1].index])
-    parts = [
-        element("title", ", ".join(entry.text for entry in stretch)),
-        draw_rectangle(box, CORNER_RADIUS, colors.LIGHT["commit-receded"]),
-    ]
-    forms = (f"term {first.term} ✓", f"t{first.term} ✓")
-    fitting = [words for words in forms if prose_width(words) + NARROW_GAP < box.width]
-    if shows_term and fitting:
-        parts.append(text(0, 0, fitting[0], DIM))
-    else:
-        parts += _draw_narrow_face(first, box, DIM, shows_term=shows_term)
-    return Sprite(Layer.TILE, Markup("".join(parts)), box)
+def _draw_fold(words: str, box: PixelBox) -> Markup:
+    fill = colors.LIGHT["commit-receded" if "✓" in words else "entry-receded"]
+    return Markup(draw_rectangle(box, CORNER_RADIUS, fill) + text(0, 0, words, DIM))
 
 
 def _snapshot_sprite(
@@ -187,13 +191,13 @@ def _snapshot_sprite(
 
 
 def _draw_tile(
-    entry: Tile, box: PixelBox, neighbors: Collection[str], *, shows_term: bool
+    entry: Tile, column: Column, box: PixelBox, neighbors: Collection[str], *, shows_term: bool
 ) -> Markup:
     """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
     color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
     parts = [draw_rectangle(box, CORNER_RADIUS, fill, color)]
-    if box.width < MIN_TEXT_WIDTH:
+    if column.kind == "term":
         parts.append(element("title", entry.text))
         parts += _draw_narrow_face(entry, box, ink, shows_term=shows_term)
         return Markup("".join(parts))
@@ -202,8 +206,8 @@ def _draw_tile(
         term_band, room = _draw_term_band(entry, box)
         parts.append(term_band)
     parts.append(_draw_entry_text(entry, room, box.height, neighbors, ink))
-    if entry.state == "committed":
-        parts.append(_draw_check_mark(box, color))
+    if entry.conflicts or entry.state == "committed":
+        parts.append(_draw_badge(entry, box))
     return Markup("".join(parts))
 
 
@@ -213,7 +217,7 @@ def _draw_narrow_face(
     """Only the state, above the term."""
     offset = min(ROW_HEIGHT / 2, box.height / 4) if shows_term else 0
     if shows_term:
-        yield text(0, offset, str(entry.term), ink)
+        yield text(0, offset, f"t{entry.term}", ink)
     if entry.conflicts:
         yield text(0, -offset, "✗", ink)
     elif entry.state == "committed":
@@ -257,13 +261,16 @@ def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
     return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
 
 
-def _draw_check_mark(box: PixelBox, color: str) -> Markup:
-    """Draw a check mark on the top right corner of a tile."""
+def _draw_badge(entry: Tile, box: PixelBox) -> Markup:
+    """Draw a check mark, or a cross for a conflict, on the top right corner of a tile."""
+    color = colors.FAULT if entry.conflicts else colors.COMMITTED
     inset = 4
     radius = 7
     x = box.width / 2 - inset
     y = inset - box.height / 2
     disc = element("circle", cx=x, cy=y, r=radius, fill=WHITE, stroke=color)
+    if entry.conflicts:
+        return Markup(disc + cross(PixelBox(x, y), size=2.5))
     left = x - radius / 2
     path = f"M{left:.1f},{y:.1f}l2.5,3l4.5,-6"
     return Markup(disc + element("path", d=path, fill="none", stroke=color, stroke_width=2))

@@ -1,19 +1,21 @@
 // The logs: one row of tiles for each member. An outlined tile is in memory, a filled one is on disk,
 // and one with a check mark is committed. A new tile flies in from its member.
-// Narrow committed entries of one term share one pale tile, a stretch.
+// Entries for which there is no room share one pale tile, a fold.
 
 import { between, mix } from "./geometry.js";
-import { committedStretches, indexLabel, MIN_TEXT_COLUMN, NAMES } from "./log_columns.js";
+import { foldText, headingOf, lastCompacted } from "./log_columns.js";
 import { roleOf } from "./members.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
-import { cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
+import { cross, fitted, group, place, rectangle, shape, text } from "./shapes.js";
 import { fitLines, widthOf } from "./typesetting.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
 /** @typedef {import("./log_columns.js").Column} Column */
+/** @typedef {Column & Box} LogSlot One column of one log. */
 
 const TWO_LINE_HEIGHT = 38;
+const SMALL_TILE = 64;
 
 /** @type {(moment: Moment, columns: Column[]) => Shape[]} */
 export function logs(moment, columns) {
@@ -33,62 +35,27 @@ export function logs(moment, columns) {
   });
   return [
     text(left + 14, top - 11, "log", "dim"),
-    ...columns.map(({ index, x }) =>
-      text(x, top - 11, indexLabel(frameOf(moment), index, columns[0].index), "dim"),
-    ),
-    ...columns
-      .filter(({ index }, place) => index > columns[place - 1]?.index + 1)
-      .map(({ x, width }) => x - width / 2)
-      .map((at) =>
-        shape("g", { class: "gap" }, [
-          text(at, top - 27, "…", "strong"),
-          line({ x: at, y: top - 16 }, { x: at, y: top + row * layout.ids.length }),
-        ]),
-      ),
+    ...columns.map((column) => text(column.x, top - 11, headingOf(column), "dim")),
     ...rows,
   ];
 }
 
 /** One member's log. @type {(moment: Moment, id: number, columns: Column[], y: number) => Shape[]} */
 function entries(moment, id, columns, y) {
-  const { left, row } = moment.layout.logs;
-  const { log = [], last_index = 0, snapshot_index = 0 } = find(frameOf(moment), id) ?? {};
-  if (last_index > 0 && last_index < columns[0].index) {
-    const words = `◂ ends at ${last_index}`; // empty slots would mean an empty log
-    return [text(left + NAMES + 4 + widthOf(words) / 2, y, words, "dim")];
-  }
-  const boxes = columns.map(({ index, x, width }) => {
-    const gap = width < MIN_TEXT_COLUMN ? 4 : 6;
-    return { index, x, y, width: width - gap, height: row - 6 };
+  const frame = frameOf(moment);
+  const member = find(frame, id);
+  const boxes = columns.map((column) => {
+    const gap = column.kind === "text" ? 6 : 4;
+    return { ...column, y, width: column.width - gap, height: moment.layout.logs.row - 6 };
   });
-  const compacted = boxes.filter(
-    ({ index }) => index <= snapshot_index && !log.some((entry) => entry.index === index),
-  );
-  const { beat, schedule, time } = moment;
-  const earlier = find(beat.ready, id)?.log ?? [];
-  const hasLanded = progress(time, schedule.changes, LAND_MS) === 1;
-  const resting = log.filter(
-    ({ index, term }) => hasLanded || earlier.some((one) => one.index === index && one.term === term),
-  );
-  const narrow = boxes.filter(isNarrow).map(({ index }) => index);
-  const stretches = committedStretches({ id, log: resting }, narrow, beat.subjects ?? []);
-  const cells = boxes.flatMap((box) => {
-    const entry = stretches.flat().find(({ index }) => index === box.index);
-    return entry ? [quietTile(moment, id, entry, box)] : cell(moment, id, box.index, box);
+  const snapshotEnd = member ? lastCompacted(member, frame) : 0;
+  const compacted = boxes.filter(({ last }) => last <= snapshotEnd);
+  const shapes = boxes.flatMap((box) => {
+    if (box.kind !== "fold") return cell(moment, id, box.first, box);
+    return compacted.includes(box) ? [] : [fold(member, box)];
   });
-  const shapes = [
-    shape(
-      "g",
-      { key: "stretches" },
-      stretches.map((tiles) => stretch(tiles, boxes, beat)),
-    ),
-    ...cells,
-  ];
   return compacted.length ? [snapshot(id, compacted), ...shapes] : shapes;
 }
-
-/** @param {Box} box */
-const isNarrow = ({ width }) => width < MIN_TEXT_COLUMN - 6;
 
 /** @type {(boxes: Box[]) => Box} */
 function across(boxes) {
@@ -98,14 +65,20 @@ function across(boxes) {
   return { ...first, x: left + width / 2, width };
 }
 
-/** @type {(tiles: Tile[], boxes: (Box & {index: number})[], beat: Beat) => Shape} */
-function stretch(tiles, boxes, beat) {
-  const box = across(boxes.filter(({ index }) => tiles.some((tile) => tile.index === index)));
-  const [first] = tiles;
-  const forms = beat.after.shows_terms === false ? [] : [`term ${first.term} ✓`, `t${first.term} ✓`];
-  const words = forms.find((form) => widthOf(form) + 4 < box.width);
-  const face = words ? [text(0, 0, words)] : narrowFace(first, box, beat);
-  return group(box, "stretch", [rectangle(box.width, box.height, 6), ...face]);
+/** Its tooltip lists the entries that the frame has. @type {(member: Member | undefined, box: LogSlot) => Shape} */
+function fold(member, box) {
+  const attributes = { key: `fold ${box.first}`, transform: place(box) };
+  const outline = rectangle(box.width, box.height, 6);
+  const words = member && foldText(member, box);
+  if (!words) return shape("g", { ...attributes, class: "slot" }, [outline]);
+  const lines = member.log
+    .filter(({ index }) => box.first <= index && index <= box.last)
+    .map((entry) => `${entry.index}: ${entry.text}, term ${entry.term}`);
+  return shape("g", { ...attributes, class: words.includes("✓") ? "log-fold settled" : "log-fold" }, [
+    outline,
+    text(0, 0, words),
+    shape("title", {}, [`folded: ${headingOf(box)}`, ...lines].join("\n")),
+  ]);
 }
 
 /** One tile across the entries that a snapshot replaces.
@@ -126,7 +99,7 @@ function snapshot(id, boxes) {
   ]);
 }
 
-/** One index of one log. @type {(moment: Moment, id: number, index: number, box: Box) => Shape[]} */
+/** One index of one log. @type {(moment: Moment, id: number, index: number, box: LogSlot) => Shape[]} */
 function cell(moment, id, index, box) {
   const { beat, layout, schedule, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) =>
@@ -154,21 +127,14 @@ function cell(moment, id, index, box) {
   return shapes;
 }
 
-/** @type {(moment: Moment, id: number, entry: Tile, box: Box, scale: number, opacity: number) => Shape} */
+/** @type {(moment: Moment, id: number, entry: Tile, box: LogSlot, scale: number, opacity: number) => Shape} */
 function tile(moment, id, entry, box, scale, opacity) {
   const look = `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`;
-  const face = isNarrow(box) ? narrowFace : wideFace;
+  const face = box.kind === "term" ? narrowFace : wideFace;
   return entryButton(moment, id, entry, { class: look, transform: place(box, scale), opacity }, [
     rectangle(box.width, box.height, 6, "face"),
     ...face(entry, box, moment.beat),
   ]);
-}
-
-/** An entry of a stretch has an outline only while the reader points at it.
- * @type {(moment: Moment, id: number, entry: Tile, box: Box) => Shape} */
-function quietTile(moment, id, entry, box) {
-  const attributes = { class: "tile committed", transform: place(box), opacity: 1 };
-  return entryButton(moment, id, entry, attributes, [rectangle(box.width, box.height, 6, "in-stretch")]);
 }
 
 /** @type {(moment: Moment, id: number, entry: Tile, attributes: object, parts: (Shape | false)[]) => Shape} */
@@ -187,7 +153,7 @@ function entryButton({ beat, button }, id, entry, attributes, parts) {
 function narrowFace(entry, { height }, beat) {
   if (beat.after.shows_terms === false) return [badge(entry, { x: 0, y: 0 }, "inset")];
   const offset = Math.min(9, height / 4);
-  return [text(0, offset, String(entry.term)), badge(entry, { x: 0, y: -8 }, "inset")];
+  return [text(0, offset, `t${entry.term}`), badge(entry, { x: 0, y: -8 }, "inset")];
 }
 
 /** @type {(entry: Tile, box: Box, beat: Beat) => (Shape | false)[]} */
@@ -201,7 +167,7 @@ function wideFace(entry, { width, height }, beat) {
   const hasBand = beat.after.shows_terms !== false;
   const isBandBelow = hasBand && hasTwoLines && !isLong && !showsLoss;
   const room = width - (hasBand && !isBandBelow ? 20 : 4);
-  const lossMargin = room > MIN_TEXT_COLUMN ? 12 : 0; // a small tile needs every letter
+  const lossMargin = room > SMALL_TILE ? 12 : 0; // a small tile needs every letter
   const rows = showsLoss
     ? [fitted(entry.was ?? "", room - lossMargin), fitted(entry.text, room)]
     : fitLines(entry.text, "code bold", room, hasTwoLines ? 2 : 1);

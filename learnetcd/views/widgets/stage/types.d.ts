@@ -43,6 +43,7 @@ interface Member {
   timer_ms: number | null;
   log: Tile[];
   last_index: number;
+  commit_index: number;
   snapshot_index: number;
 }
 
