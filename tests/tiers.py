@@ -150,6 +150,7 @@ LONG = (
     "lab/test_class_proxy.py::test_a_class_votes_through_a_proxy[root",
     "lab/test_stage.py::test_the_stage_is_small_readable_and_steady[1366",
     "oracle/test_truth.py",
+    "stepping/tiny_cluster/test_projects.py::test_all_projects_together",
     "stepping/tiny_cluster/test_scenarios.py::test_another_correct_raft",
 )
 """Only `make long` runs these."""
@@ -169,6 +170,8 @@ SAMPLED = {
     "stepping/simulator/disks/test_file_disk.py::test_a_scene_is_the_same": 8,
     "stepping/stage/test_disk_and_member_pictures.py::test_a_scene_of_any_kind_can_be_drawn": 3,
     "stepping/stage/test_stage.py::test_the_beats_of_a_scene_cover_its_run": 3,
+    "stepping/tiny_cluster/test_projects.py::test_a_correct_design": 2,
+    "stepping/tiny_cluster/test_projects.py::test_a_wrong_design": 5,
     "stepping/tiny_cluster/test_scenarios.py::test_another_correct_wal": 6,
     "tui/test_first_run.py::test_the_tour_survives_common_keys_in_any_order": 4,
     "views/widgets/test_features_together.py::test_a_user_mixes_features": 3,

@@ -3,14 +3,20 @@
 import shlex
 import traceback
 from argparse import Namespace
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
-from textwrap import indent
+from textwrap import fill, indent
 
 from learnetcd.checks.tiny import editions, harness
 from learnetcd.errors import UserError
 from learnetcd.stepping.tiny_cluster import failover
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import SCENARIOS
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
+    PROJECTS,
+    SCENARIOS,
+    Scenario,
+    find_scenarios,
+)
 from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
 from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd.util.text import count
@@ -21,15 +27,20 @@ NOT_RUN = "A random run does not use wal.py, codec.py or server.py. To test thos
 
 def run(args: Namespace) -> int:
     """Check a folder. An exception in its code is a finding too."""
+    if args.scenario is not None and (args.bug or args.stage):
+        raise UserError("--scenario cannot be combined with --bug or --stage. Omit one of them.")
     folder = editions.find_copy(str(args.folder or editions.FOLDER), args.own_copies)
     try:
         edition = editions.load_with_bug(args.bug, folder) if args.bug else editions.load(folder)
+        if args.scenario is not None:
+            return check_named(folder, args.scenario)
         if args.stage:
             seed = 1 if args.seed is None else args.seed
             return write_stage_page(folder, args.bug, seed, args.stage)
         if args.seed is not None:
             return replay(edition, args.seed)
-        if not args.bug and not passes_scenarios(folder):  # the planted bugs are for the search
+        # The planted bugs are for the search.
+        if not args.bug and "failed" in run_scenarios(folder, SCENARIOS):
             return 1
         return search(edition, args.seeds)
     except (UserError, BrokenPipeError):
@@ -39,14 +50,30 @@ def run(args: Namespace) -> int:
         return 1
 
 
-def passes_scenarios(folder: Path) -> bool:
-    """Run the whole program through each scenario, until one fails."""
+def check_named(folder: Path, name: str) -> int:
+    """Run one scenario or project. Nothing else is checked, so a skip is not a success."""
+    outcomes = run_scenarios(folder, find_scenarios(name))
+    if "failed" in outcomes:
+        return 1
+    if "skipped" in outcomes:
+        print(f"The simulator cannot run {name} on this code, so there is no verdict.")
+        return 1
+    if name in PROJECTS:
+        print("\n" + fill(f"Not tested: {PROJECTS[name].untested}", width=79))
+        print("To check that everything else still works, run this again without --scenario.")
+    return 0
+
+
+def run_scenarios(folder: Path, scenarios: Sequence[Scenario]) -> set[str]:
+    """Run the whole program through each scenario until one fails, and return the outcomes."""
     server = folder / "server.py"
     if server.is_file():  # nothing has imported it yet, so report its syntax errors
         compile(server.read_bytes(), server, "exec")
     reasons = {""}
-    for scenario in SCENARIOS:
+    outcomes: set[str] = set()
+    for scenario in scenarios:
         verdict = try_scenario(scenario, folder)
+        outcomes.add(verdict.outcome)
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}", flush=True)
         if verdict.reason not in reasons:
             reasons.add(verdict.reason)
@@ -56,8 +83,8 @@ def passes_scenarios(folder: Path) -> bool:
                 print("To watch it, run this. Saving a fix plays the scenario again.\n")
                 path = shlex.quote(folder.as_posix())
                 print(f"  learnetcd tui --tiny {path} --scenario {scenario.name}")
-            return False
-    return True
+            break
+    return outcomes
 
 
 def search(edition: editions.Edition, seeds: int) -> int:

@@ -10,7 +10,7 @@ from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
 from learnetcd.stepping.stage.run import Run
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd_tui.app.folder_application import FolderApplication
@@ -32,5 +32,5 @@ def open_tiny(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicati
     if args.scenario is None:
         watcher = Watcher(folder, seed, args.snapshot_count)
     else:
-        watcher = ScenarioWatcher(folder, find_scenario(args.scenario), seed, args.snapshot_count)
+        watcher = ScenarioWatcher(folder, find_scenarios(args.scenario), seed, args.snapshot_count)
     return watcher.run, partial(FolderApplication, watcher=watcher)

@@ -168,6 +168,11 @@ def add_tiny_options(parser: ArgumentParser) -> None:
         "--seeds", type=positive_int, default=50, metavar="N", help="run seeds 1 to N (default: 50)"
     )
     seeds.add_argument("--seed", type=int, metavar="N", help="print every step of this seed")
+    seeds.add_argument(
+        "--scenario",
+        metavar="NAME",
+        help="run only this scenario, or test a project: ttl, pre-vote or read-index",
+    )
     parser.set_defaults(own_copies="learnetcd_lessons.terminal.menu:own_copies")
 
 

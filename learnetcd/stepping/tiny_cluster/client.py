@@ -37,7 +37,7 @@ class Response:
     value: str | None = None
     index: int = 0
     status: int = 0
-    """The HTTP status of a response that is `ok` or has `failed`."""
+    """The HTTP status, or 0 after a timeout or without a complete response."""
     action: str = ""
     """What etcd calls the event, such as `compareAndSwap`. An error has none."""
 
@@ -189,7 +189,7 @@ def _read_response(request: Request, http: h11.Connection) -> Response:
     status = head.status_code
     data = _read_body(http)
     if request.verb == "watch" and not data:
-        return Response("failed", "closed without an event", status=status)
+        return Response("failed", "closed without an event")
     body = json.loads(data)
     if "node" in body:
         node = body["node"]

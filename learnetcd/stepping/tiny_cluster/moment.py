@@ -8,7 +8,7 @@ from typing import Literal
 
 from learnetcd.stepping import stage
 from learnetcd.stepping.stage.run import Topic, Verb
-from learnetcd.stepping.tiny_cluster.client import Response
+from learnetcd.stepping.tiny_cluster.client import Request, Response
 from learnetcd.stepping.tiny_cluster.events import EventRecord
 from learnetcd.stepping.tiny_cluster.guard import Failure
 from learnetcd.stepping.tiny_cluster.state import State
@@ -30,6 +30,14 @@ class Command:
     """The time beyond which "next" must not run."""
     options: Mapping[str, str] = field(default_factory=dict)
     """A request's further parameters, such as `prevValue`."""
+    delayed_links: frozenset[tuple[str, str]] = frozenset()
+    """The senders and receivers whose messages "next" leaves in flight."""
+
+    def as_request(self, id_: int) -> Request:
+        """The client's request that this command sends."""
+        verb = self.verb
+        assert verb in ("put", "get", "delete", "watch")
+        return Request(id_, self.name, verb, self.key, self.value, self.is_local, self.options)
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,6 @@ from learnetcd.stepping.stage.memory import with_earlier_commits
 from learnetcd.stepping.tiny_cluster import frames
 from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
-from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.code import code_of
 from learnetcd.stepping.tiny_cluster.details import details_of
 from learnetcd.stepping.tiny_cluster.events import events_of
@@ -89,10 +88,8 @@ class Recorder(Stepper):
         match command.verb:
             case "start":
                 return await self.take(Step("start", NAMES[0]), self._start_all)
-            case "next":
-                return await self._next(skips_routine=True, until_ms=command.until_ms)
-            case "step":
-                return await self._next(skips_routine=False)
+            case "next" | "step":
+                return await self._next(command)
             case "deliver":
                 return await self.advance(self._packet(command.message))
             case "drop":
@@ -100,15 +97,7 @@ class Recorder(Stepper):
                 step = Step("drop", packet.message.receiver, packet)
                 return await self.take(step, partial(world.drop, packet))
             case "put" | "get" | "delete" | "watch":
-                request = Request(
-                    len(world.requests) + 1,
-                    name,
-                    command.verb,
-                    command.key,
-                    command.value,
-                    command.is_local,
-                    command.options,
-                )
+                request = command.as_request(len(world.requests) + 1)
                 return await self.take(Step("request", name), partial(world.request, request))
             case "time_out":
                 return await self._time_out(name)
@@ -137,19 +126,20 @@ class Recorder(Stepper):
                 return packet
         raise UserError("That message is no longer in flight.")
 
-    async def _next(self, *, skips_routine: bool, until_ms: int | None = None) -> Step:
+    async def _next(self, command: Command) -> Step:
         """Take steps until one is worth a beat."""
         world = self.world
+        until_ms = command.until_ms
         deadline_ms = world.now_ms + _patience_ms(world) if until_ms is None else until_ms
         for _ in range(MAX_QUIET_STEPS):
-            if world.pending:
-                step = await self.advance(world.pending[0])
+            if item := world.next_pending(command.delayed_links):
+                step = await self.advance(item)
             elif world.now_ms < deadline_ms:
                 tick = partial(world.tick, deadline_ms - world.now_ms)
                 step = await self.take(Step("tick"), tick)
             else:
                 break
-            if not skips_routine:
+            if command.verb == "step":
                 for packet in filter(None, [step.packet, *step.sent]):
                     packet.is_routine = False
             if step.packet and step.woken:

@@ -101,6 +101,15 @@ class World:
         """The messages in flight."""
         return [item for item in self.pending if isinstance(item, Packet)]
 
+    def next_pending(self, delayed_links: frozenset[tuple[str, str]]) -> Packet | Gate | None:
+        """What happens next, if the messages on some links stay in flight."""
+        for item in self.pending:
+            if isinstance(item, Gate):
+                return item
+            if (item.message.sender, item.message.receiver) not in delayed_links:
+                return item
+        return None
+
     def gates(self, name: str, *kinds: str) -> list[Gate]:
         """The gates of these kinds at which a member waits."""
         gates = [item for item in self.pending if isinstance(item, Gate)]

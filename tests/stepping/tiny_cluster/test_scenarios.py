@@ -8,7 +8,7 @@ from learnetcd import TinyCluster
 from learnetcd.checks.tiny.editions import BUGS, FOLDER
 from learnetcd.cli import build_parser, main
 from learnetcd.stepping.tiny_cluster.run import open_run
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import SCENARIOS, find_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import SCENARIOS, find_scenarios
 from learnetcd.stepping.tiny_cluster.scenarios.trial import Verdict, try_scenario
 from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
 from learnetcd_tui.tiny import open_tiny
@@ -27,6 +27,7 @@ from tests.stepping.tiny_cluster.test_verdicts import (
 
 HASTE = BUGS["respond-before-fsync"]
 COMPACTED_VOTE = "HardState(self.term, self.voted_for), "
+FOLLOW = '"follower", leader'
 KEPT_TAIL = {REPAIR: "self.replace(data)"}
 KEPT_DESCRIPTOR = {
     REPAIR: lines(REPAIR, 'self.file = self.path.open("ab", 0)'),
@@ -50,6 +51,9 @@ MISTAKES = {
     "an unsynced snapshot": ("snapshot-crash", "wal.py", {WRITE_NEW: UNSYNCED_SNAPSHOT}),
     "an unsynced vote": ("vote", "wal.py", {THREAD: UNSYNCED_VOTE}),
     "a local read": ("deposed-leader", "member.py", {'request_id = f"': LOCAL_READ}),
+    "ignored conditions": ("store", "store.py", {"if mismatches:": "if False:"}),
+    "a skipped event": ("store", "store.py", {"event.index >= since": "event.index > since"}),
+    "a timer that is not reset": ("store", "raft.py", {FOLLOW: f"{FOLLOW}; return"}),
 }
 
 
@@ -75,7 +79,7 @@ def test_another_correct_raft_passes(name, tmp_path):
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_mistake_fails_its_scenario(name, tmp_path):
     scenario, file, edits = MISTAKES[name]
-    verdict = try_scenario(find_scenario(scenario), copy_with(tmp_path, file, edits))
+    verdict = try_scenario(*find_scenarios(scenario), copy_with(tmp_path, file, edits))
     assert verdict.outcome == "failed"
     assert ("stopped" in verdict.reason) == (edits is KEPT_TAIL)
 
@@ -114,7 +118,7 @@ def restore(watcher, file):
 
 def test_a_fix_plays_the_whole_scenario_with_its_snapshot_count(tmp_path):
     folder = copy_with(tmp_path, "wal.py", KEPT_DESCRIPTOR)
-    watcher = ScenarioWatcher(folder, find_scenario("snapshot"))
+    watcher = ScenarioWatcher(folder, find_scenarios("snapshot"))
     assert "fails here" in watcher.notice
     watcher.run.back()
     assert restore(watcher, folder / "wal.py") == "The scenario snapshot passes."
@@ -123,7 +127,7 @@ def test_a_fix_plays_the_whole_scenario_with_its_snapshot_count(tmp_path):
 
 def test_a_fix_keeps_the_actions_that_the_user_has_added(tmp_path):
     folder = copy_with(tmp_path, "wal.py", {FSYNC: "pass"})
-    watcher = ScenarioWatcher(folder, find_scenario("power-failure"))
+    watcher = ScenarioWatcher(folder, find_scenarios("power-failure"))
     act(watcher.run, "Restart S3")
     assert "The violation is gone" in restore(watcher, folder / "wal.py")
     assert (watcher.run.moment.command.verb, watcher.notice) == ("restart", "")

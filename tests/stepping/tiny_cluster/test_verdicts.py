@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd import TinyCluster, events
 from learnetcd.cli import check_tiny, main
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from tests.checks.raft_lab.designs import edit
 from tests.stepping.tiny_cluster.copies import copy_with
 
@@ -229,7 +229,7 @@ def test_a_server_with_renamed_handlers_is_filmed_with_ours(tmp_path, capsys):
 
 
 def test_a_store_may_rename_its_dictionary(tmp_path, monkeypatch):
-    monkeypatch.setattr(check_tiny, "SCENARIOS", [find_scenario("snapshot")])  # it reloads stores
+    monkeypatch.setattr(check_tiny, "SCENARIOS", [find_scenarios("snapshot")])  # it reloads stores
     folder = copy_with(tmp_path, "store.py", {})
     source = folder / "store.py"
     source.write_text(source.read_text("utf-8").replace("self.nodes", "self.data"), "utf-8")

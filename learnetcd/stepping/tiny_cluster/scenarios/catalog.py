@@ -6,9 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from learnetcd.errors import unknown_name_error
-from learnetcd.stepping.tiny_cluster.machine import NAMES
-from learnetcd.stepping.tiny_cluster.moment import Command
-from learnetcd.stepping.tiny_cluster.scenarios.driver import Driver, Promise, Script
+from learnetcd.stepping.tiny_cluster.scenarios import faults, pre_vote, read_index, store, ttl
+from learnetcd.stepping.tiny_cluster.scenarios.driver import Driver, Script
 
 
 @dataclass(frozen=True)
@@ -21,102 +20,54 @@ class Scenario:
     snapshot_count: int | None = None
 
 
-def _power_failure(driver: Driver) -> Script:
-    yield from driver.put("x", "1")
-    followers = driver.followers
-    yield from driver.crash(*NAMES)
-    yield from driver.restart(*followers)  # one of them must have the write
-    yield from driver.elect()
-    yield from driver.power_cycle()
-    yield from driver.power_cycle()  # what a recovery writes must be durable too
-    yield from driver.get("x", "1")
+@dataclass(frozen=True)
+class Project:
+    """A feature that a student may add. The tiny edition fails its scenarios."""
 
-
-def _torn_write(driver: Driver) -> Script:
-    yield from driver.put("x", "1")
-    yield from driver.elect()
-    leader = driver.moment.leader
-    log = driver.moment.states[leader].log
-    yield Command("put", leader, key="y", value="2")
-    yield from driver.wait(lambda: driver.moment.states[leader].log != log)
-    yield from driver.power_cycle()
-    yield from driver.put("z", "3")  # this follows the torn record, unless recovery has removed it
-    yield from driver.settle()
-    yield from driver.power_cycle()
-    yield from driver.get("z", "3")
-
-
-def _snapshot(driver: Driver) -> Script:
-    yield from driver.elect()
-    lagging = driver.followers[-1]
-    yield from driver.crash(lagging)
-    yield from driver.put("x", "1")
-    yield from driver.put("y", "2")
-    yield from driver.put("y", "3")
-    yield from driver.restart(lagging)  # it gets the leader's snapshot
-    yield from driver.put("z", "4")
-    yield from driver.settle()
-    yield from driver.power_cycle()
-    yield from driver.get("x", "1")
-
-
-def _snapshot_crash(driver: Driver) -> Script:
-    def saving() -> list[str]:
-        states = [driver.moment.states[name] for name in sorted(driver.moment.busy)]
-        return [state.name for state in states if state.log.snapshot != state.durable.snapshot]
-
-    def have_all_saved() -> bool:
-        states = driver.moment.states.values()
-        return all(state.durable.snapshot.index for state in states if state.is_up)
-
-    yield from driver.put("x", "1")
-    yield from driver.settle()
-    yield from driver.elect()
-    yield Command("put", driver.moment.leader, key="y", value="2")
-    for is_last in False, False, True:
-        # A tick may start the save, and Next would skip that.
-        yield from driver.wait(lambda: saving() or have_all_saved(), move=Command("step"))
-        victims = saving()[:1]
-        if is_last:
-            yield Command("next")  # this one finishes an fsync, and gets as far as its rename
-        yield from driver.crash(*victims)
-    yield from driver.power_cycle()
-    yield from driver.get("x", "1")
-
-
-def _vote(driver: Driver) -> Script:
-    yield from driver.wait(lambda: driver.moment.leader, "no leader was elected")
-    leader = driver.moment.states[driver.moment.leader]
-    for name, state in driver.moment.states.items():
-        has_voted = (state.term, state.voted_for) == (leader.term, leader.name)
-        if has_voted and name in (leader.name, *driver.voters()):
-            driver.promises[name] = Promise(0, state.term, state.voted_for)
-    yield from driver.power_cycle()
-
-
-def _deposed_leader(driver: Driver) -> Script:
-    yield from driver.put("x", "1")
-    yield from driver.elect()
-    old = driver.moment.leader
-    yield Command("partition", old, groups=((old,),))
-    yield from driver.put("x", "2")
-    yield Command("get", old, key="x")
-    yield from driver.wait(lambda: driver.moment.responses[-1].state != "waiting")
+    scenarios: tuple[Scenario, ...]
+    untested: str
+    """What a copy that passes may still get wrong."""
 
 
 SCENARIOS = (
-    Scenario("power-failure", "cut all power as a write is acknowledged", _power_failure),
-    Scenario("torn-write", "cut it during an fsync, write, and cut it again", _torn_write),
-    Scenario("snapshot", "write past a snapshot, and cut the power", _snapshot, 3),
-    Scenario("snapshot-crash", "crash each member while it saves a snapshot", _snapshot_crash, 3),
-    Scenario("vote", "cut all power as an election is won", _vote),
-    Scenario("deposed-leader", "read at a leader that has been replaced", _deposed_leader),
+    Scenario("power-failure", "cut all power as a write is acknowledged", faults.power_failure),
+    Scenario("torn-write", "cut it during an fsync, write, and cut it again", faults.torn_write),
+    Scenario("snapshot", "write past a snapshot, and cut the power", faults.snapshot, 3),
+    Scenario(
+        "snapshot-crash", "crash each member while it saves a snapshot", faults.snapshot_crash, 3
+    ),
+    Scenario("vote", "cut all power as an election is won", faults.vote),
+    Scenario("deposed-leader", "read at a leader that has been replaced", faults.deposed_leader),
+    Scenario("store", "stay idle, then swap, delete and watch a key", store.use_the_store),
 )
+"""What every copy must pass."""
+
+TTL_PARTS = (
+    Scenario("ttl-expiry", "let a key expire while a client watches it", ttl.expiry),
+    Scenario("ttl-renewal", "write a key again just before it expires", ttl.renewal),
+    Scenario("ttl-failover", "crash the leader before a key expires", ttl.failover),
+    Scenario("ttl-snapshot", "restart from a snapshot before a key expires", ttl.snapshot, 2),
+)
+PRE_VOTE = Scenario("pre-vote", "cut off a follower, and let it return", pre_vote.rejoin)
+READ_INDEX = Scenario(
+    "read-index", "read at a follower, and at new and old leaders", read_index.read_everywhere
+)
+PROJECTS = {
+    "ttl": Project(
+        TTL_PARTS,
+        "clocks that disagree. Each real process has its own `trio.current_time()`, so keep that "
+        "time out of the log and the snapshot.",
+    ),
+    "pre-vote": Project((PRE_VOTE,), "late replies to a poll, and polls between different terms."),
+    "read-index": Project((READ_INDEX,), "lost confirmations, and a leader that is elected twice."),
+}
 
 
-def find_scenario(name: str) -> Scenario:
-    """Look up a name that the user has typed."""
-    by_name = {scenario.name: scenario for scenario in SCENARIOS}
+def find_scenarios(name: str) -> tuple[Scenario, ...]:
+    """Look up a name that the user has typed: a scenario, or a project with all its parts."""
+    by_name = {title: project.scenarios for title, project in PROJECTS.items()}
+    for scenario in (*SCENARIOS, *TTL_PARTS):
+        by_name[scenario.name] = (scenario,)
     if name not in by_name:
         raise unknown_name_error("scenario", name, by_name)
     return by_name[name]

@@ -5,10 +5,11 @@ They wait for events, and not for a number of steps, so that they fit any correc
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
+from http import HTTPStatus
 from typing import NamedTuple
 
-from learnetcd.stepping.tiny_cluster.client import TIMEOUT
+from learnetcd.stepping.tiny_cluster.client import TIMEOUT, Request, RequestVerb, Response
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.run import TinyRun
@@ -21,6 +22,10 @@ MAX_IDLE_STEPS = 4
 """Without a leader or a response, each idle step is longer than an election timeout."""
 SETTLING_MS = 2000
 ATTEMPTS = 3
+ELECTION_MS = 2500
+"""Longer than the tiny edition's longest election timeout."""
+RESPONSE_MS = 11_000
+"""Over twice as long as its timeout for a request."""
 
 
 class ScenarioFailedError(Exception):
@@ -39,12 +44,22 @@ class Promise(NamedTuple):
     voted_for: str = ""
 
 
+def require(condition: object, problem: str) -> None:
+    """Fail the scenario unless a condition holds."""
+    if not condition:
+        raise ScenarioFailedError(problem)
+
+
 class Driver:
     """Acts on one run."""
 
     def __init__(self, run: TinyRun) -> None:
         self._run = run
         self.promises = dict.fromkeys(NAMES, Promise())
+        self.delayed_links: frozenset[tuple[str, str]] = frozenset()
+        """The senders and receivers whose messages stay in flight during `run`."""
+        self.situation = ""
+        """A sentence that would explain a stale read at this point."""
 
     @property
     def moment(self) -> Moment:
@@ -55,6 +70,11 @@ class Driver:
     def followers(self) -> list[str]:
         """All members but the leader."""
         return [name for name in NAMES if name != self.moment.leader]
+
+    @property
+    def now_ms(self) -> int:
+        """The time on the cluster's clock."""
+        return self.moment.beat.after.now_ms
 
     def voters(self) -> set[str]:
         """The members that have sent a vote in the leader's term."""
@@ -77,6 +97,30 @@ class Driver:
         if problem and not condition():
             raise ScenarioFailedError(f"Liveness: {problem}.")
 
+    def run(
+        self, ms: int, until: Callable[[], object] = lambda: False, *, drops_entries: bool = False
+    ) -> Script:
+        """Let time pass and finish what is then under way, unless a condition holds sooner."""
+        end_ms = self.now_ms + ms
+        steps = 0
+        while not until():
+            start_ms = self.now_ms
+            entries = [one for one in self.moment.beat.after.messages if one.kind == "entry"]
+            if drops_entries and entries:
+                yield Command("drop", message=entries[0].id)
+                continue
+            yield Command("next", until_ms=end_ms, delayed_links=self.delayed_links)
+            if self.moment.beat.kind == "wait" and self.now_ms >= end_ms:
+                return
+            steps = steps + 1 if self.now_ms == start_ms else 0
+            require(steps < MAX_STEPS, f"Liveness: the members took {steps} steps without a pause.")
+
+    def keep_leader(self, ms: int, circumstances: str) -> Script:
+        """Let time pass, during which the leader must not change."""
+        leader = self.moment.leader
+        yield from self.run(ms, lambda: self.moment.leader != leader)
+        require(self.moment.leader == leader, f"{leader} lost its leadership {circumstances}.")
+
     def elect(self) -> Script:
         """Wait for a leader, and for the messages of its election."""
         yield from self.wait(lambda: self.moment.lasting_leader, "no leader was elected")
@@ -85,12 +129,12 @@ class Driver:
 
     def settle(self) -> Script:
         """Wait until nothing happens any more. An idle member has saved all that it knows."""
-        deadline_ms = self.moment.beat.after.now_ms + SETTLING_MS
+        deadline_ms = self.now_ms + SETTLING_MS
 
         def is_idle() -> bool:
             return self.moment.beat.kind == "idle"
 
-        yield from self.wait(lambda: is_idle() or self.moment.beat.after.now_ms > deadline_ms)
+        yield from self.wait(lambda: is_idle() or self.now_ms > deadline_ms)
         if is_idle():
             for name, state in self.moment.states.items():
                 self.promises[name] = Promise(state.commit_index, state.term, state.voted_for)
@@ -107,6 +151,55 @@ class Driver:
             raise ScenarioFailedError(
                 f"A quorum read of {key} returned {response.text!r} instead of {expected!r}."
             )
+
+    def send(
+        self, verb: RequestVerb, key: str, value: str | None = None, *, at: str = "", **options: str
+    ) -> Generator[Command, None, Request]:
+        """Send a request to a member, or else to the leader, and return it without waiting."""
+        if not at:
+            yield from self.wait(lambda: self.moment.leader, "no leader was elected")
+        command = Command(verb, at or self.moment.leader, key=key, value=value, options=options)
+        yield command
+        return command.as_request(len(self.moment.responses))
+
+    def read_locally(self, key: str, name: str) -> Generator[Command, None, Request]:
+        """Send a member a read of its own store."""
+        command = Command("get", name, key=key, is_local=True)
+        yield command
+        return command.as_request(len(self.moment.responses))
+
+    def response(self, request: Request) -> Response:
+        """What a request's client knows by now."""
+        return self.moment.responses[request.id - 1]
+
+    def wait_for(self, request: Request) -> Script:
+        """Run until a request has its response, or should long have had one."""
+        yield from self.run(RESPONSE_MS, lambda: self.response(request).state != "waiting")
+
+    def expect(self, request: Request, status: HTTPStatus, fact: str) -> Script:
+        """Wait for a response, which must have this status because of a fact."""
+        yield from self.wait_for(request)
+        response = self.response(request)
+        if response.state == "waiting":
+            found = "no response"
+        elif not response.status:
+            found = f"an error: {response.text}"
+        elif response.status == status:
+            return
+        else:
+            found = f"status {response.status} instead of {status.value}"
+            if response.state == "failed":
+                found += f": {response.text}"
+        raise ScenarioFailedError(f"{fact}, but `{request.label}` at {request.name} got {found}.")
+
+    def isolate(self, name: str) -> Script:
+        """Cut a member off from the other two."""
+        yield Command("partition", name, groups=((name,),))
+
+    def time_out(self, name: str) -> Script:
+        """Make a follower's election timer run out, as soon as its loop is free."""
+        yield from self.run(ELECTION_MS, lambda: name not in self.moment.busy)
+        yield Command("time_out", name)
 
     def crash(self, *names: str) -> Script:
         """Cut the power of those of these members that are running."""

@@ -33,12 +33,13 @@ class Trial:
         self.run = run
         self.verdict = Verdict("passed")
         self._scenario = scenario
+        self._driver = Driver(run)
 
     def play(self) -> Iterator[int]:
         """Yield the number of each step."""
         try:
             self._check()
-            for command in self._scenario.script(Driver(self.run)):
+            for command in self._scenario.script(self._driver):
                 self.run.perform(command)
                 self._check()
                 yield self.run.number
@@ -59,12 +60,13 @@ class Trial:
             if failure.is_limitation:
                 raise ScenarioSkippedError(str(failure))
             raise ScenarioFailedError(f"{name} stopped: {failure}")
-        if moment.beat.after.violation:
-            raise ScenarioFailedError(moment.beat.after.violation)
+        if violation := moment.beat.after.violation:
+            situation = self._driver.situation if moment.beat.kind == "response" else ""
+            raise ScenarioFailedError(f"{violation} {situation}".rstrip())
 
 
 def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
-    """Run a scenario on a copy. The reason of one that passes names any code that did not run."""
+    """Run a scenario on a copy. The reason also names any code that did not run."""
     try:
         run = open_run(folder, snapshot_count=scenario.snapshot_count)
         verdict = Trial(scenario, run).finish()
@@ -72,4 +74,4 @@ def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
         return Verdict("skipped" if error.is_limitation else "failed", str(error), has_run=False)
     except UserError as error:
         return Verdict("skipped", str(error), has_run=False)
-    return verdict._replace(reason=verdict.reason or run.moment.note)
+    return verdict._replace(reason=f"{verdict.reason}\n{run.moment.note}".strip())

@@ -6,26 +6,35 @@ whole scenario is played again instead, unless the user has added an action of t
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.replay import MOVES
-from learnetcd.stepping.tiny_cluster.scenarios.catalog import Scenario
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import TTL_PARTS, Scenario
 from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial
 from learnetcd.stepping.tiny_cluster.watcher import Watcher
 
 
 class ScenarioWatcher(Watcher):
-    """A folder, and a scenario on its latest code. The run opens at its last step."""
+    """A folder, and a scenario on its latest code. The run opens at its last step.
+
+    Of a project's parts, it keeps the first that does not pass, or else the last.
+    """
 
     def __init__(
-        self, folder: Path, scenario: Scenario, seed: int = 1, snapshot_count: int | None = None
+        self,
+        folder: Path,
+        parts: Sequence[Scenario],
+        seed: int = 1,
+        snapshot_count: int | None = None,
     ) -> None:
-        super().__init__(folder, seed, snapshot_count or scenario.snapshot_count)
-        self._scenario = scenario
-        self._trial = Trial(scenario, self.run)
-        self._trial.finish()
+        for scenario in parts:
+            super().__init__(folder, seed, snapshot_count or scenario.snapshot_count)
+            self._scenario = scenario
+            self._trial = Trial(scenario, self.run)
+            if self._trial.finish().outcome != "passed":
+                break
         self._played = list(self.run.moments)
 
     @property
@@ -35,12 +44,16 @@ class ScenarioWatcher(Watcher):
             return self.problem
         outcome, reason, _ = self._trial.verdict
         name = self._scenario.name
+        if outcome == "passed" and self._scenario in TTL_PARTS:
+            return f"The part {name} passes. Run `check tiny` again, with `--scenario ttl`."
         if outcome == "passed":
             return f"The scenario {name} passes."
         if outcome == "skipped":
             return f"The simulator cannot finish the scenario {name} with this code."
-        if self.run.moment.failures or self.run.moment.beat.after.violation:
-            reason = "Save a fix to play it again."  # the stage already says what is wrong
+        # The stage already shows a violation, or why a member has stopped.
+        reason = reason.removeprefix(self.run.moment.beat.after.violation).strip()
+        if self.run.moment.failures or not reason:
+            reason = "Save a fix to play it again."
         return f"The scenario {name} fails here. {reason}"
 
     def _replay(self) -> Iterator[str]:

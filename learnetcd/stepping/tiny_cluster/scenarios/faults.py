@@ -1,0 +1,97 @@
+"""The scenarios that crash members or cut them off."""
+
+from __future__ import annotations
+
+from learnetcd.stepping.tiny_cluster.machine import NAMES
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.scenarios.driver import Driver, Promise, Script
+
+
+def power_failure(driver: Driver) -> Script:
+    """An acknowledged write survives repeated power failures."""
+    yield from driver.put("x", "1")
+    followers = driver.followers
+    yield from driver.crash(*NAMES)
+    yield from driver.restart(*followers)  # one of them must have the write
+    yield from driver.elect()
+    yield from driver.power_cycle()
+    yield from driver.power_cycle()  # what a recovery writes must be durable too
+    yield from driver.get("x", "1")
+
+
+def torn_write(driver: Driver) -> Script:
+    """A write that follows a torn one survives."""
+    yield from driver.put("x", "1")
+    yield from driver.elect()
+    leader = driver.moment.leader
+    log = driver.moment.states[leader].log
+    yield Command("put", leader, key="y", value="2")
+    yield from driver.wait(lambda: driver.moment.states[leader].log != log)
+    yield from driver.power_cycle()
+    yield from driver.put("z", "3")  # this follows the torn record, unless recovery has removed it
+    yield from driver.settle()
+    yield from driver.power_cycle()
+    yield from driver.get("z", "3")
+
+
+def snapshot(driver: Driver) -> Script:
+    """A snapshot survives, with the writes that follow it."""
+    yield from driver.elect()
+    lagging = driver.followers[-1]
+    yield from driver.crash(lagging)
+    yield from driver.put("x", "1")
+    yield from driver.put("y", "2")
+    yield from driver.put("y", "3")
+    yield from driver.restart(lagging)  # it gets the leader's snapshot
+    yield from driver.put("z", "4")
+    yield from driver.settle()
+    yield from driver.power_cycle()
+    yield from driver.get("x", "1")
+
+
+def snapshot_crash(driver: Driver) -> Script:
+    """A crash in the middle of saving a snapshot loses nothing."""
+
+    def saving() -> list[str]:
+        states = [driver.moment.states[name] for name in sorted(driver.moment.busy)]
+        return [state.name for state in states if state.log.snapshot != state.durable.snapshot]
+
+    def have_all_saved() -> bool:
+        states = driver.moment.states.values()
+        return all(state.durable.snapshot.index for state in states if state.is_up)
+
+    yield from driver.put("x", "1")
+    yield from driver.settle()
+    yield from driver.elect()
+    yield Command("put", driver.moment.leader, key="y", value="2")
+    for is_last in False, False, True:
+        # A tick may start the save, and Next would skip that.
+        yield from driver.wait(lambda: saving() or have_all_saved(), move=Command("step"))
+        victims = saving()[:1]
+        if is_last:
+            yield Command("next")  # this one finishes an fsync, and gets as far as its rename
+        yield from driver.crash(*victims)
+    yield from driver.power_cycle()
+    yield from driver.get("x", "1")
+
+
+def vote(driver: Driver) -> Script:
+    """A vote is durable before it counts."""
+    yield from driver.wait(lambda: driver.moment.leader, "no leader was elected")
+    leader = driver.moment.states[driver.moment.leader]
+    for name, state in driver.moment.states.items():
+        has_voted = (state.term, state.voted_for) == (leader.term, leader.name)
+        if has_voted and name in (leader.name, *driver.voters()):
+            driver.promises[name] = Promise(0, state.term, state.voted_for)
+    yield from driver.power_cycle()
+
+
+def deposed_leader(driver: Driver) -> Script:
+    """A leader that has been replaced serves no stale read."""
+    yield from driver.put("x", "1")
+    yield from driver.elect()
+    old = driver.moment.leader
+    yield from driver.isolate(old)
+    yield from driver.put("x", "2")
+    yield Command("get", old, key="x")
+    yield from driver.wait(lambda: driver.moment.responses[-1].state != "waiting")

@@ -1,0 +1,119 @@
+"""Each project's scenario passes correct designs, and explains what is wrong with the others."""
+
+import shlex
+
+import pytest
+
+from learnetcd import TinyCluster
+from learnetcd.cli import build_parser, main
+from learnetcd.stepping.tiny_cluster.scenarios.catalog import PROJECTS, find_scenarios
+from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd_tui.tiny import open_tiny
+from tests.stepping.tiny_cluster import projects
+from tests.stepping.tiny_cluster.projects import EXPIRE, START_SWEEPER, copy_of
+
+TTL = projects.TTL_BY_TASK
+PRE_VOTE = projects.PRE_VOTE_AS_FOLLOWER
+READ_INDEX = projects.READ_INDEX_BY_MESSAGES
+
+CORRECT = {
+    "a task that deletes": ("ttl", TTL),
+    "time in the log": ("ttl", projects.TTL_BY_SYNC),
+    "a fourth role": ("pre-vote", projects.PRE_VOTE_WITH_ROLE),
+    "a follower that polls": ("pre-vote", PRE_VOTE),
+    "new messages": ("read-index", READ_INDEX),
+    "numbered heartbeats": ("read-index", projects.READ_INDEX_BY_HEARTBEATS),
+}
+
+UNCONDITIONAL = ("member", ", previous_index=node.modified_index", "")
+OWN_CLOCK = ("member", EXPIRE, "del self.store.nodes[node.key]")
+SHORT_SNAPSHOT = ("store", "astuple(node)", "...[:4]")
+EARLY = ("member", "age >= node.ttl", "... - 1")
+DISLOYAL = ("raft", "not has_leader and ", "")
+ANY_LOG = ("raft", " and not is_behind", "")
+LOYAL_FOREVER = ("raft", 'self.leader, self.supporters = "",', "self.supporters =")
+UNCONFIRMED = ("member", "votes >= raft.quorum and ", "")
+UNCOMMITTED = ("member", " and has_committed", "")
+ANY_REPLY = ("raft", "[message.sender] = number", "[message.sender] = self.round")
+ANY_ROLE = ("member", '"GET" and self.raft.role == "leader"', '"GET"')
+WRONG = {
+    "without a log entry": ("ttl-expiry", [*TTL, OWN_CLOCK]),
+    "has not ended": ("ttl-expiry", [*TTL, EARLY]),
+    "ended over a second ago": ("ttl-expiry", [*TTL, ("member", START_SWEEPER, "")]),
+    "waiting to commit": ("ttl-renewal", [*TTL, UNCONDITIONAL]),
+    "from a snapshot": ("ttl-snapshot", [*TTL, SHORT_SNAPSHOT]),
+    "held no election": ("pre-vote", [*PRE_VOTE, LOYAL_FOREVER]),
+    "a majority has a leader": ("pre-vote", [*PRE_VOTE, DISLOYAL]),
+    "cannot win": ("pre-vote", [*PRE_VOTE, ANY_LOG]),
+    "no majority has replied": ("read-index", [*READ_INDEX, UNCONFIRMED]),
+    "sent before the read": ("read-index", [*READ_INDEX, ANY_REPLY]),
+    "is a new leader": ("read-index", [*READ_INDEX, UNCOMMITTED]),
+    "is a follower": ("read-index", [*READ_INDEX, ANY_ROLE]),
+}
+"""By a part of the verdict."""
+
+
+def check(folder, *options):
+    return main(["check", "tiny", str(folder), *options])
+
+
+@pytest.mark.parametrize("name", CORRECT)
+def test_a_correct_design_passes(name, tmp_path):
+    project, design = CORRECT[name]
+    assert check(copy_of(tmp_path, design), "--scenario", project) == 0
+
+
+@pytest.mark.parametrize("words", WRONG)
+def test_a_wrong_design_fails_for_its_own_reason(words, tmp_path):
+    name, design = WRONG[words]
+    verdict = try_scenario(*find_scenarios(name), copy_of(tmp_path, design))
+    assert verdict.outcome == "failed"
+    assert words in verdict.reason
+
+
+def test_all_projects_together_pass_every_check(tmp_path, capsys):
+    folder = copy_of(tmp_path, [*TTL, *projects.PRE_VOTE_WITH_ROLE, *READ_INDEX])
+    for project in PROJECTS:
+        assert check(folder, "--scenario", project) == 0
+    assert check(folder) == 0
+    assert "skipped" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("project", "step"), [("ttl", "response"), ("pre-vote", "deposed"), ("read-index", "stored")]
+)
+def test_the_unchanged_program_fails_at_its_flaw(project, step, tmp_path, capsys):
+    assert check(copy_of(tmp_path, []), "--scenario", project) == 1
+    _, *arguments = shlex.split(capsys.readouterr().out.splitlines()[-1])
+    run, _ = open_tiny(build_parser().parse_args(arguments))
+    assert run.view().beat.kind == step
+
+
+def test_a_project_that_cannot_run_is_no_success(tmp_path, capsys):
+    folder = copy_of(tmp_path, [("wal", "file.flush()", "os.sync()")])
+    assert check(folder, "--scenario", "pre-vote") == 1
+    assert "no verdict" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("options", [["prevote"], [""], ["ttl", "--bug", "second-vote"]])
+def test_a_wrong_option_is_a_usage_error(options):
+    assert main(["check", "tiny", "--scenario", *options]) == 2
+
+
+def test_saving_replays_only_the_failing_part(tmp_path):
+    folder = copy_of(tmp_path, [*TTL, OWN_CLOCK])
+    watcher = ScenarioWatcher(folder, find_scenarios("ttl"))
+    assert "ttl-expiry fails" in watcher.notice
+    (copy_of(tmp_path / "next", [*TTL, UNCONDITIONAL]) / "member.py").replace(folder / "member.py")
+    watcher.poll()
+    while watcher.poll():
+        pass
+    assert "The part ttl-expiry passes" in watcher.notice
+
+
+def test_reading_an_expired_key_is_no_violation(tmp_path):
+    cluster = TinyCluster(copy_of(tmp_path, TTL))
+    cluster.put("a", "1", ttl=1)
+    (change,) = cluster.watch("a").result()
+    assert (change.value, cluster.get("a"), cluster.violations) == (None, None, [])
