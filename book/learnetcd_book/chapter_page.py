@@ -34,7 +34,11 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.content import editor, lesson, unnumbered, v2_appendix, worked
-from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
+from learnetcd_lessons.content.chapter import (
+    QUIZ,
+    Chapter,
+    name_of,
+)
 from learnetcd_lessons.content.markup import heading_html, hints_html, inline_html
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
@@ -216,9 +220,9 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     """Return an exercise's task, the command that checks it, its work area and its hints."""
     id_ = chapter.id_of(exercise)
     work = work_area_block(id_, exercise)
-    heading = heading_html(title_with_note(exercise), label_of(id_))
+    heading = heading_html(title_with_note(exercise), exercise.name)
     css_class = "in-terminal" if work else ""
-    instructions = f"To check your answer, run <code>learnetcd lesson check {label_of(id_)}</code>."
+    instructions = f"To check your answer, run <code>learnetcd lesson check {name_of(id_)}</code>."
     blocks = [
         raw_html(f'<div data-exercise-id="{id_}">'),
         f"````{{admonition}} {heading}\n:class: exercise",
@@ -231,7 +235,7 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
 
 def work_area_block(id_: str, exercise: Exercise) -> str:
     """Return the reader's work area. Only predictions work in pages without Python."""
-    summary = f"<summary>Solve exercise {label_of(id_)} here</summary>"
+    summary = "<summary>Solve this exercise here</summary>"
     match exercise:
         case Predict():
             return predictions_block(id_, exercise)
@@ -245,7 +249,7 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
         case Extension() | LabStage() | Method(class_name="Wal" | "Member"):
             return ""  # trio doesn't run in a browser
         case Code():
-            attributes = f'class="work" data-label="{label_of(id_)}" data-writes="{id_}"'
+            attributes = f'class="work" data-label="{name_of(id_)}" data-writes="{id_}"'
             return f"<details {attributes}>{summary}</details>"
         case _:
             return ""

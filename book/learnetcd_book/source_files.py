@@ -47,7 +47,7 @@ from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import notebook
-from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
+from learnetcd_lessons.jupyter.layout import CONTENTS_FILE
 from learnetcd_lessons.terminal.pages import played
 
 HERE = Path(__file__).parent

@@ -57,7 +57,7 @@ def test_every_scene_is_a_figure_and_every_exercise_is_printed(pages: list[str],
     for part in chapter.body():
         if isinstance(part, lesson.ExercisePart):
             owner = chapter.owner_of(part.exercise)
-            assert f"lesson check {owner.label_of(owner.exercise(part.exercise))}" in text
+            assert f"lesson check {owner.name_of(owner.exercise(part.exercise))}" in text
 
 
 def test_a_quiz_refers_to_the_page_that_has_its_answer(pages: list[str]):

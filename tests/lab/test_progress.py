@@ -102,7 +102,7 @@ def test_a_second_visit_shows_what_was_finished_without_python(browser, address,
         page.goto("evening/failover.html")
         expect(page.locator(".quiz > .wrong[open]")).to_have_count(2)
         page.goto(f"{CHAPTER.slug}.html")
-        expect(page.locator(".admonition-title.ticked")).to_contain_text("3.1")
+        expect(page.locator(".admonition-title.ticked")).to_contain_text("next_leader")
         expect(page.locator(".sidebar-tree .ticked")).to_have_count(0)
         # 3.3 counts for 3.6, so that a chapter that an earlier version ticked stays ticked.
         for id_ in {*progress.chapter_page(CHAPTER).required, "3.3"} - {"3.1", "3.6"}:

@@ -62,6 +62,8 @@ SECTIONS = {
     "listen tcp 127.0.0.1:2380: bind: address already in use": (19, "Startup errors"),
     "remote error: tls: bad certificate": (19, "Rejected"),
     "etcd won't start after a power cut": (19, "won't start"),
+    "prevLogTerm": (7, "consistency check"),
+    "votedFor": (3, "Votes must survive"),
     "etcd cannot start": (19, "won't start"),
     "lost two control plane nodes": (19, "Recovering"),
 }
@@ -69,6 +71,10 @@ SECTIONS = {
 OTHERS = {
     "split brain": ("glossary", "split brain"),
     "What is a term?": ("glossary", "term"),
+    "nextIndex vs matchIndex": ("glossary", "next index"),
+    "leaderCommit": ("glossary", "commit index"),
+    "what does lastLogTerm mean": ("glossary", "up to date"),
+    "Cold,new": ("glossary", "joint consensus"),
     "cut-leader": ("scene", "cut-leader"),
     "figure 8": ("scene", "fig8"),
     "defragmen": ("glossary", "defragmentation"),

@@ -89,7 +89,7 @@ def test_progress_records_a_success_with_the_fewest_commands(
     assert main(["lesson", "check", "3.2"]) == 0
     capsys.readouterr()
     assert main(["lesson"]) == 0
-    assert "x 3.2     make it happen" in capsys.readouterr().out
+    assert "x 3.2     split_vote" in capsys.readouterr().out
     assert Progress.read(current_folder).for_exercise("3.2").acts == 3
 
 
@@ -103,7 +103,7 @@ def test_hints_come_in_order_and_the_last_one_repeats(
     capsys.readouterr()
     for level in (*hints, hints[-1]):
         assert main(["lesson", "hint", "3.2"]) == 0
-        assert level.split() == capsys.readouterr().out.split()[6:]  # after "Hint 1 of 3 for 3.2:"
+        assert level.split() == capsys.readouterr().out.split()[6:]  # after "Hint 1 of 3 for NAME:"
 
 
 def test_concurrent_hints_are_all_counted(current_folder: Path):

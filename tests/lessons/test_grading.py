@@ -349,7 +349,7 @@ def test_right_quiz_answers_pass(lessons_dir: Path):
 
 def test_a_missing_file_suggests_lesson_reset(lessons_dir: Path):
     folder.path_of(lessons_dir, "3.2").unlink()
-    assert "learnetcd lesson reset 3.2" in grade(lessons_dir, "3.2").sentence
+    assert "learnetcd lesson reset split_vote" in grade(lessons_dir, "3.2").sentence
 
 
 def test_an_unchanged_stub_is_reported_without_running_it(tmp_path: Path):

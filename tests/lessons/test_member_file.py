@@ -30,14 +30,14 @@ def test_solved_parts_are_assembled_and_missing_parts_name_their_exercise(lesson
         gather(lesson_folder, progress)
     solve(lesson_folder, progress, "3.3", "5.3")
     output = gather(lesson_folder, progress)
-    assert "append_entries  yours; 7.2 extends it" in output
+    assert "append_entries  yours; 7.repair extends it" in output
     assert (
-        "wal             reference, until you solve 6.3: 06_the_write_ahead_log/3_wal.py" in output
+        "wal             reference, until you solve wal: 06_the_write_ahead_log/3_wal.py" in output
     )
     assert f"{MEMBER_FILE} contains 2 of 9 parts." in output
     text = (lesson_folder / MEMBER_FILE).read_text()
     assert load_source(lesson_folder / MEMBER_FILE, text).parts == ("grant_vote", "append_entries")
-    assert "learnetcd lesson check 3.3" not in text
+    assert "learnetcd lesson check 3.grant_vote" not in text
 
 
 def test_an_edited_member_file_is_never_overwritten(lesson_folder: Path):

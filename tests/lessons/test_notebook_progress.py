@@ -8,7 +8,7 @@ from learnetcd_lessons.content import course, shipped_scenes
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, grader_process
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter import contents, lab, notebook, progress_view
+from learnetcd_lessons.jupyter import lab, layout, notebook, progress_view
 from learnetcd_lessons.jupyter.cells import Lesson, show_contents
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile, write_contents
 from learnetcd_lessons.terminal.pages import correct_letter
@@ -91,7 +91,7 @@ def test_the_contents_lead_on_after_either_of_two_alternatives(lesson_folder, ta
 
 
 def test_a_returning_learner_starts_at_current_contents_and_loses_no_note(lesson_folder):
-    path = lesson_folder / contents.CONTENTS_FILE
+    path = lesson_folder / layout.CONTENTS_FILE
     backup = path.with_suffix(".before.ipynb")
     write_contents(lesson_folder)
     assert path.name not in lab.first_notebook_url(lesson_folder)

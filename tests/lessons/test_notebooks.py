@@ -12,6 +12,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.util.extras import install_command
 from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.unnumbered import with_tutorials
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.jupyter import lab, notebook, prose
@@ -218,6 +219,7 @@ def test_the_lab_command_execs_jupyterlab(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(lab.os, "execve", lambda _, args, __: executed.append(args))
     main(["lab", str(tmp_path), "--no-browser", "--port", "8931"])
     assert [path.name for path in tmp_path.glob("*/*.ipynb")] == [notebook.file_name(chapters()[0])]
+    assert [path.parent.name for path in tmp_path.glob("*/quiz.txt")] == [chapters()[0].slug]
     assert executed[0][2:5] == ["-m", "jupyterlab", f"--ServerApp.root_dir={tmp_path}"]
     assert executed[0][-2:] == ["--no-browser", "--port=8931"]
     assert "shell_command" in executed[0][-3], "a login shell would lose our PATH"
@@ -245,7 +247,7 @@ def test_lab_inside_jupyterlab_starts_no_second_server(
 def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_path: Path):
     here = lab.prepare_folder(str(tmp_path / "raft"))
     notebooks = sorted(path.parent.name for path in here.glob("*/*.ipynb"))
-    assert notebooks == sorted(chapter.slug for chapter in chapters())
+    assert notebooks == [page.slug for page in with_tutorials(chapters())]
     for path in here.rglob("*.ipynb"):
         for target in re.findall(r"\]\(([^)]+\.ipynb)\)", path.read_text()):
             assert (path.parent / target).is_file()

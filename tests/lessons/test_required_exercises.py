@@ -8,15 +8,16 @@ import pytest
 
 from learnetcd_lessons.checks.exercise import BreakIt, Exercise, MakeIt, Predict
 from learnetcd_lessons.content import lesson
-from learnetcd_lessons.content.chapter import Chapter, chapters, suffix
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, suffix
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.grader import grade_exercise
+from learnetcd_lessons.grading.progress import Progress
 
 REQUIRED = [
     pytest.param(chapter, exercise, id=f"{chapter.number}-{exercise.name}")
     for chapter in chapters()
     for exercise in chapter.exercises
-    if not exercise.optional
+    if not exercise.is_optional_on("operator")
 ]
 PREDICTIONS = [case for case in REQUIRED if isinstance(case.values[1], Predict)]
 V2_IN_PROSE = re.compile(r"\bv2 (?:API|key|store|read|write|command)|\(v2|/v2/|modifiedIndex")
@@ -64,3 +65,10 @@ def test_a_prediction_cannot_be_guessed(chapter: Chapter, exercise: Predict):
         for round_ in exercise.rounds
     ]
     assert answers[2:] != answers[:-2], "the answers are all the same, or they alternate"
+
+
+@pytest.mark.parametrize("route", ["", "main", "builder", "operator"])
+def test_backups_are_required_only_for_operators(route: str):
+    required = Progress(Path(), path=route).required_ids(chapter_by_number(12))
+    backups = ["12.4", "12.5"] if route == "operator" else []
+    assert required == ["12.1", "12.6", *backups, "12.quiz"]

@@ -196,7 +196,7 @@ class ChapterPrinter:
         exercise = self.chapter.exercise_solved_by(symbol)
         if exercise is None:
             return code
-        title = f"Exercise {self.chapter.label_of(exercise)}"
+        title = f"Exercise {self.chapter.name_of(exercise)}"
         link = self.add_answer(f"{title}, reference implementation", code)
         _, _, name = symbol.partition(":")
         note = f"`{name}` gives {title.lower()} away, so it is printed on "
@@ -204,10 +204,10 @@ class ChapterPrinter:
 
     def worked_version(self, stage: str) -> str:
         """Add a lab stage's worked version to the answers, and return a reference to it."""
-        label = self.chapter.label_of(self.chapter.exercise(stage))
+        name = self.chapter.name_of(self.chapter.exercise(stage))
         warning = worked.warning(self.chapter, stage)
         text = blocks(f"**{warning}**\n\n{worked.markdown(self.chapter, stage)}")
-        link = self.add_answer(f"Exercise {label}, worked version", text)
+        link = self.add_answer(f"Exercise {name}, worked version", text)
         return call("aside", _end_with_link(f"{warning} It is printed on ", link))
 
     def scene(self, part: lesson.ScenePart) -> str:
@@ -256,7 +256,7 @@ class ChapterPrinter:
     def exercise(self, exercise: Exercise) -> str:
         """Return an exercise's task, and add its hints or answers to the appendix."""
         owner = self.chapter.owner_of(exercise.name)
-        label = owner.label_of(exercise)
+        name = owner.name_of(exercise)
         body = blocks(exercise.task.strip())
         if isinstance(exercise, Predict):
             body += predictions(exercise)
@@ -270,11 +270,11 @@ class ChapterPrinter:
             stub = folder.strip_task_comment(folder.stub(owner, exercise))
             if stub.count("\n") <= MAX_STUB_LINES:
                 body += listing(stub, "python")
-        link = self.add_answer(f"Exercise {label}, {kind.lower()}", answer)
-        note = f"Check your work with `learnetcd lesson check {label}`. {kind} on "
+        link = self.add_answer(f"Exercise {name}, {kind.lower()}", answer)
+        note = f"Check your work with `learnetcd lesson check {name}`. {kind} on "
         footer = _end_with_link(note, link)
         title = inline(title_with_note(exercise))
-        return call("exercise", inline(f"Exercise {label}"), title, body, footer)
+        return call("exercise", inline(f"Exercise {name}"), title, body, footer)
 
     def add_answer(self, title: str, body: str) -> str:
         """Add an entry to the appendix, and return a reference to its page."""

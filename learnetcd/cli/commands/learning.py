@@ -379,7 +379,7 @@ When run from inside JupyterLab, it only writes the notebooks.
   learnetcd lab raft                         use the folder `raft`
   learnetcd lab --no-browser                 print the address instead of opening a browser
 """,
-        handler="learnetcd_lessons.jupyter.lab:run",
+        handler="learnetcd_lessons.cli.lab:run",
         add_options=add_lab_options,
     ),
     Command(

@@ -5,7 +5,7 @@
     students = ["ann", "bob"]
 
     [points]
-    3.3 = 10
+    3.vote = 10
     predict.elections = 5
 
 Everything that varies by student is derived from the seed and the student's name with an HMAC, so
@@ -28,7 +28,11 @@ from learnetcd.util.platforms import shell_command
 from learnetcd.util.text import read_text
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.roster import Roster, is_valid_name, read_roster
-from learnetcd_lessons.content.chapter import ids_by_label, label_of, title_of
+from learnetcd_lessons.content.chapter import (
+    label_of,
+    parse_id,
+    title_of,
+)
 
 SETTINGS = ("title", "seed", "install", "students", "partial_credit")
 TEMPLATE = """\
@@ -50,9 +54,9 @@ partial_credit = true
 [points]
 predict.elections = 5
 predict.votes = 5
-3.2 = 2
-3.6 = 5
-3.4 = 3
+3.split_vote = 2
+3.vote = 5
+3.two_leaders = 3
 """
 
 
@@ -158,31 +162,30 @@ def _points_setting(data: dict[str, object]) -> dict[str, float]:
     """Return the weights in the section [points], by exercise ID."""
     points = dict[str, float]()
     for id_, weight in parse_points(data.get("points")):
-        # An exercise can appear twice: once by its label, and once by its ID.
+        # An exercise can appear twice, such as by its name and by its label.
         if points.setdefault(id_, weight) != weight:
             raise UserError(f"{exercise_label(id_)} is listed twice, with different points.")
     if not points:
-        raise UserError("Expected a section [points] with lines such as `3.3 = 10`.")
+        raise UserError("Expected a section [points] with lines such as `3.vote = 10`.")
     return points
 
 
 def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]:
-    """Yield IDs and weights. TOML reads `3.3 = 10` as a table 3 with a key 3."""
+    """Yield IDs and weights. TOML reads `3.vote = 10` as a table 3 with a key `vote`."""
     if not isinstance(table, dict):
         return
-    ids = {topic: topic for topic in TOPICS} | ids_by_label()
     for key, value in table.items():
         id_ = f"{prefix}{key}".lower()
         if isinstance(value, dict):
             yield from parse_points(value, f"{id_}.")
         elif id_ in SETTINGS:
             raise UserError(f"Move the setting {id_} above the line [points].")
-        elif id_ not in (*ids, *ids.values()):
-            raise unknown_name_error("exercise", id_, [*ids])
         elif type(value) not in (int, float) or not 0 <= value <= 10**6:
             raise UserError(f"Expected 0 or more points for {id_}, found {value!r}.")
+        elif id_ in TOPICS:
+            yield id_, value
         else:
-            yield ids.get(id_, id_), value
+            yield parse_id(id_, TOPICS), value
 
 
 def parse_students(names: object) -> tuple[str, ...]:

@@ -20,7 +20,7 @@ from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import exercise_by_id
+from learnetcd_lessons.content.chapter import exercise_by_id, find_id
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
@@ -35,7 +35,10 @@ def assigned_ids(lessons_dir: Path, requested_id: str | None) -> list[str]:
     """Return the requested exercise if it is assigned, or all assigned ones if there is none."""
     handout = read_handout(lessons_dir)
     ids = handout.points if handout else {}
-    return [id_ for id_ in ids if requested_id in (None, id_, exercise_label(id_))]
+    if requested_id is None:
+        return list(ids)
+    id_ = find_id(requested_id) or requested_id
+    return [id_] if id_ in ids else []
 
 
 def describe_assignment(lessons_dir: Path | None) -> str:

@@ -31,10 +31,11 @@ from learnetcd_lessons.checks.exercise import Method, OwnMember, edits_raft
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
     MEMBER_FILE,
+    all_ids,
     chapter_by_id,
     exercise_by_id,
     exercise_or_none,
-    ids_by_label,
+    find_id,
     is_scene_exercise,
 )
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
@@ -43,7 +44,7 @@ from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
 MAX_LISTED_PATHS = 3
 CHECK_COMMAND = re.compile(r"^# .*learnetcd lesson check (\w+)(\.\w+)?", re.MULTILINE)
-"""The comment in an exercise's file that gives its label. A quiz has only the chapter's number."""
+"""The comment in an exercise's file that names it. A quiz has only the chapter's number."""
 FUTURE_IMPORT = "from __future__ import annotations"
 POSITION = re.compile(r"^(\d+|[a-z])_")
 """The prefix that orders the files of a chapter, such as `3_` or `a_`."""
@@ -212,7 +213,7 @@ def checked_ids(text: str) -> set[str]:
     ids = set[str]()
     for chapter, suffix in CHECK_COMMAND.findall(text):
         label = f"{chapter}{suffix}" if suffix else f"{chapter}.quiz"
-        ids.add(ids_by_label().get(label, label))
+        ids.add(find_id(label) or label)
     return {id_ for id_ in ids if id_ in file_stems()}
 
 
@@ -344,7 +345,7 @@ def slot_of(id_: str) -> str:
 @cache
 def file_stems() -> dict[str, str]:
     """Map each ID to the name of its file, without its number and its extension."""
-    stems = {id_: Path(original_name(id_)).stem for id_ in (*TOPICS, *ids_by_label().values())}
+    stems = {id_: Path(original_name(id_)).stem for id_ in (*TOPICS, *all_ids())}
     return {id_: POSITION.sub("", stem) for id_, stem in stems.items()}
 
 

@@ -48,7 +48,6 @@ from learnetcd_lessons.content.chapter import (
     WITHHELD_COMMAND,
     Chapter,
     chapters,
-    exercise_names_in_text,
     is_scene_exercise,
     suffix,
 )
@@ -72,7 +71,6 @@ def lint(chapter: Chapter) -> list[str]:
     """Return a message for each problem in a chapter, naming the file concerned."""
     problems = [
         *_check_text(chapter),
-        *check_exercise_order(chapter),
         *_check_scenes(chapter),
         *_check_statements(chapter),
         *(problem for quiz in chapter.quizzes for problem in _check_quiz(quiz)),
@@ -129,15 +127,6 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
     for term in lesson.find_markup_roles(chapter.full_text(), "term"):
         if term not in GLOSSARY:
             yield f"lesson.md: {term!r} is not in the glossary"
-
-
-def check_exercise_order(chapter: Chapter) -> Iterator[str]:
-    """Check that a reader meets the required exercises in the order of their labels."""
-    names = [name for name in exercise_names_in_text(chapter.package) if name in chapter.names()]
-    shown = [exercise for exercise in map(chapter.exercise, names) if not exercise.optional]
-    if not chapter.is_lettered and shown != sorted(shown, key=chapter.exercises.index):
-        labels = ", ".join(map(chapter.label_of, shown))
-        yield f"lesson.md shows its exercises as {labels}; reorder them, or set `is_lettered=True`"
 
 
 def _check_statements(chapter: Chapter) -> Iterator[str]:

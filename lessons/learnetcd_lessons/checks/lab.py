@@ -63,7 +63,7 @@ def load(exercise: LabStage, path: Path) -> Program:
     return Program.load(path, names=names)
 
 
-def check_stage(exercise: LabStage, path: Path, label: str) -> ExerciseResult:
+def check_stage(exercise: LabStage, path: Path, name: str) -> ExerciseResult:
     """Run a stage's tests, and write the page of a failure."""
     page = path.with_name(FILM_PAGE)
     with suppress(OSError):  # a submission may be read-only
@@ -75,7 +75,7 @@ def check_stage(exercise: LabStage, path: Path, label: str) -> ExerciseResult:
     text = f"{report.list_tests(exercise.name, failure)}\n\n"
     text += report.describe_failure(failure, recorded)
     if failure.events or failure.goal:
-        text += f"\n\nWatch it: learnetcd lesson film {label}"
+        text += f"\n\nWatch it: learnetcd lesson film {name}"
         with suppress(OSError):
             page.write_text(render_beats_page(recorded.title, recorded.beats), encoding="utf-8")
             depth = 2 if exercise.has_own_file else 3  # below the lessons folder

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from learnetcd.errors import UserError, did_you_mean
+from learnetcd.errors import UserError
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.text import count
 from learnetcd_lessons.assignments.predictions import TOPICS
@@ -22,8 +22,9 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_number,
     chapters,
     exercise_by_id,
-    ids_by_label,
-    label_of,
+    find_id,
+    name_of,
+    parse_id,
 )
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder, member_file, my_etcd
@@ -135,10 +136,10 @@ def run_skip(args: argparse.Namespace) -> int:
     with progress.updating():
         progress.for_exercise(id_).skipped = True
     next_id = progress.next_id(after=id_)
-    following = f"Next: {label_of(next_id)}." if next_id else "There are no more exercises."
+    following = f"Next: {name_of(next_id)}." if next_id else "There are no more exercises."
     if next_id and (page := progress.tutorial_before(next_id)):
-        following = f"Next: the notebook {page.file_name}, and exercise {label_of(next_id)}."
-    print(f"Skipped: {label_of(id_)}. {following}")
+        following = f"Next: the notebook {page.file_name}, and exercise {name_of(next_id)}."
+    print(f"Skipped: {name_of(id_)}. {following}")
     return 0
 
 
@@ -150,10 +151,10 @@ def run_solution(args: argparse.Namespace) -> int:
     progress = Progress.read(lessons_dir)
     id_ = resolve_id(args.id, progress)
     if not progress.for_exercise(id_).done:
-        label = label_of(id_)
+        name = name_of(id_)
         raise UserError(
-            f"The reference solution is shown once yours passes `learnetcd lesson check {label}`. "
-            f"For help, run `learnetcd lesson hint {label}`."
+            f"The reference solution is shown once yours passes `learnetcd lesson check {name}`. "
+            f"For help, run `learnetcd lesson hint {name}`."
         )
     if id_.endswith(QUIZ):
         raise UserError("Quizzes have no reference solution, and your answers are correct.")
@@ -166,12 +167,12 @@ def show_worked_version(typed: str | None, *, as_file: bool) -> int:
     stages = [(chapter, name) for chapter in chapters() for name in worked.stages(chapter)]
     for chapter, name in stages:
         exercise = chapter.exercise(name)
-        if typed in (chapter.label_of(exercise), chapter.id_of(exercise)):
+        if typed and find_id(typed) == chapter.id_of(exercise):
             render = worked.program_after if as_file else messages.worked_text
             print(render(chapter, name).rstrip())
             return 0
-    labels = ", ".join(chapter.label_of(chapter.exercise(name)) for chapter, name in stages)
-    raise UserError(f"Name a stage of the Raft lab that has a worked version: {labels}.")
+    names = ", ".join(chapter.name_of(chapter.exercise(name)) for chapter, name in stages)
+    raise UserError(f"Name a stage of the Raft lab that has a worked version: {names}.")
 
 
 def run_assemble(args: argparse.Namespace) -> int:
@@ -186,7 +187,9 @@ def run_reset(args: argparse.Namespace) -> int:
     """Reset one exercise, or all of them."""
     lessons_dir = folder.find(Path())
     if args.all == (args.id is not None):  # both, or neither
-        raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
+        raise UserError(
+            "Specify either an exercise, as in `learnetcd lesson reset vote`, or --all."
+        )
     progress = Progress.read(lessons_dir)
     if args.all:
         ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
@@ -203,7 +206,7 @@ def reset_files(lessons_dir: Path, id_: str) -> str:
     """Restore an exercise's file and set its recording aside. Return a report."""
     path = folder.path_of(lessons_dir, id_)
     if path == lessons_dir / MEMBER_FILE:
-        return f"Reset the progress of {label_of(id_)}. {MEMBER_FILE} is unchanged."
+        return f"Reset the progress of {name_of(id_)}. {MEMBER_FILE} is unchanged."
     copies = [folder.reset(lessons_dir, id_)]
     recording = path.with_suffix(RECORDING_SUFFIX)
     if recording.is_file():
@@ -217,21 +220,15 @@ def reset_files(lessons_dir: Path, id_: str) -> str:
 
 
 def resolve_id(requested_id: str | None, progress: Progress) -> str:
-    """The ID of the exercise whose label or ID was typed, or of the next exercise."""
+    """The ID of the exercise that was typed, or of the next exercise."""
     if requested_id is None:
         next_id = progress.next_id()
         if next_id is None:
-            raise UserError("You have completed the course. To recheck an exercise, give its ID.")
+            raise UserError("You have completed the course. To recheck an exercise, name it.")
         return next_id
     if requested_id in TOPICS:
         raise UserError(
             f"{requested_id} is a set of personal questions. It has no hints and no solution, "
             "and only an assignment's folder can check it."
         )
-    ids = ids_by_label()
-    if requested_id not in (*ids, *ids.values()):
-        raise UserError(
-            f"There is no exercise {requested_id!r}. {did_you_mean(requested_id, [*ids])} "
-            "`learnetcd lesson` lists them all."
-        )
-    return ids.get(requested_id, requested_id)
+    return parse_id(requested_id)

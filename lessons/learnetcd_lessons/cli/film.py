@@ -17,7 +17,13 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.exercise import LabStage, Method
 from learnetcd_lessons.content import walk
-from learnetcd_lessons.content.chapter import all_ids, chapters, exercise_or_none, label_of
+from learnetcd_lessons.content.chapter import (
+    chapters,
+    exercise_or_none,
+    find_id,
+    name_of,
+    parse_id,
+)
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
@@ -33,10 +39,11 @@ def run_film(args: Namespace) -> int:
     if args.id == "walk":
         return play_walk(light=args.light)
     lessons_dir = folder.find(Path())
-    exercise = exercise_or_none(args.id) if args.id in all_ids() else None
+    id_ = parse_id(args.id, ["walk"]) if args.id else ""
+    exercise = exercise_or_none(id_) if id_ else None
     film: Film | Mistake | None
     if isinstance(exercise, Method):
-        film = _film_method(exercise, folder.path_of(lessons_dir, args.id))
+        film = _film_method(exercise, folder.path_of(lessons_dir, id_))
     else:
         film = _film_first_failure(lessons_dir, args.id)
     if film is None:
@@ -75,7 +82,7 @@ def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None
 
 
 def _select_stages(requested: str | None) -> dict[str, LabStage]:
-    """Return the simulated stages by ID: all of them, or the one with this label or ID."""
+    """Return the simulated stages by ID: all of them, or the requested one."""
     stages = {
         chapter.id_of(exercise): exercise
         for chapter in chapters()
@@ -85,11 +92,11 @@ def _select_stages(requested: str | None) -> dict[str, LabStage]:
     if requested is None:
         return stages
     for id_, stage in stages.items():
-        if requested in (id_, label_of(id_)):
+        if find_id(requested) == id_:
             return {id_: stage}
-    labels = ", ".join(map(label_of, stages))
+    names = ", ".join(map(name_of, stages))
     raise UserError(
-        f"Expected a stage of the Raft lab ({labels}) or a method of your etcd, such as 3.6, "
+        f"Expected a stage of the Raft lab ({names}) or a method of your etcd, such as vote, "
         f"but got {requested!r}."
     )
 

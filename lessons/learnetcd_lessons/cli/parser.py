@@ -45,7 +45,7 @@ SECTIONS = {
 EXAMPLES = """\
 examples:
   learnetcd lesson search quorum loss     find a section, a scene or a term
-  learnetcd lesson check 3.2 --watch      check exercise 3.2 on every save
+  learnetcd lesson check vote --watch     check an exercise on every save
   learnetcd lesson errors                 look up etcd's error messages
   learnetcd lesson v2                     read the appendix on the v2 API
   learnetcd lesson path operator          follow the route for operators
@@ -109,7 +109,12 @@ def _add_exercise_commands(command: _AddCommand) -> None:
     add = command(
         "check", "check an exercise, a chapter, or the next exercise", exercises.run_check
     )
-    add("id", nargs="?", metavar="N", help="3 or 3.2 (default: the next exercise)")
+    add(
+        "id",
+        nargs="?",
+        metavar="NAME",
+        help="vote, 3.vote, or 3 for a chapter (default: the next exercise)",
+    )
     add("--all", action="store_true", help="check everything")
     add("--watch", action="store_true", help="check again whenever a file is saved")
 
@@ -119,13 +124,13 @@ def _add_exercise_commands(command: _AddCommand) -> None:
         ("solution", "show the reference solution of a completed exercise", exercises.run_solution),
     ):
         add = command(name, summary, handler)
-        add("id", nargs="?", metavar="N", help="such as 3.2 (default: the next one)")
+        add("id", nargs="?", metavar="NAME", help="such as vote (default: the next one)")
         if name == "solution":
             add("--worked", action="store_true", help="spoiler: work through a Raft lab stage")
             add("--worked-file", action="store_true", help="spoiler: print the resulting raft.py")
 
     add = command("reset", "restore an exercise's original file", exercises.run_reset)
-    add("id", nargs="?", metavar="N", help="such as 3.2")
+    add("id", nargs="?", metavar="NAME", help="such as vote")
     add("--all", action="store_true", help="reset all files and all progress")
 
     command("assemble", "combine your solutions into one member, raft.py", exercises.run_assemble)
@@ -134,8 +139,8 @@ def _add_exercise_commands(command: _AddCommand) -> None:
     add(
         "id",
         nargs="?",
-        metavar="N",
-        help="such as 18.a (default: the first to fail), or walk for a run of the finished code",
+        metavar="NAME",
+        help="such as vote (default: the first lab stage to fail), or walk for the finished code",
     )
     add("--light", action="store_true", help="use a light color scheme")
 

@@ -26,6 +26,6 @@ def hints_html(hints: Sequence[str]) -> str:
     return "".join(folds) + "</details>" * len(folds)
 
 
-def heading_html(title: str, label: str) -> str:
-    """Return an exercise's title, which is Markdown, with its label quietly beside it."""
-    return f'{title} <small style="font-weight: normal; font-size: 75%">(exercise {label})</small>'
+def heading_html(title: str, name: str) -> str:
+    """Return an exercise's title, which is Markdown, with its name quietly beside it."""
+    return f'{title} <small style="font-weight: normal; font-size: 75%">(exercise {name})</small>'

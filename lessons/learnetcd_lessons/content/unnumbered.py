@@ -36,12 +36,12 @@ class UnnumberedPage:
 
     @property
     def file_name(self) -> str:
-        """The name of its notebook, which is at the top of a learner's folder."""
+        """The name of its notebook."""
         return f"{self.slug}.ipynb"
 
-    def link(self, top: str = "") -> str:
-        """Return a Markdown link to it. `top` leads to the top of the learner's folder."""
-        return f"[{self.title}]({top}{self.file_name})"
+    def link(self) -> str:
+        """Return a Markdown link to it."""
+        return f"[{self.title}]({self.file_name})"
 
     def subfolder(self) -> Chapter:
         """Return its own folder, which has a text and outputs as a chapter's does."""

@@ -20,7 +20,7 @@ libraries speak. The older **v2 API** is plain HTTP and JSON. etcd 3.4 and 3.5 t
 default, and 3.6 removed it. learnetcd still serves it, and curl can show you everything that goes
 over the wire.
 
-Everything here is optional. Each section continues a chapter, and its exercises are numbered with
+Everything here is optional. Each section continues a chapter, and its exercises are listed with
 that chapter's. To type a section's commands, start new members in an empty directory."""
 
 
@@ -43,6 +43,6 @@ def has_heading(chapter: Chapter, heading: str) -> bool:
     return f"## {heading}\n" in chapter.appendix_text()
 
 
-def link(folder: str = "") -> str:
+def link() -> str:
     """Return the sentence that leads from a chapter's notebook or web page to the appendix."""
-    return f"Optional: the appendix [{TITLE}]({folder}{SLUG}.ipynb) continues this chapter."
+    return f"Optional: the appendix [{TITLE}]({SLUG}.ipynb) continues this chapter."

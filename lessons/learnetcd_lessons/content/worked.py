@@ -47,13 +47,13 @@ def stages(chapter: Chapter) -> list[str]:
 
 def warning(chapter: Chapter, stage: str) -> str:
     """Return what a reader must know before opening a stage's worked version."""
-    label = chapter.label_of(chapter.exercise(stage))
-    return f"Spoiler: the worked version of {label} shows the code that you are to write."
+    title = chapter.exercise(stage).title
+    return f"Spoiler: the worked version of “{title}” shows the code that you are to write."
 
 
 def command(chapter: Chapter, stage: str) -> str:
     """Return the command that prints a stage's worked version."""
-    return f"learnetcd lesson solution {chapter.label_of(chapter.exercise(stage))} --worked"
+    return f"learnetcd lesson solution {chapter.name_of(chapter.exercise(stage))} --worked"
 
 
 @cache

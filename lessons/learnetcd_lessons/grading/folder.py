@@ -20,8 +20,8 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Iterable, Mapping
-from functools import cache
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache, partial
 from pathlib import Path
 from zlib import crc32
 
@@ -46,6 +46,8 @@ from learnetcd_lessons.content.chapter import (
     chapters,
     exercise_by_id,
     exercise_or_none,
+    find_id,
+    label_of,
     tiny_edition_files,
 )
 from learnetcd_lessons.content.shipped_scenes import was_shipped
@@ -64,6 +66,7 @@ SCENE_INSTRUCTIONS = """\
 Write one command per line below, such as: etcdctl put x 1, crash S1, partition 1|23, sleep 2.
 `learnetcd lesson commands` lists the commands. To work in the TUI instead: learnetcd lesson {place}
 """
+HINT_COMMAND = re.compile(r"learnetcd lesson hint (\S+)")
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)
 """A function's docstring with several paragraphs. The group is its first line."""
 
@@ -169,9 +172,12 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
             chapter.file_of(exercise): file_name(folder, chapter, exercise)
             for exercise in chapter.exercises
         }
-        for path, text in initial_files(chapter).items():
+        for path, generate in _file_generators(chapter).items():
             target = chapter_dir(folder, chapter) / names.get(path, path)
-            if not target.exists() and path not in retired:
+            if target.exists() or path in retired:
+                continue
+            text = generate()
+            if not target.exists():  # a notebook may have saved an answer in the meantime
                 write(target, text)
                 written.append(target.relative_to(folder).as_posix())
     return written
@@ -194,19 +200,23 @@ def renew_scenes(folder: Path) -> int:
 
 
 @cache
-def initial_files(chapter: Chapter) -> Mapping[str, str]:
-    """Return a chapter's initial files, by path. Questions are generated from runs."""
-    files = {
-        chapter.file_of(exercise): stub(chapter, exercise)
-        for exercise in chapter.exercises
-        if not isinstance(exercise, OwnMember)  # `member_file` makes their file
-    }
+def _file_generators(chapter: Chapter) -> Mapping[str, Callable[[], str]]:
+    """Map each of a chapter's files to a function that returns its initial text.
+
+    Questions are generated from runs, so a text is made only when it is needed.
+    """
+    generators: dict[str, Callable[[], str]] = {}
     if any(map(edits_raft, chapter.exercises)):
-        files = tiny_edition_files() | files
+        for path, text in tiny_edition_files().items():
+            generators[path] = partial(str, text)
+    for exercise in chapter.exercises:
+        if not isinstance(exercise, OwnMember):  # `member_file` makes their file
+            generators[chapter.file_of(exercise)] = cache(partial(stub, chapter, exercise))
     if chapter.quizzes:
-        files[QUIZ_FILE] = quiz_file_text(chapter)
-    scenes = {f"scenes/{name}.txt": chapter.scene_text(name) for name in chapter.scene_names()}
-    return files | scenes
+        generators[QUIZ_FILE] = partial(quiz_file_text, chapter)
+    for name in chapter.scene_names():
+        generators[f"scenes/{name}.txt"] = partial(chapter.scene_text, name)
+    return generators
 
 
 def initial_text(id_: str) -> str:
@@ -214,7 +224,8 @@ def initial_text(id_: str) -> str:
     chapter = chapter_by_id(id_)
     exercise = exercise_or_none(id_)
     name = QUIZ_FILE if exercise is None else chapter.file_of(exercise)
-    return initial_files(chapter).get(name, "")
+    generate = _file_generators(chapter).get(name)
+    return generate() if generate else ""
 
 
 def reset(folder: Path, id_: str) -> Path | None:
@@ -233,9 +244,12 @@ def is_untouched(folder: Path, id_: str) -> bool:
     return any(path.read_bytes() == text.encode() for text in stub_versions(initial_text(id_)))
 
 
-def stub_versions(text: str) -> tuple[str, str]:
+def stub_versions(text: str) -> tuple[str, ...]:
     """Return a stub as it is now, and as it is in the folders of earlier versions."""
-    return text, text.replace("; corrections on", "")
+    labeled = text
+    if (command := HINT_COMMAND.search(text)) and (id_ := find_id(command[1])):
+        labeled = text.replace(_commands(command[1]), _commands(label_of(id_)))
+    return text, labeled, labeled.replace("; corrections on", "")
 
 
 def back_up(path: Path, extension: str = "") -> Path:
@@ -258,14 +272,14 @@ def write(path: Path, contents: str | bytes) -> None:
     """Write a file atomically, so that a full disk or a crash leaves the old contents intact."""
     path = path.resolve()  # a symbolic link stays one
     path.parent.mkdir(parents=True, exist_ok=True)
-    partial = path.with_name(f".{path.name}.{os.getpid()}")
+    temporary = path.with_name(f".{path.name}.{os.getpid()}")
     try:
-        partial.write_bytes(as_bytes(contents))
+        temporary.write_bytes(as_bytes(contents))
         if path.exists():
-            shutil.copymode(path, partial)
-        replace_file(partial, path)
+            shutil.copymode(path, temporary)
+        replace_file(temporary, path)
     finally:
-        partial.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
 
 
 def checksum(contents: str | bytes) -> str:
@@ -312,8 +326,12 @@ def heading(chapter: Chapter, exercise: Exercise) -> str:
     lines.append(f"Read the chapter: learnetcd lesson {chapter.location_of(exercise)}")
     if isinstance(exercise, MakeIt | BreakIt):
         lines += SCENE_INSTRUCTIONS.format(place=chapter.location_of(exercise)).split("\n")
-    lines.append(f"learnetcd lesson check {label}     learnetcd lesson hint {label}")
+    lines.append(_commands(chapter.full_name_of(exercise)))
     return "\n".join(f"# {line}".rstrip() for line in lines)
+
+
+def _commands(name: str) -> str:
+    return f"learnetcd lesson check {name}     learnetcd lesson hint {name}"
 
 
 def strip_task_comment(text: str) -> str:

@@ -40,7 +40,7 @@ from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
     exercise_by_id,
-    label_of,
+    name_of,
 )
 from learnetcd_lessons.grading import grader_process
 from learnetcd_lessons.grading.folder import path_of, stub
@@ -79,7 +79,7 @@ def describe_missing_file(folder: Path, id_: str) -> str:
     if path.match(LAB_FILE):
         command = shell_command("learnetcd", "lesson", "start", folder)
         return f"{LAB_FILE} is missing. To add it, run `{command}`."
-    return f"{path.name} is missing. Run `learnetcd lesson reset {label_of(id_)}` to create it."
+    return f"{path.name} is missing. Run `learnetcd lesson reset {name_of(id_)}` to create it."
 
 
 def grade_exercise(

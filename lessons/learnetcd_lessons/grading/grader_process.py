@@ -179,17 +179,17 @@ def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:
     """Report the first test of a stage that fails, and a command that opens its film."""
     from learnetcd_lessons.checks.lab import check_stage  # other checks start faster without it
 
-    return check_stage(exercise, path, _label_of(exercise))
+    return check_stage(exercise, path, _name_of(exercise))
 
 
 def _grade_method(exercise: Method, path: Path) -> ExerciseResult:
     from learnetcd_lessons.grading.methods.check import grade_method  # as for a lab stage
 
-    return grade_method(exercise, path, _label_of(exercise))
+    return grade_method(exercise, path, _name_of(exercise))
 
 
-def _label_of(exercise: Code) -> str:
-    return next(each.label_of(exercise) for each in chapters() if exercise in each.exercises)
+def _name_of(exercise: Code) -> str:
+    return next(each.name_of(exercise) for each in chapters() if exercise in each.exercises)
 
 
 def grade_member(exercise: OwnMember, path: Path) -> ExerciseResult:

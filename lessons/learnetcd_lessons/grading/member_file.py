@@ -3,7 +3,7 @@
       grant_vote      yours
       append_entries  yours; 7.2 extends it
       wal             reference, until you solve 6.3: 06_the_write_ahead_log/3_wal.py
-      start_change    reference: yours does not pass `learnetcd lesson check 14.2`
+      start_change    reference: yours does not pass `learnetcd lesson check start_change`
 
 If a part fails its check, learnetcd's implementation is used instead. A `raft.py` that the learner
 has edited is never overwritten; the parts are written to `raft.new.py` for the learner to merge.
@@ -16,7 +16,12 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.util.text import read_text
-from learnetcd_lessons.content.chapter import MEMBER_FILE, exercises_by_part, label_of
+from learnetcd_lessons.content.chapter import (
+    MEMBER_FILE,
+    exercises_by_part,
+    label_of,
+    name_of,
+)
 from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
 from learnetcd_lessons.grading.folder import checksum, path_of, strip_task_comment, write
 from learnetcd_lessons.grading.grader import grade
@@ -38,7 +43,7 @@ def find_part(
     if solved is None:
         return None, f"reference{explain_reference_fallback(lessons_dir, ids)}"
     text = strip_task_comment(read_text(path_of(lessons_dir, solved), "Python file"))
-    more = "" if solved == ids[0] else f"; {label_of(ids[0])} extends it"
+    more = "" if solved == ids[0] else f"; {name_of(ids[0])} extends it"
     return PartSource(label_of(solved), part, text), f"yours{more}"
 
 
@@ -47,9 +52,9 @@ def explain_reference_fallback(lessons_dir: Path, ids: Sequence[str]) -> str:
     for id_ in ids:
         path = path_of(lessons_dir, id_)
         if path.is_file() and STUB_MARKER not in read_text(path, "Python file"):
-            return f": yours does not pass `learnetcd lesson check {label_of(id_)}`"
+            return f": yours does not pass `learnetcd lesson check {name_of(id_)}`"
     file = path_of(lessons_dir, ids[0]).relative_to(lessons_dir)
-    return f", until you solve {label_of(ids[0])}: {file}"
+    return f", until you solve {name_of(ids[0])}: {file}"
 
 
 def is_solved(lessons_dir: Path, progress: Progress, id_: str) -> bool:
@@ -72,7 +77,7 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
             pieces.append(piece)
     if not pieces:
         raise UserError(
-            "You have not solved any part of a member yet. Start with exercise 3.3, which "
+            "You have not solved any part of a member yet. Start with grant_vote, which "
             "chapter 17 presents."
         )
     text = merge_parts(pieces)

@@ -249,7 +249,7 @@ def summarize(parent: Path) -> str:
 
 def _row(id_: str, status: Status) -> str:
     exercise = methods()[id_]
-    whose = STATUS_TEXTS[status].format(exercise=f"“{exercise.title}” ({label_of(id_)})")
+    whose = STATUS_TEXTS[status].format(exercise=f"“{exercise.title}”")
     return f"{exercise.qualified_name:26}{whose}"
 
 

@@ -31,7 +31,7 @@ from learnetcd_lessons.content.chapter import (
     first_edition_ids,
     ids_of,
     is_optional,
-    label_of,
+    name_of,
 )
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.course import ALTERNATIVES, PATHS
@@ -153,7 +153,7 @@ class Progress:
         with self.updating():
             state = self.for_exercise(id_)
             state.hints = min(state.hints + 1, len(levels))
-        return f"Hint {state.hints} of {len(levels)} for {label_of(id_)}: {levels[state.hints - 1]}"
+        return f"Hint {state.hints} of {len(levels)} for {name_of(id_)}: {levels[state.hints - 1]}"
 
     def ids(self) -> list[str]:
         """Return all exercise and quiz IDs in order, starting with those of the selected path."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 from learnetcd.util.text import count
@@ -13,22 +12,14 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapter_by_number,
     exercise_or_none,
-    label_of,
     title_of,
 )
-from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import prose, workspace
+from learnetcd_lessons.jupyter.layout import file_name, resolve_links
 from learnetcd_lessons.terminal import pages
 
-CONTENTS_FILE = "00_contents.ipynb"
 LINE_BREAK = "  \n"
-
-
-def file_name(chapter: Chapter) -> str:
-    """Return the name of a chapter's notebook: `03_leader_election.ipynb`."""
-    words = re.findall(r"\w+", chapter.former_title.lower().replace("'", ""))
-    return f"{chapter.number:02}_{'_'.join(words)}.ipynb"
 
 
 # --- the course -----------------------------------------------------------------------------------
@@ -63,14 +54,17 @@ def course_contents(progress: Progress | None) -> str:
             rows.append(_lab_row(progress))
         paragraphs += [f"## {route.title}", route.advice, line_break.join(rows)]
     paragraphs.append(f"For reference: {unnumbered.ERRORS.link()} and {unnumbered.V2.link()}.")
-    return "\n\n".join(paragraphs)
+    text = "\n\n".join(paragraphs)
+    if progress is None or progress.folder.is_relative_to(workspace.BROWSER_DRIVE):
+        return text
+    return resolve_links(text, progress.folder, start=progress.folder)
 
 
 def _next_step(progress: Progress) -> str:
     id_ = progress.next_id()
     if id_ is None:
         return "**You have completed the course.**"
-    link = _chapter_link(chapter_by_id(id_), progress)
+    link = _chapter_link(chapter_by_id(id_))
     if page := progress.tutorial_before(id_):
         detail = _name_of(id_) if page.has_exercise else f"Then chapter {link}"
         if page is unnumbered.FAULT_TEST:
@@ -80,8 +74,9 @@ def _next_step(progress: Progress) -> str:
 
 
 def _chapter_row(chapter: Chapter, progress: Progress | None) -> str:
-    link = _chapter_link(chapter, progress)
-    time = course.format_minutes(course.estimate_minutes(chapter))
+    link = _chapter_link(chapter)
+    route = progress.path if progress else ""
+    time = course.format_minutes(course.estimate_minutes(chapter, route=route))
     if progress is None:
         return f"- {link} ({time}). {chapter.summary}"
     required = progress.required_ids(chapter)
@@ -104,7 +99,7 @@ def _lab_row(progress: Progress | None) -> str:
     """The lab's stages are optional, so its chapter's row does not count them."""
     chapter = chapter_by_number(course.LAB_CHAPTER)
     stages = [chapter.id_of(each) for each in chapter.exercises if isinstance(each, LabStage)]
-    link = f"[The Raft lab]({_chapter_path(chapter, progress)})"
+    link = f"[The Raft lab]({file_name(chapter)})"
     if progress is None:
         return f"- {link} ({course.LAB_TIME}). Write all of Raft, in {len(stages)} tested stages."
     done = sum(progress.for_exercise(id_).done for id_ in stages)
@@ -114,15 +109,8 @@ def _lab_row(progress: Progress | None) -> str:
     return f"○ {link} · {status}"
 
 
-def _chapter_link(chapter: Chapter, progress: Progress | None) -> str:
-    return f"[{chapter.number} {chapter.title}]({_chapter_path(chapter, progress)})"
-
-
-def _chapter_path(chapter: Chapter, progress: Progress | None) -> str:
-    target = file_name(chapter)
-    if progress and not progress.folder.is_relative_to(workspace.BROWSER_DRIVE):
-        target = f"{folder.subfolder_name(progress.folder, chapter)}/{target}"
-    return target
+def _chapter_link(chapter: Chapter) -> str:
+    return f"[{chapter.number} {chapter.title}]({file_name(chapter)})"
 
 
 # --- a chapter ------------------------------------------------------------------------------------
@@ -152,7 +140,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
         elif exercise and lesson.ExercisePart(exercise.name) not in headings:
             continue  # it is retired, in the appendix, or in another chapter
         elif exercise:
-            name = prose.section_link(name, prose.exercise_heading(chapter, exercise))
+            name = prose.section_link(name, prose.exercise_heading(exercise))
         if progress.for_exercise(id_).done:
             rows.append(f"✓ {name}" if id_ in required else f"✓ {name} (optional)")
         elif not can_run_here(exercise):
@@ -169,7 +157,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
 def _name_of(id_: str) -> str:
     if exercise_or_none(id_) is None:
         return "The quiz"
-    return f"{title_of(id_)} ({label_of(id_)})"
+    return title_of(id_)
 
 
 def _open_questions(id_: str, lessons_dir: Path | None) -> str:

@@ -15,6 +15,7 @@ folder works too, but its terminals lack our `etcdctl` and `etcdutl`.
 from __future__ import annotations
 
 import os
+import sys
 from argparse import Namespace
 from contextlib import chdir, suppress
 from importlib.util import find_spec
@@ -27,9 +28,9 @@ from learnetcd.util.text import count
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
 from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.lab_server import environment, provide_state_folder, server_command
+from learnetcd_lessons.jupyter.layout import CONTENTS_FILE
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile, notebook_files, write_contents
 
 DEFAULT_FOLDER = "learnetcd-lessons"
@@ -42,14 +43,17 @@ def run(args: Namespace) -> int:
     """Prepare the folder, then hand the terminal over to JupyterLab."""
     is_in_jupyter = args.port is None and any(name in os.environ for name in JUPYTER_VARIABLES)
     if args.write_only or is_in_jupyter:
-        print("Preparing the notebooks. The first time, this takes about a minute.", flush=True)
+        print("The first time, this takes about a minute.", flush=True)
         lessons_dir = prepare_folder(args.folder)
         handle_outdated(lessons_dir, update=args.update)
         print(f"The notebooks are in {lessons_dir}. Open {CONTENTS_FILE} there.")
         return 0
     require_optional_dependencies("lab", "jupyterlab")
     lessons_dir = choose_folder(args.folder)
-    folder.start(lessons_dir)
+    folder.start(lessons_dir, only=chapters()[:1])
+    for file in notebook_files(lessons_dir):  # the list of chapters is complete from the start
+        file.path.parent.mkdir(exist_ok=True)
+    skip_iri_validator()
     provide_state_folder(lessons_dir)  # before the first notebook, whose signature Jupyter stores
     write_contents(lessons_dir)
     provide_program(lessons_dir)
@@ -59,9 +63,18 @@ def run(args: Namespace) -> int:
     command = server_command(lessons_dir, url, port=args.port, browser=not args.no_browser)
     provide_dot()
     variables = environment()
+    print(f"Starting JupyterLab in {lessons_dir}. To stop it, press Ctrl+C twice.")
     with chdir(lessons_dir):  # JupyterLab's terminals open here
-        # The other notebooks take a minute, which the learner spends on the first.
-        return hand_over(command, variables, background=lambda: write_notebooks(lessons_dir))
+        # The other chapters take a minute, which the learner spends on the first.
+        return hand_over(command, variables, background=lambda: write_missing_files(lessons_dir))
+
+
+def skip_iri_validator() -> None:
+    """Keep this process from importing an optional package of jsonschema, which takes seconds.
+
+    Signing a notebook imports jsonschema, but validates no IRI. JupyterLab is not affected.
+    """
+    sys.modules.setdefault("rfc3987_syntax", None)  # type: ignore[arg-type]  # None blocks it
 
 
 def first_notebook_url(lessons_dir: Path) -> str:
@@ -76,10 +89,10 @@ def first_notebook_url(lessons_dir: Path) -> str:
 def prepare_folder(name: str | None) -> Path:
     """Create the learner's folder with a notebook for each chapter, and return it."""
     lessons_dir = choose_folder(name)
-    folder.start(lessons_dir)
+    folder.start(lessons_dir, only=[])
     write_contents(lessons_dir)
     provide_program(lessons_dir)
-    write_notebooks(lessons_dir)
+    write_missing_files(lessons_dir)
     return lessons_dir
 
 
@@ -97,8 +110,9 @@ def choose_folder(name: str | None) -> Path:
         return Path(DEFAULT_FOLDER).resolve()
 
 
-def write_notebooks(lessons_dir: Path) -> None:
-    """Write the notebooks that the folder lacks."""
+def write_missing_files(lessons_dir: Path) -> None:
+    """Write the exercises and the notebooks that the folder lacks."""
+    folder.start(lessons_dir)
     for file in notebook_files(lessons_dir):
         file.create()
 

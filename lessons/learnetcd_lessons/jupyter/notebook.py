@@ -47,7 +47,8 @@ from learnetcd_lessons.content.unnumbered import UnnumberedPage
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cells, contents, prediction, prose
-from learnetcd_lessons.jupyter.contents import file_name as file_name
+from learnetcd_lessons.jupyter.layout import CONTENTS_FILE
+from learnetcd_lessons.jupyter.layout import file_name as file_name
 from learnetcd_lessons.jupyter.plot_output import Plot
 from learnetcd_lessons.terminal import pages
 from learnetcd_lessons.terminal.messages import title_with_note
@@ -92,7 +93,7 @@ def main(argv: list[str]) -> int:
         folder.write(Path(argv[0]) / file_name(chapter), notebook_text(chapter))
     for page in unnumbered.PAGES.values():
         folder.write(Path(argv[0]) / page.file_name, page_text(page))
-    folder.write(Path(argv[0]) / contents.CONTENTS_FILE, contents_text())
+    folder.write(Path(argv[0]) / CONTENTS_FILE, contents_text())
     folder.write(Path(argv[0]) / "README.md", contents.index_page())
     return 0
 
@@ -106,42 +107,28 @@ def contents_text(progress: Progress | None = None) -> str:
     return serialize_notebook([markdown_cell(contents.introduction()), cell])
 
 
-def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str = "") -> str:
-    """Return a chapter's notebook. In a learner's folder, each chapter has a subfolder.
-
-    `next_folder` is the next chapter's subfolder, if that is not named by its slug.
-    """
-    top = "../" if in_folders else ""
-    all_cells = [_with_page_links(cell, top) for cell in collapsed_cells(chapter)]
+def notebook_text(chapter: Chapter) -> str:
+    """Return a chapter's notebook."""
+    all_cells = list(collapsed_cells(chapter))
     if tutorial := unnumbered.tutorial_after(chapter.number):
-        all_cells.append(tutorial_cell(tutorial, top))
+        all_cells.append(tutorial_cell(tutorial))
     elif after := chapter.next_chapter:
-        prefix = f"../{next_folder or after.slug}/" if in_folders else ""
-        all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
-    links = [f"[All chapters]({top}{contents.CONTENTS_FILE})"]
+        all_cells.append(next_chapter_cell(after, file_name(after)))
+    links = [f"[All chapters]({CONTENTS_FILE})"]
     if chapter.appendix_text():
-        links.append(v2_appendix.link(top))
+        links.append(v2_appendix.link())
     all_cells.append(markdown_cell(" · ".join(links)))
     return serialize_notebook(all_cells)
 
 
-def _with_page_links(cell: dict[str, Any], top: str) -> dict[str, Any]:
-    """Make a cell's links to unnumbered pages lead to the top of the learner's folder."""
-    if cell["cell_type"] != "markdown":
-        return cell
-    link = rf"[\1]({top}\2)"
-    return cell | {"source": [lesson.PAGE_LINK.sub(link, line) for line in cell["source"]]}
-
-
-def page_text(page: UnnumberedPage, next_folder: str = "") -> str:
-    """Return an unnumbered page's notebook. `next_folder` holds the next chapter's notebook."""
+def page_text(page: UnnumberedPage) -> str:
+    """Return an unnumbered page's notebook."""
     if page is unnumbered.V2:
         return appendix_text()
     all_cells = [cell for owner, part in page.parts() for cell in part_cells(owner, part)]
     if after := page.next_chapter:
-        prefix = f"{next_folder}/" if next_folder else ""
-        all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
-    all_cells.append(markdown_cell(f"[All chapters]({contents.CONTENTS_FILE})"))
+        all_cells.append(next_chapter_cell(after, file_name(after)))
+    all_cells.append(markdown_cell(f"[All chapters]({CONTENTS_FILE})"))
     return serialize_notebook(all_cells)
 
 
@@ -174,9 +161,9 @@ def next_chapter_cell(chapter: Chapter, target: str) -> dict[str, Any]:
     )
 
 
-def tutorial_cell(page: UnnumberedPage, top: str = "") -> dict[str, Any]:
+def tutorial_cell(page: UnnumberedPage) -> dict[str, Any]:
     """Return the cell that links to the tutorial after a chapter."""
-    return markdown_cell(f"**Next, build it: {page.link(top)}.** {page.summary}")
+    return markdown_cell(f"**Next, build it: {page.link()}.** {page.summary}")
 
 
 def collapse_cell(cell: dict[str, Any]) -> dict[str, Any]:
@@ -324,7 +311,7 @@ def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str,
 
 def _task_cell(chapter: Chapter, exercise: Exercise) -> dict[str, Any]:
     """Return the cell with an exercise's heading and task, and hints if no check offers them."""
-    heading = heading_html(title_with_note(exercise), chapter.label_of(exercise))
+    heading = heading_html(title_with_note(exercise), exercise.name)
     blocks = [f"### {heading}", prose.for_notebook(exercise.task.strip())]
     if isinstance(exercise, Predict | MakeIt | BreakIt):
         blocks.append(hints_html(chapter.hints(exercise)))

@@ -4,7 +4,7 @@
     03_leader_election.before.ipynb     the learner's earlier notebook, unchanged
 
 A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
-which it was made. Only a new edition makes it outdated. The learner's own edits do not.
+which it was made. A new edition makes it outdated. The learner's own edits do not.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
@@ -42,7 +42,7 @@ from learnetcd_lessons.content.unnumbered import (
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import notebook
-from learnetcd_lessons.jupyter.contents import CONTENTS_FILE
+from learnetcd_lessons.jupyter.layout import CONTENTS_FILE, notebook_path, resolve_links
 
 EDITION_KEY = "learnetcd_edition"
 EXERCISE_CALL = re.compile(r'lesson\.(?:check|open|predict)\("(\w+)"')
@@ -58,9 +58,7 @@ class NotebookFile:
     @property
     def path(self) -> Path:
         """The notebook's path in the learner's folder."""
-        if isinstance(self.chapter, UnnumberedPage):
-            return self.lessons_dir / self.chapter.file_name
-        return folder.chapter_dir(self.lessons_dir, self.chapter) / notebook.file_name(self.chapter)
+        return notebook_path(self.lessons_dir, self.chapter)
 
     def create(self) -> None:
         """Write the notebook, unless it exists."""
@@ -72,14 +70,15 @@ class NotebookFile:
             folder.write(self.path, text)
 
     def is_outdated(self) -> bool:
-        """Whether the file exists, but is not of the current edition."""
+        """Whether the file exists, but is of another edition, or links to a moved notebook."""
         try:
             edition: object = json.loads(self.path.read_bytes())["metadata"][EDITION_KEY]
         except OSError:
             return False
         except (ValueError, LookupError, TypeError):  # it is corrupt, or records no edition
             return True
-        return edition != self._current_edition()
+        text = _sources(self.path.read_bytes())
+        return edition != self._current_edition() or text != self._resolve_links(text)
 
     def update(self) -> Path:
         """Write the current edition with the learner's solutions, and return the backup's path."""
@@ -106,8 +105,7 @@ class NotebookFile:
                 host = PAGES.get(exercise.shown_in) or chapter_by_number(int(exercise.shown_in))
                 place = f"has moved to {NotebookFile(self.lessons_dir, host).path.name}"
             file = folder.path_of(self.lessons_dir, id_).relative_to(self.lessons_dir)
-            label = self.chapter.label_of(exercise)
-            notes.append(f'"{exercise.title}" ({label}) {place}. Your work is in {file}.')
+            notes.append(f'"{exercise.title}" {place}. Your work is in {file}.')
         return notes
 
     def _owners(self) -> list[Chapter]:
@@ -127,11 +125,12 @@ class NotebookFile:
         return contents
 
     def _render(self) -> str:
-        next_chapter = self.chapter.next_chapter  # the last cell links to it
-        next_folder = folder.subfolder_name(self.lessons_dir, next_chapter) if next_chapter else ""
         if isinstance(self.chapter, UnnumberedPage):
-            return notebook.page_text(self.chapter, next_folder)
-        return notebook.notebook_text(self.chapter, in_folders=True, next_folder=next_folder)
+            return self._resolve_links(notebook.page_text(self.chapter))
+        return self._resolve_links(notebook.notebook_text(self.chapter))
+
+    def _resolve_links(self, text: str) -> str:
+        return resolve_links(text, self.lessons_dir, start=self.path.parent)
 
     def _current_edition(self) -> str:
         if isinstance(self.chapter, UnnumberedPage):

@@ -33,9 +33,9 @@ def for_notebook(text: str) -> str:
     return HERE.sub(lambda match: match[1].upper(), text).rstrip()
 
 
-def exercise_heading(chapter: Chapter, exercise: Exercise) -> str:
+def exercise_heading(exercise: Exercise) -> str:
     """Return the text of the heading above an exercise's task, from which its anchor is made."""
-    return f"{messages.title_with_note(exercise)} (exercise {chapter.label_of(exercise)})"
+    return f"{messages.title_with_note(exercise)} (exercise {exercise.name})"
 
 
 def section_link(text: str, heading: str) -> str:

@@ -102,7 +102,7 @@ def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.ExercisePart(name):
             owner = chapter.owner_of(name)
             exercise = owner.exercise(name)
-            return f"Exercise {owner.label_of(exercise)}: {exercise.title}."
+            return f"Exercise: {exercise.title}."
         case _:
             return ""
 

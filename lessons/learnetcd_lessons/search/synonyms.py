@@ -22,6 +22,20 @@ PHRASES = {
     "transactions": "txn, compare and swap",
     "watch": "watcher",
     "upgrades": "downgrade, rolling update",
+    # The Raft paper's names
+    "term": "currentTerm",
+    "votes must survive a crash": "votedFor",
+    "commit index": "commitIndex, leaderCommit",
+    "applied index": "lastApplied",
+    "next index": "nextIndex",
+    "match index": "matchIndex",
+    "the consistency check, previous entry": "prevLogIndex, prevLogTerm",
+    "up to date, last entry": "lastLogIndex, lastLogTerm",
+    "RequestVote": "candidateId, voteGranted",
+    "AppendEntries": "leaderId, AppendEntry",
+    "InstallSnapshot, snapshot": "lastIncludedIndex, lastIncludedTerm",
+    "joint consensus": "Cold new, C old, Cnew",
+    "election timeout": "electionTimeout, broadcastTime, MTBF",
     # Exam questions
     "are these logs possible": (
         "valid log, log valid, legal log, logs happen, log occur, log configuration, "

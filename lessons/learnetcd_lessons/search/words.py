@@ -44,6 +44,7 @@ STOP_WORDS = frozenset(
     were what when where which who why will with would you your
     about actually also always am any anyone anything being but due had hello hi just please
     question really seem seems some someone something sometimes thanks trying us very via want way
+    between explain mean meaning means versus vs
     caller code desc etcdserver go level msg ts warn
     """.split()  # noqa: SIM905
 )

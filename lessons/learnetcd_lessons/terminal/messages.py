@@ -16,15 +16,9 @@ from learnetcd.util.text import count, read_text, shorten
 from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
-    BreakIt,
-    ClientProgram,
     Code,
-    Commands,
     Exercise,
-    Extension,
     LabStage,
-    MakeIt,
-    Method,
     OwnMember,
     Predict,
     Quiz,
@@ -39,6 +33,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_or_none,
     is_scene_exercise,
     label_of,
+    name_of,
     suffix,
     title_of,
 )
@@ -56,18 +51,6 @@ from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 from learnetcd_lessons.terminal.output import Output, answer_with_output, outputs
 from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose
 
-KINDS = {
-    Code: "code",
-    Method: "your etcd",
-    ClientProgram: "client",
-    OwnMember: "your member",
-    Extension: "code",
-    LabStage: "Raft lab",
-    Commands: "real servers",
-    Predict: "predict",
-    MakeIt: "make it happen",
-    BreakIt: "break it",
-}
 COLUMN = 28
 """The column at which the meaning of a command starts."""
 READER_COMMANDS = {
@@ -94,9 +77,9 @@ def format_overview(progress: Progress | None) -> str:
     progress = progress or Progress(Path())  # without a folder, nothing is done yet
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
-        for id_ in sorted(progress.visible_ids(chapter), key=label_of):
+        for id_ in progress.visible_ids(chapter):
             state = progress.for_exercise(id_)
-            columns = f"{progress_symbol(state)} {label_of(id_):<7} {exercise_kind(id_):<15}"
+            columns = f"{progress_symbol(state)} {label_of(id_):<7} {name_of(id_):<21}"
             notes = optional_note(id_, lessons_dir) + progress_note(state)
             lines.append(f"    {columns} {title_of(id_)}{notes}")
         if tutorial := unnumbered.tutorial_after(chapter.number):
@@ -164,11 +147,11 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
             lead = f"Next: the notebook {page.file_name}, which ends the main route"
         else:
             relation = "with" if page.has_exercise else "and then"
-            lead = f"{done}Next: the notebook {page.file_name}, {relation} {label_of(next_id)}"
+            lead = f"{done}Next: the notebook {page.file_name}, {relation} {name_of(next_id)}"
         return f"{lead}\n  learnetcd {'lab':<22} run it\n  learnetcd lesson {page.name:<15} read it"
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
     return (
-        f"{done}Next: {label_of(next_id)}, in {file}\n"
+        f"{done}Next: {name_of(next_id)}, in {file}\n"
         f"  learnetcd lesson {number:<15} read the chapter\n"
         "  learnetcd lesson check --watch   check it whenever you save the file"
     )
@@ -204,14 +187,6 @@ def progress_symbols(chapter: Chapter, progress: Progress | None) -> str:
     )
 
 
-def exercise_kind(id_: str) -> str:
-    """The kind of an exercise, in a word or two."""
-    if id_.endswith("quiz"):
-        return "quiz"
-    _, exercise = exercise_by_id(id_)
-    return KINDS[type(exercise)]
-
-
 def progress_symbol(state: ExerciseProgress) -> str:
     """Return the symbol for an exercise that is done, skipped or open."""
     if state.done:
@@ -237,7 +212,7 @@ def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = 
     if verdict.printed.strip():
         lines += ["", "Output:", verdict.printed.rstrip()]
     if not verdict.passed and not id_.endswith("quiz"):
-        lines.append(f"For a hint: learnetcd lesson hint {label_of(id_)}")
+        lines.append(f"For a hint: learnetcd lesson hint {name_of(id_)}")
     return "\n".join(lines)
 
 
@@ -250,8 +225,8 @@ def solution_tip(id_: str) -> str:
         return ""
     if _shares_solution(exercise):
         following = chapter.exercises[chapter.exercises.index(exercise) + 1]
-        return f"Next: {following.title}, with learnetcd lesson check {chapter.label_of(following)}"
-    return f"To compare with the reference solution: learnetcd lesson solution {label_of(id_)}"
+        return f"Next: {following.title}, with learnetcd lesson check {chapter.name_of(following)}"
+    return f"To compare with the reference solution: learnetcd lesson solution {name_of(id_)}"
 
 
 def _shares_solution(exercise: Exercise) -> bool:
@@ -300,9 +275,9 @@ def solution_text(folder: Path, id_: str) -> str:
     if isinstance(exercise, Predict):
         return "A prediction has no reference solution: the correct answers come from the runs."
     if isinstance(exercise, OwnMember):
-        return "Each part has its own reference solution, such as `learnetcd lesson solution 3.3`."
+        return "Each part has its own reference solution, such as `learnetcd lesson solution wal`."
     if _shares_solution(exercise):
-        return "The stages of `raft.py` share one solution: `learnetcd lesson solution 18.e`."
+        return "The stages of `raft.py` share one solution: `learnetcd lesson solution servers`."
     solution = chapter.attempt(exercise, f"solution{suffix(exercise)}")
     reference = strip_header(chapter, exercise, solution)
     path = path_of(folder, id_)
@@ -424,12 +399,12 @@ def quiz_text(chapter: Chapter, quiz: Quiz) -> str:
 
 def exercise_text(chapter: Chapter, exercise: Exercise, lessons_dir: Path | None) -> str:
     """Render an exercise's task, and how to check it."""
-    label = chapter.label_of(exercise)
+    name = chapter.name_of(exercise)
     file = relative_path(lessons_dir, chapter, exercise)
     title = exercise.title + optional_note(chapter.id_of(exercise), lessons_dir)
     task = lesson.format_for_terminal(exercise.task.strip(), WIDTH - 4)
-    instructions = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
-    return format_aside(f"{title} · Exercise {label}\n\n{task}\n\n{instructions}")
+    instructions = f"Edit {file}, then run:\n    learnetcd lesson check {name}"
+    return format_aside(f"{title} · Exercise {name}\n\n{task}\n\n{instructions}")
 
 
 def relative_path(lessons_dir: Path | None, chapter: Chapter, exercise: Exercise) -> str:

@@ -243,7 +243,7 @@ def open_exercise_session(exercise: MakeIt | BreakIt, saver: WorkSaver) -> Sessi
     """Open an exercise's cluster with its goal, which saves the run as soon as it is reached."""
     session = open_stub(saver.chapter, exercise)
     history = session.history
-    heading = f"Exercise {saver.chapter.label_of(exercise)}"
+    heading = f"Exercise {saver.chapter.name_of(exercise)}"
     history.origin = replace(history.origin, heading=heading)  # the goal has the title
     add_goal(session, saver.chapter, exercise, saver)
     return session
@@ -321,8 +321,8 @@ def exercise_pages(
 ) -> Iterator[GuidePage]:
     """A page for each question of a `Predict`, one for any other exercise."""
     id_ = chapter.id_of(exercise)
-    label = chapter.label_of(exercise)
-    title = f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}"
+    name = chapter.name_of(exercise)
+    title = f"Exercise: {exercise.title}{optional_note(id_, notebook.lessons_dir)}"
     task = prose_markdown(exercise.task.strip())
     match exercise:
         case Predict():
@@ -335,11 +335,11 @@ def exercise_pages(
             on_step = make_run_grader(chapter, exercise, notebook)
             yield GuidePage(title, task, open_session=open_session, check_run=on_step)
         case OwnMember():
-            how = f"Run `learnetcd lesson check {label}` to check {chapter.file_of(exercise)}."
+            how = f"Run `learnetcd lesson check {name}` to check {chapter.file_of(exercise)}."
             yield GuidePage(title, f"{task}\n\n{how}")
         case Code() | Commands():
             file = relative_path(notebook.lessons_dir, chapter, exercise)
-            how = f"Edit {file}, then run `learnetcd lesson check {label}`."
+            how = f"Edit {file}, then run `learnetcd lesson check {name}`."
             yield GuidePage(title, f"{task}\n\n{how}")
 
 

@@ -29,9 +29,7 @@ SOLUTIONS = Path(__file__).parent / "solutions"
 
 @pytest.fixture
 def mine(tmp_path, monkeypatch) -> Path:
-    folder.write(tmp_path / folder.PROGRESS_FILE, folder.NO_PROGRESS)
-    for name, text in folder.initial_files(CHAPTER).items():
-        folder.write(tmp_path / CHAPTER.slug / name, text)
+    folder.start(tmp_path, [CHAPTER])
     monkeypatch.chdir(tmp_path)
     return folder.path_of(tmp_path, "18.4")
 
@@ -57,7 +55,7 @@ def test_a_failure_has_a_film_and_a_success_removes_it(mine, tmp_path, capsys):
     mine.write_text(VOTES_TWICE, "utf-8")
     assert main(["lesson", "check", "18.a"]) == 1
     printed = capsys.readouterr().out
-    assert "learnetcd lesson film 18.a" in printed
+    assert "learnetcd lesson film elections" in printed
     assert printed.count("voting") == 2  # only those of the shrunk run
     assert "Election Safety is violated" in mine.with_name("failure.html").read_text("utf-8")
     assert main(["lesson", "film"]) == 0

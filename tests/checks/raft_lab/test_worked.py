@@ -102,9 +102,10 @@ def test_no_format_shows_an_answer_before_the_lab_ends():
     assert answers_in(printed[f"{CHAPTER.slug}_answers.typ"])
 
 
-def test_the_students_copy_shows_no_answer():
-    files = folder.initial_files(CHAPTER)
-    assert not answers_in("".join(files[name] for name in files if name.startswith("mine/")))
+def test_the_students_copy_shows_no_answer(tmp_path):
+    files = [tmp_path / name for name in folder.start(tmp_path, [CHAPTER]) if "/mine/" in name]
+    assert files
+    assert not answers_in("".join(file.read_text(encoding="utf-8") for file in files))
 
 
 def test_a_reader_who_asks_gets_the_worked_version(capsys):

@@ -65,7 +65,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     assert link
 
     # The reader's code is judged as in the terminal, and is still there at the next visit.
-    page.get_by_text("Solve exercise 3.3 here").click()
+    page.locator('[data-writes="3.3"] > summary').click()
     editor, verdict = page.locator(".ace_editor"), page.locator("[data-writes] > [role=status]")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     expect(editor.locator(".ace_keyword").first).to_be_attached(timeout=PYTHON_MS)
@@ -87,7 +87,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
     assert page.evaluate(UNTIL_STORED, [solution, PYTHON_MS])
     page.reload()
-    page.get_by_text("Solve exercise 3.3 here").click()
+    page.locator('[data-writes="3.3"] > summary').click()
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     assert editor.evaluate(GET_TEXT) == solution
 
@@ -104,7 +104,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
 def open_editor(page: Page, site: str) -> Locator:
     page.goto(f"{site}/work.html")
-    page.get_by_text("Solve exercise 3.3 here").click()
+    page.locator('[data-writes="3.3"] > summary').click()
     editor = page.locator(".ace_editor")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     return editor
@@ -123,7 +123,7 @@ FULL_STORAGE = """() => {
 
 def test_a_naive_method_plays_its_failure_and_a_right_one_passes(site: str, page: Page):
     page.goto(f"{site}/method.html")
-    page.get_by_text("Solve exercise 3.6 here").click()
+    page.locator('[data-writes="3.6"] > summary').click()
     editor, verdict = page.locator(".ace_editor"), page.locator("[data-writes] > [role=status]")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     check = page.get_by_role("button", name="Check", exact=True)

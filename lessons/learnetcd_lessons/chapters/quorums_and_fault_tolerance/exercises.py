@@ -68,8 +68,8 @@ STOP_FIVE = MakeIt(
     optional=True,
     title="Stop a cluster of five",
     task="""
-Make a five-member cluster unavailable. Is a partition into two groups enough, as it was for four
-members? A partition can have more than two, as in `partition 1|2|345`.
+Now make a five-member cluster unavailable. Is a partition into two groups enough this time? A
+partition can have more than two, as in `partition 1|2|345`.
 """,
     hints=Hints(
         question="If you split five members into two groups, how small can the larger one be?",

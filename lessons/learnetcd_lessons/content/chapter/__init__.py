@@ -32,11 +32,13 @@ from learnetcd_lessons.content.chapter.ids import (
     chapter_by_id,
     exercise_by_id,
     exercise_or_none,
+    find_id,
     first_edition_ids,
-    ids_by_label,
     ids_of,
     is_optional,
     label_of,
+    name_of,
+    parse_id,
     title_of,
 )
 from learnetcd_lessons.content.chapter.programs import (
@@ -52,7 +54,7 @@ __all__ = [
     "EXERCISE_DIRECTIVE", "EXPECTED_FEEDBACK", "HEADING", "LAB_FILE", "MEMBER_FILE", "QUIZ",
     "SOLUTION", "WITHHELD_COMMAND", "Attempt", "Chapter", "all_ids", "assemble_member",
     "chapter_by_id", "chapter_by_number", "chapters", "exercise_by_id", "exercise_names_in_text",
-    "exercise_or_none", "exercises_by_part", "first_edition_ids", "has_stub_file", "ids_by_label",
-    "ids_of", "is_optional", "is_scene_exercise", "label_of", "read_chapter", "suffix",
-    "tiny_edition_files", "title_of",
+    "exercise_or_none", "exercises_by_part", "find_id", "first_edition_ids", "has_stub_file",
+    "ids_of", "is_optional", "is_scene_exercise", "label_of", "name_of", "parse_id", "read_chapter",
+    "suffix", "tiny_edition_files", "title_of",
 ]  # fmt: skip

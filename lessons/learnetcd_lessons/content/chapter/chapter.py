@@ -239,7 +239,7 @@ class Chapter:
         return f"{self.number}.{position}"
 
     def label_of(self, exercise: Exercise) -> str:
-        """Return the label that readers see: `3.2`, or `1.a` in a lettered chapter."""
+        """Return the label in files and results: `3.2`, or `1.a` in a lettered chapter."""
         if not self.is_lettered:
             return self.id_of(exercise)
         if exercise.letter:
@@ -248,6 +248,17 @@ class Chapter:
         free = [letter for letter in ascii_lowercase if letter not in taken]
         others = [each for each in self.exercises_in_reading_order() if not each.letter]
         return f"{self.number}.{free[others.index(exercise)]}"
+
+    def full_name_of(self, exercise: Exercise) -> str:
+        """Return an exercise's name with the chapter's number: `7.append`."""
+        return f"{self.number}.{exercise.name}"
+
+    def name_of(self, exercise: Exercise) -> str:
+        """Return the name to type: `append`, but `7.repair`, which another chapter has too."""
+        others = (chapter for chapter in chapters() if chapter.number != self.number)
+        if any(exercise.name in chapter.names() for chapter in others):
+            return self.full_name_of(exercise)
+        return exercise.name
 
     def exercises_in_reading_order(self) -> list[Exercise]:
         """Return the exercises as the text presents them, followed by the retired ones."""

@@ -1,13 +1,15 @@
-"""IDs and labels of exercises.
+"""The names, IDs and labels of exercises. Commands and assignments accept all three.
 
-An exercise's *ID*, such as 3.2, never changes, because learners' files refer to it. Readers see its
-*label*, which is the same, unless the chapter has been rearranged: then the labels are 1.a, 1.b and
-so on, in reading order. Commands accept both.
+Readers know an exercise by its title and its *name*, such as `append` or `7.append`. Progress is
+stored by its *ID*, such as 7.5. Files, certificates and results show its *label*, which is the ID,
+or in some chapters has a letter, as in 1.a. None of them ever changes.
 """
 
 from __future__ import annotations
 
-from learnetcd.errors import UserError
+from collections.abc import Iterable
+
+from learnetcd.errors import UserError, did_you_mean
 from learnetcd_lessons.checks.exercise import Exercise, Method
 from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.chapter import Chapter
@@ -81,9 +83,44 @@ def label_of(id_: str) -> str:
     return chapter.label_of(exercise)
 
 
-def ids_by_label() -> dict[str, str]:
-    """Map the label of every exercise and quiz to its ID, in reading order."""
-    return {label_of(id_): id_ for id_ in all_ids()}
+def name_of(id_: str) -> str:
+    """Return the shortest name of an exercise or quiz that a command accepts."""
+    if id_.endswith(QUIZ):
+        return id_
+    chapter, exercise = exercise_by_id(id_)
+    return chapter.name_of(exercise)
+
+
+def find_id(typed: str) -> str | None:
+    """Return the ID that a name, a label or an ID stands for, if there is exactly one."""
+    matches = _matching_ids(typed)
+    return matches[0] if len(matches) == 1 else None
+
+
+def parse_id(typed: str, other_names: Iterable[str] = ()) -> str:
+    """Like `find_id`, but raise `UserError`, which may also suggest one of `other_names`."""
+    if id_ := find_id(typed):
+        return id_
+    if typed == QUIZ:
+        raise UserError(f"Each chapter has a quiz. Add its number, as in 3.{QUIZ}.")
+    if matches := _matching_ids(typed):
+        choices = " or ".join(f"{name_of(id_)} ({title_of(id_)})" for id_ in matches)
+        raise UserError(f"Several exercises are named {typed!r}. Use {choices}.")
+    known = [spelling for id_ in all_ids() for spelling in _spellings(id_)]
+    suggestion = did_you_mean(typed, [*known, *other_names])
+    problem = f"There is no exercise {typed!r}. {suggestion}".rstrip()
+    raise UserError(f"{problem} `learnetcd lesson` lists them all.")
+
+
+def _matching_ids(typed: str) -> list[str]:
+    return [id_ for id_ in all_ids() if typed.lower() in _spellings(id_)]
+
+
+def _spellings(id_: str) -> tuple[str, ...]:
+    if id_.endswith(QUIZ):
+        return (id_,)
+    chapter, exercise = exercise_by_id(id_)
+    return exercise.name, chapter.full_name_of(exercise), chapter.label_of(exercise), id_
 
 
 def all_ids() -> list[str]:

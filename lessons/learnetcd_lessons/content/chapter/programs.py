@@ -51,8 +51,7 @@ def fold_notes(exercises: Iterable[Method]) -> dict[str, dict[str, str]]:
     """Return what Code shows in place of these methods, by file and name."""
     notes: dict[str, dict[str, str]] = {}
     for exercise in exercises:
-        label = method_exercises()[exercise].label_of(exercise)
-        note = f"This method is folded, because you write it in “{exercise.title}” ({label})."
+        note = f"This method is folded, because you write it in “{exercise.title}”."
         notes.setdefault(f"{exercise.module}.py", {})[exercise.qualified_name] = note
     return notes
 

@@ -27,7 +27,7 @@ from learnetcd_lessons.content.splice import Spliced, splice
 from learnetcd_lessons.grading.methods.mistake import SAFETY_CHAPTER, Mistake
 
 
-def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
+def grade_method(exercise: Method, path: Path, name: str) -> ExerciseResult:
     """Grade a student's file. A failure comes with its film, if it has one."""
     mistake = find_mistake(exercise, path)
     note = _note_on_skipped_code(exercise, path)
@@ -39,7 +39,7 @@ def grade_method(exercise: Method, path: Path, label: str) -> ExerciseResult:
     film |= {"is_guided": True, "number": _opening(mistake, path.name)}
     if not any(beat.after.last_index for beat in mistake.beats):
         film["layers"] = ["votes"]
-    text = f"{mistake.text}{note}\nWatch it: learnetcd lesson film {label}"
+    text = f"{mistake.text}{note}\nWatch it: learnetcd lesson film {name}"
     return ExerciseResult(False, text, film=film)
 
 

@@ -1,14 +1,21 @@
-"""Readers meet exercises in order, and the numbers of earlier versions keep their meaning."""
+"""Readers know exercises by name, and the labels of earlier versions keep their meaning."""
 
 import re
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons.authoring.lint import check_exercise_order
-from learnetcd_lessons.content.chapter import chapter_by_number, chapters, ids_by_label
+from learnetcd.errors import UserError
+from learnetcd_lessons.assignments.assignment import read_assignment
+from learnetcd_lessons.content.chapter import (
+    all_ids,
+    chapter_by_number,
+    chapters,
+    label_of,
+    name_of,
+    parse_id,
+)
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import format_overview
@@ -34,27 +41,49 @@ def new_folder(path: Path, progress: str = folder.NO_PROGRESS) -> Path:
     return path
 
 
-def test_every_chapter_shows_its_exercises_in_order():
-    assert [problem for chapter in chapters() for problem in check_exercise_order(chapter)] == []
+def test_every_name_and_label_leads_back_to_its_exercise():
+    for id_ in all_ids():
+        assert parse_id(name_of(id_)) == parse_id(label_of(id_)) == id_
 
 
-def test_the_lint_reports_numbers_that_are_out_of_order():
-    (problem,) = check_exercise_order(replace(chapter_by_number(10), is_lettered=False))
-    assert "as 10.5, 10.1, " in problem
+@pytest.mark.parametrize(
+    ("typed", "advice"),
+    [
+        ("two_leaders", "3.two_leaders .* or 14.two_leaders"),
+        ("recover", "6.recover .* or 19.recover"),
+        ("repair", "7.repair .* or 13.repair"),
+        ("apend", "Did you mean 'append'"),
+        ("quiz", "3.quiz"),
+    ],
+)
+def test_an_ambiguous_or_unknown_name_gets_advice(typed: str, advice: str):
+    with pytest.raises(UserError, match=advice):
+        parse_id(typed)
 
 
-def test_the_overview_lists_labels_in_order():
-    labels = re.findall(r"^    \. (\d+)\.(\w+) ", format_overview(None), re.M)
-    assert labels[:2] == [("1", "a"), ("1", "b")]
-    labels.remove(("12", "f"))  # it has taken the place of 12.b
-    assert labels == sorted(labels, key=lambda label: (int(label[0]), label[1]))
+def test_an_assignment_accepts_names(tmp_path: Path):
+    path = tmp_path / "hw.toml"
+    path.write_text("[points]\n7.append = 1\nvote = 2\n12.f = 3\n")
+    assert read_assignment(path).points == {"7.5": 1, "3.6": 2, "12.6": 3}
+
+
+def test_the_overview_lists_labels_and_names_in_reading_order():
+    rows = re.findall(r"^    \. (7\.\d) +(\S+)", format_overview(None), re.M)
+    assert rows[:3] == [("7.3", "longer_log"), ("7.5", "append"), ("7.1", "how_many_probes")]
+
+
+def test_a_released_stub_whose_commands_have_a_label_is_untouched(tmp_path: Path):
+    released = folder.initial_text("12.6").replace("12.log_compact", "12.f")
+    assert released != folder.initial_text("12.6")
+    folder.write(folder.path_of(new_folder(tmp_path), "12.6"), released)
+    assert folder.is_untouched(tmp_path, "12.6")
 
 
 @pytest.mark.parametrize(("number", "letters"), RELEASED_LETTERS.items())
 def test_every_released_letter_is_pinned(number: int, letters: str):
     assert "".join(each.letter for each in chapter_by_number(number).exercises) == letters
     for position, letter in enumerate(letters, 1):
-        assert ids_by_label()[f"{number}.{letter}"] == f"{number}.{position}"
+        assert parse_id(f"{number}.{letter}") == f"{number}.{position}"
 
 
 def test_no_text_refers_to_an_exercise_by_its_label():
@@ -67,18 +96,18 @@ def test_no_text_refers_to_an_exercise_by_its_label():
 
 def test_a_new_folder_lists_its_files_in_reading_order(tmp_path: Path):
     new_folder(tmp_path)
-    ids = [id_ for id_ in ids_by_label().values() if id_.startswith("1.")]
+    ids = [id_ for id_ in all_ids() if id_.startswith("1.")]
     names = [folder.path_of(tmp_path, id_).name for id_ in ids]
     assert names[0] == "a_first_failover.txt"
     assert names == sorted(names)
 
 
-@pytest.mark.parametrize("typed", ["1.a", "1.5"])
+@pytest.mark.parametrize("typed", ["1.a", "1.5", "first_failover", "1.first_failover"])
 @pytest.mark.parametrize(
     ("progress", "file"),
     [(folder.NO_PROGRESS, "a_first_failover.txt"), ('{"edition": 2}', "5_first_failover.txt")],
 )
-def test_a_label_and_a_released_number_check_the_same_exercise(
+def test_a_name_a_label_and_a_released_number_check_the_same_exercise(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],

@@ -1,0 +1,13 @@
+"""The entry point of `learnetcd lab`, which responds before it loads the course."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+
+
+def run(args: Namespace) -> int:
+    """Say what is happening, and then run the command."""
+    print("Preparing the notebooks.", flush=True)
+    from learnetcd_lessons.jupyter import lab  # this can take seconds
+
+    return lab.run(args)

@@ -1,0 +1,57 @@
+"""Where each notebook is in a learner's folder, and how the notebooks link to each other.
+
+    00_contents.ipynb
+    02_the_architecture_of_etcd/02_the_architecture_of_etcd.ipynb
+    02a_a_server_and_a_store/02a_a_server_and_a_store.ipynb
+
+JupyterLab lists folders before files, so a tutorial needs a folder to appear between its chapters.
+One that is already at the top stays there.
+
+Texts link to a notebook by its file name alone, which suits `notebooks/` and the site.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+
+from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS, UnnumberedPage
+from learnetcd_lessons.grading import folder
+
+CONTENTS_FILE = "00_contents.ipynb"
+LINK_TARGET = re.compile(r"(?<=\]\()(?:\.\./)?(?:\w+/)?(?P<name>\w+\.ipynb)(?=[)#])")
+
+
+def file_name(page: Chapter | UnnumberedPage) -> str:
+    """Return the name of a notebook: `03_leader_election.ipynb`."""
+    if isinstance(page, UnnumberedPage):
+        return page.file_name
+    words = re.findall(r"\w+", page.former_title.lower().replace("'", ""))
+    return f"{page.number:02}_{'_'.join(words)}.ipynb"
+
+
+def notebook_path(lessons_dir: Path, page: Chapter | UnnumberedPage) -> Path:
+    """Return where a notebook is, or will be written."""
+    if isinstance(page, Chapter):
+        return folder.chapter_dir(lessons_dir, page) / file_name(page)
+    at_top = lessons_dir / page.file_name
+    in_folder = lessons_dir / page.slug / page.file_name
+    if page not in TUTORIALS or (at_top.exists() and not in_folder.exists()):
+        return at_top
+    return in_folder
+
+
+def resolve_links(text: str, lessons_dir: Path, start: Path) -> str:
+    """Make each Markdown link to one of the course's notebooks lead there from `start`."""
+    pages: list[Chapter | UnnumberedPage] = [*chapters(), *PAGES.values()]
+    paths = {file_name(page): notebook_path(lessons_dir, page) for page in pages}
+    paths[CONTENTS_FILE] = lessons_dir / CONTENTS_FILE
+
+    def resolve(link: re.Match[str]) -> str:
+        if link["name"] not in paths:
+            return link[0]
+        return Path(os.path.relpath(paths[link["name"]], start)).as_posix()
+
+    return LINK_TARGET.sub(resolve, text)
