@@ -3,7 +3,7 @@
     python -m tests.fault_test.programs              ten correct runs, and one of each mutant
     python -m tests.fault_test.programs voter voter  only these runs
 
-Use an idle machine. A stall is reported as such, and counts as an unexpected result.
+Use an idle machine, because a busy one can stall a run.
 """
 
 import sys
@@ -26,18 +26,26 @@ def stub(chapter, exercise):
     return chapter_by_number(chapter).text(f"{exercise}/stub.py")
 
 
+def edited(module, method, old, new):
+    return method, source_text(module, method).replace(old, new)
+
+
 MUTANTS = {
     "voter": ("Raft.handle_vote_request", stub(3, "vote")),
     "commit": ("Raft.advance_commit", stub(5, "commit")),
     "follower": ("Raft.handle_append", stub(7, "append")),
     "recovery": ("Wal.recover", stub(6, "recover")),
-    "local-read": (
-        "Member.submit",
-        source_text("member", "Member.submit").replace("    request_id =", LOCAL_READ),
+    "local-read": edited("member", "Member.submit", "    request_id =", LOCAL_READ),
+    "no-checksum": edited("wal", "Wal.recover", "not is_intact(line)", "False"),
+    "no-compare": edited("store", "Store.compare", "if mismatches", "if False"),
+    "silent-watch": edited("store", "Store.first_change", "return event", "return None"),
+    "sleeping-watch": edited("member", "Member.watch", "self.stepped.wait", "trio.sleep_forever"),
+    "no-snapshot": edited(
+        "raft", "Raft.send_append", "self.send(peer, InstallSnapshot(snapshot))", "pass"
     ),
     "any-term": ("Raft.advance_commit", stub(8, "safe_commit")),
 }
-PASSING = ("correct", "any-term")
+OTHER_VERDICTS = {"correct": "Passed", "no-snapshot": "Stalled", "any-term": "Passed"}
 """The notebook says that its nemesis does not produce Figure 8."""
 
 
@@ -60,8 +68,8 @@ def main(selected):
             program = mutant(program, *MUTANTS[name])
         report = names["jepsen"](program)
         print(f"{name}: {report}\n", flush=True)
-        expected = "Passed" if name in PASSING else "Failed"
-        summary.append(f"{name:11}{report.duration_s:4.0f} s  {report.headline}")
+        expected = OTHER_VERDICTS.get(name, "Failed")
+        summary.append(f"{name:15}{report.duration_s:4.0f} s  {report.headline}")
         if report.verdict != expected:
             summary.append(f"    expected: {expected}")
             status = 1

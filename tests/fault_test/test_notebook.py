@@ -51,7 +51,7 @@ def test_an_interrupt_stops_the_members(program):
         run_test(program, [], interrupt, {})
 
 
-def test_a_stall_is_no_verdict(program, monkeypatch):
+def test_a_stall_is_no_verdict(program, monkeypatch, capsys):
     async def wait_in_vain(_cluster):
         monkeypatch.setattr(cluster, "STALL_TIMEOUT_S", 0)
         await cluster.until(lambda: False)
@@ -59,12 +59,40 @@ def test_a_stall_is_no_verdict(program, monkeypatch):
     report = run_test(program, [], wait_in_vain, {})
     assert report.verdict == "Stalled"
     assert "✓" not in report.draw().text
+    assert "until(lambda: False)" in capsys.readouterr().out
 
 
-def test_a_member_that_raises_fails_the_test_and_shows_its_error(program, capsys):
+@pytest.mark.parametrize(
+    ("body", "expected"), [("1 / 0", "ZeroDivisionError"), ("import os; os._exit(0)", "status 0")]
+)
+def test_a_member_that_ends_by_itself_fails_the_test(body, expected, program, capsys):
     async def wait(_cluster):
         await cluster.until(lambda: False)
 
-    report = run_test(mutant(program, "Raft.tick", "def tick(self): 1 / 0"), [], wait, {})
+    report = run_test(mutant(program, "Raft.tick", f"def tick(self): {body}"), [], wait, {})
     assert report.violations[NO_CRASH]
-    assert "ZeroDivisionError" in capsys.readouterr().out
+    assert expected in capsys.readouterr().out
+
+
+def test_only_a_corruption_that_is_still_on_disk_must_be_rejected(program):
+    (program.parent / "random.py").write_text("raise SystemExit('not the standard library')")
+    member = program / "member.py"
+    member.write_text(member.read_text().replace("SNAPSHOT_COUNT = 100", "SNAPSHOT_COUNT = 3"))
+
+    async def story(members):
+        await members.start("m1", "m2")
+        await members.retry(members.write, "m1", value="a")
+        assert "quorum" in (await members.read("m1", quorum="maybe")).response
+        members.flip_bit("m1")
+        for value in "bcdef":
+            await members.retry(members.write, "m1", value=value)
+        await members.kill("m1", "m2")
+        members.flip_bit("m2")
+        members.flip_bit("m2")
+        await members.start("m1", "m2")
+        return members.history
+
+    history = cluster.run_cluster(program, story)
+    for kind in "corrupted", "rejected":
+        assert [change.member for change in history.changes_of(kind)] == ["m2"]
+    assert not history.changes_of("crashed")

@@ -1,12 +1,16 @@
 """The last notebook's checks, mutants and stored runs. `tests/fault_test/` runs its processes."""
 
 import json
+import re
+from dataclasses import replace
+from textwrap import indent
 
 import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.util import platforms
 from learnetcd_lessons.content.course import MAIN_ROUTE, estimate_minutes
+from learnetcd_lessons.content.definitions import source_text
 from learnetcd_lessons.content.unnumbered import FAULT_TEST
 from learnetcd_lessons.fault_test.history import Change, History, Operation
 from learnetcd_lessons.fault_test.mutants import mutant
@@ -25,6 +29,9 @@ def operation(kind, start, names, member="m1", status=200, **options):
 
 
 WRITE = operation("write", 0, "a")
+LOSER = operation("write", 0, "", status=412, value="b")
+READS = [operation("read", start, "a") for start in (2, 4, 6)]
+SILENT_WATCH = Operation("watch", "m1", 0, 9, None, [], {"waitIndex": 1})
 FLIP = Change(1, "m2", "corrupted")
 
 
@@ -41,6 +48,12 @@ FLIP = Change(1, "m2", "corrupted")
         ),
         (History([WRITE, operation("write", 0, "b", "m2")]), ["conflicting_swaps"]),
         (History([operation("watch", 0, "ab", waitIndex=1)]), ["watch_gaps"]),
+        (History([LOSER, operation("read", 2, "b")]), ["conflicting_swaps"]),
+        (History([LOSER, operation("read", 2, "a")]), []),
+        (History([*READS, SILENT_WATCH]), ["watch_gaps"]),
+        (History([*READS, replace(SILENT_WATCH, member="m2")]), []),
+        (History([*READS, replace(SILENT_WATCH, end=4)]), []),
+        (History([*READS, replace(SILENT_WATCH, options={"waitIndex": 2})]), []),
         (History(changes=[Change(0, "m2", "started"), FLIP]), []),
         (History(changes=[FLIP, Change(2, "m2", "started")]), ["corrupt_starts"]),
     ],
@@ -82,6 +95,7 @@ def test_a_mutant_differs_from_its_original_in_one_file(name, run):
         ("Raft.tik", "def tik(self): pass", "Raft.tick"),
         ("Raft.tick", "def tock(self): pass", "tick"),
         ("Raft.tick", "def tick(self) pass", "Expected Python"),
+        ("Wal.recover", '    def recover(self):\n        b"\n"', "raw string"),
         ("Raft.tick", print, "in a string"),
     ],
 )
@@ -89,6 +103,16 @@ def test_a_mistaken_mutant_is_explained(method, code, expected, run):
     names, _ = run
     with pytest.raises(UserError, match=expected):
         mutant(names["my_etcd"], method, code)
+
+
+def test_a_method_can_be_pasted_between_the_quotes_of_each_example(run):
+    names, _ = run
+    pasted = indent(source_text("wal", "Wal.recover"), "    ")
+    text = FAULT_TEST.subfolder().text("lesson.md")
+    first, second = re.findall(r"= mutant\(.*, (\S+)$", text, re.M)
+    assert first == second
+    copy = mutant(names["my_etcd"], "Wal.recover", eval(f"{first}\n{pasted}\n{first[-3:]}"))
+    assert pasted in (copy / "wal.py").read_text("utf-8")
 
 
 def test_it_ends_a_route_of_at_most_twenty_hours():

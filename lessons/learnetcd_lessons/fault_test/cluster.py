@@ -6,21 +6,26 @@
 
     run_cluster(Path("my_etcd"), story)
 
-The members use free ports and a temporary folder. However a run ends, they are killed.
+The members use free ports and a temporary folder. They are killed when a run returns, raises or is
+interrupted, but they outlive a Python process that is itself killed.
 """
 
 from __future__ import annotations
 
 import json
+import linecache
 import re
+import signal
 import subprocess
 import sys
 from collections import deque
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from dataclasses import replace
 from itertools import permutations
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from textwrap import shorten
 from typing import TypeVar
 from urllib.parse import urlencode
 
@@ -28,6 +33,8 @@ import trio
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.server.local.local_member import free_ports
+from learnetcd_lessons.fault_test import launcher
+from learnetcd_lessons.fault_test.corruption import Corruption, corrupt
 from learnetcd_lessons.fault_test.history import MEMBERS, Change, History, Kind, Operation
 from learnetcd_lessons.fault_test.network import HOST, Network
 
@@ -39,8 +46,9 @@ STALL_TIMEOUT_S = 60
 ROLE_CHANGE = re.compile(r"term (\d+): becomes (\w+)$")
 KEPT_LINES = 8
 """Of a member's output, to explain its exit."""
-CORRUPTED_BYTE = 20
-"""It is in the WAL's first record, so the damage cannot be mistaken for a torn write."""
+MAX_ERROR_LENGTH = 100
+FATAL_SIGNALS = (signal.SIGABRT, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)
+"""A process causes these itself. Any other signal may have come from outside."""
 
 Result = TypeVar("Result")
 
@@ -86,13 +94,20 @@ def program_folder(program: object) -> Path:
     return Path(program).resolve()
 
 
-async def until(condition: Callable[[], object]) -> None:
-    """Wait until a condition holds, or raise `StallError`."""
+async def until(condition: Callable[[], object], what: str = "") -> None:
+    """Wait until a condition holds, or raise a `StallError` that says `what` it waited for."""
     with trio.move_on_after(STALL_TIMEOUT_S):
         while not condition():  # noqa: ASYNC110 (the condition can be anything)
             await trio.sleep(POLL_S)
         return
-    raise StallError(f"The cluster has made no progress for {STALL_TIMEOUT_S} s.")
+    raise StallError(f"Waited {STALL_TIMEOUT_S} s for {what or _source_of(condition)}.")
+
+
+def _source_of(condition: Callable[[], object]) -> str:
+    code = getattr(condition, "__code__", None)
+    if code and (line := linecache.getline(code.co_filename, code.co_firstlineno).strip()):
+        return f"`{line}`"
+    return "a condition"
 
 
 class ProcessCluster:
@@ -107,6 +122,7 @@ class ProcessCluster:
         self._network = Network(nursery, self._record_snapshot)
         self._processes: dict[str, trio.Process] = {}
         self._starting: set[str] = set()
+        self._corruptions: dict[str, tuple[Corruption, Change]] = {}
         ports = iter(free_ports(2 * len(MEMBERS)))
         self._client_ports = {member: next(ports) for member in MEMBERS}
         # By sender and receiver. Only a member itself is told the port on which it listens.
@@ -147,13 +163,17 @@ class ProcessCluster:
         self, request: Callable[..., Awaitable[Operation]], member: str, **options: object
     ) -> str:
         """Repeat `read` or `write` until it succeeds, and return the key's value."""
-        with trio.move_on_after(STALL_TIMEOUT_S):
-            while not (operation := await request(member, **options)).ok:
-                if member not in self._processes:
-                    raise StallError(f"{member} is not running.")
-                await trio.sleep(RETRY_INTERVAL_S)
-            return " ".join(operation.names)
-        raise StallError(f"No request to {member} has succeeded in {STALL_TIMEOUT_S} s.")
+        deadline = self.now() + STALL_TIMEOUT_S
+        while not (operation := await request(member, **options)).ok:
+            if member not in self._processes:
+                raise StallError(f"{member} is not running.")
+            if self.now() > deadline:
+                raise StallError(
+                    f"No {operation.kind} at {member} has succeeded in {STALL_TIMEOUT_S} s. "
+                    f"The last one got {operation.response}."
+                )
+            await trio.sleep(RETRY_INTERVAL_S)
+        return " ".join(operation.names)
 
     async def _request(
         self, kind: Kind, method: str, member: str, options: dict[str, object]
@@ -161,11 +181,15 @@ class ProcessCluster:
         _check_members(member)
         start = self.now()
         status = None
-        value = ""
+        value = error = ""
         no_response = suppress(OSError, trio.BrokenResourceError, ValueError)
         with trio.move_on_after(REQUEST_TIMEOUT_S), no_response:
-            status, value = await _send_request(self._client_ports[member], method, options)
-        operation = Operation(kind, member, start, self.now(), status, value.split(), options)
+            status, value, error = await _send_request(self._client_ports[member], method, options)
+        operation = Operation(
+            kind, member, start, self.now(), status, value.split(), options, error
+        )
+        if kind == "write" and operation.ok:  # it has promised this, whatever it echoes
+            operation = replace(operation, names=str(options.get("value", "")).split())
         self.history.operations.append(operation)
         return operation
 
@@ -202,15 +226,25 @@ class ProcessCluster:
             await process.wait()
 
     def flip_bit(self, member: str) -> None:
-        """Corrupt a member's WAL."""
+        """Corrupt a member's WAL, unless it is already corrupt."""
         _check_members(member)
+        self._forget_overwritten_corruption(member)
+        if member in self._corruptions:
+            return
         wal = self._data_dir / member / "tiny.wal"
-        if not wal.exists() or wal.stat().st_size <= CORRUPTED_BYTE:
+        if not wal.exists() or not wal.stat().st_size:
             raise StallError(f"{member} has no record in {wal.name} to corrupt.")
-        data = bytearray(wal.read_bytes())
-        data[CORRUPTED_BYTE] ^= 1
-        wal.write_bytes(data)
-        self._record(member, "corrupted")
+        self._corruptions[member] = corrupt(wal), self._record(member, "corrupted")
+
+    def _forget_overwritten_corruption(self, member: str) -> None:
+        """A member cannot be blamed for accepting a file that is intact again."""
+        if member not in self._corruptions:
+            return
+        corruption, change = self._corruptions[member]
+        if not corruption.is_on_disk():
+            del self._corruptions[member]
+            changes = self.history.changes
+            changes[changes.index(change)] = replace(change, kind="overwritten")
 
     # Processes
 
@@ -218,16 +252,18 @@ class ProcessCluster:
         """Start those that are down, and wait until each serves clients or has exited."""
         _check_members(*members)
         for member in set(members) - self._processes.keys() - self._starting:
+            self._forget_overwritten_corruption(member)
             self._starting.add(member)
             self._nursery.start_soon(self._run_member, member)
-        await until(lambda: not self._starting)
+        await until(lambda: not self._starting, f"{', '.join(members)} to start")
 
     def _command(self, member: str) -> list[str]:
         peers = (f"{peer}=http://{HOST}:{self._peer_ports[member, peer]}" for peer in MEMBERS)
         return [
             sys.executable,
-            "-m",
-            self._program.name,
+            "-P",
+            launcher.__file__,
+            str(self._program),
             f"--name={member}",
             f"--data-dir={self._data_dir / member}",
             f"--initial-cluster={','.join(peers)}",
@@ -255,8 +291,8 @@ class ProcessCluster:
                 await process.wait()
         if self._processes.get(member) is process:  # we did not kill it
             del self._processes[member]
-            self._starting.discard(member)
             self._record_exit(member, status, last_lines)
+            self._starting.discard(member)
 
     async def _follow_output(self, member: str, output: trio.abc.ReceiveStream) -> str:
         """Record the changes that a member prints, and return its last other lines."""
@@ -270,25 +306,34 @@ class ProcessCluster:
                     self._record(member, role, int(term))
                 elif "serves clients" in line:
                     self._starting.discard(member)
+                    self._corruptions.pop(member, None)
                     self._record(member, "started")
                 else:
                     others.append(line)
         return "\n".join(others)
 
     def _record_exit(self, member: str, status: int, output: str) -> None:
-        """An exit is a crash, unless its cause is a signal, a port in use or a corrupt WAL."""
-        has_cause = "can't listen" in output or self.history.changes_of("corrupted", member)
-        self._record(member, "exited" if status <= 0 or has_cause else "crashed")
+        """An exit is a crash, unless it has an outside cause or rejects a corrupt WAL."""
+        was_signaled = status < 0 and -status not in FATAL_SIGNALS
+        if was_signaled or "can't listen" in output:
+            self._record(member, "exited")
+        elif member in self._starting and member in self._corruptions:
+            self._record(member, "rejected")
+            self._record(member, "exited")
+        else:
+            self._record(member, "crashed")
         for folder in self._data_dir, self._program.parent:
             output = output.replace(f"{folder}/", "")
-        print(f"{member} has exited:\n{output}", flush=True)
+        print(f"{member} has exited:\n{output or f'status {status}'}", flush=True)
 
     def _record_snapshot(self, sender: str, receiver: str) -> None:
         if sender in self._processes:  # otherwise, a partition has delayed it, and it is outdated
             self._record(receiver, "snapshot")
 
-    def _record(self, member: str, kind: str, term: int = 0) -> None:
-        self.history.changes.append(Change(self.now(), member, kind, term))
+    def _record(self, member: str, kind: str, term: int = 0) -> Change:
+        change = Change(self.now(), member, kind, term)
+        self.history.changes.append(change)
+        return change
 
 
 def _check_members(*members: str) -> None:
@@ -297,12 +342,14 @@ def _check_members(*members: str) -> None:
             raise UserError(f"Expected one of the members {', '.join(MEMBERS)}, got {member!r}.")
 
 
-async def _send_request(port: int, method: str, options: dict[str, object]) -> tuple[int, str]:
-    """Return the response's status and value. Raise `ValueError` if it is cut short."""
+async def _send_request(port: int, method: str, options: dict[str, object]) -> tuple[int, str, str]:
+    """Return the response's status, value and error. Raise `ValueError` if it is cut short."""
     async with await trio.open_tcp_stream(HOST, port) as stream:
         # In HTTP/1.0, the response is everything up to the end of the connection.
         await stream.send_all(f"{method} {KEY}?{urlencode(options)} HTTP/1.0\r\n\r\n".encode())
         response = b"".join([data async for data in stream])
     head, body = response.split(b"\r\n\r\n")
     _, status, *_ = head.split()
-    return int(status), json.loads(body).get("node", {}).get("value", "")
+    fields = json.loads(body)
+    error = ": ".join(str(fields[name]) for name in ("message", "cause") if name in fields)
+    return int(status), fields.get("node", {}).get("value") or "", shorten(error, MAX_ERROR_LENGTH)

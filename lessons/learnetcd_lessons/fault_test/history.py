@@ -23,9 +23,11 @@ class Operation:
     status: int | None
     """The HTTP status, or None if there was no response."""
     names: list[str]
-    """The words of the value in the response."""
+    """The words of the value that was read, or whose write was acknowledged."""
     options: dict[str, object] = field(default_factory=dict)
     """The request's parameters, such as `waitIndex`."""
+    error: str = ""
+    """The message of an error response."""
 
     @property
     def ok(self) -> bool:
@@ -33,6 +35,13 @@ class Operation:
         if self.status == HTTPStatus.NOT_FOUND:
             return self.kind == "read"
         return self.status in (HTTPStatus.OK, HTTPStatus.CREATED)
+
+    @property
+    def response(self) -> str:
+        """Its status and its error message, in words."""
+        if self.status is None:
+            return "no response"
+        return f"status {self.status} ({self.error})" if self.error else f"status {self.status}"
 
     def __repr__(self) -> str:
         request = f"{self.start:5.2f} to {self.end:5.2f} s  {self.kind:5} at {self.member}"
@@ -53,7 +62,8 @@ class Change:
     time: float
     member: str
     kind: str
-    """A new role, or: started, killed, exited, crashed, isolated, healed, corrupted, snapshot."""
+    """A new role, or: started, killed, exited, crashed, isolated, healed, snapshot, corrupted,
+    rejected (a corrupt WAL), overwritten (a corruption that was gone before the next start)."""
     term: int = 0
     """The term of a new role."""
 

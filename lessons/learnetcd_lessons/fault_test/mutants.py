@@ -37,7 +37,10 @@ def mutant(program: str | Path, method: str, code: str) -> Path:
         text = splice(read_text(module, "Python file"), class_name, function, dedent(code)).text
     except SyntaxError as error:
         line = (error.text or "").strip()
-        raise UserError(f"Expected Python, but found `{line}`: {error.msg}.") from None
+        raise UserError(
+            f"Expected Python, but found `{line}`: {error.msg}. "
+            "If the code has a backslash, put it in a raw string: r'''...'''."
+        ) from None
     parent = Path(mkdtemp(prefix="learnetcd-"))
     atexit.register(shutil.rmtree, parent, ignore_errors=True)
     copy = parent / "mutant"

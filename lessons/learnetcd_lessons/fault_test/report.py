@@ -8,10 +8,11 @@ from typing import Literal
 
 from learnetcd.util.text import count
 from learnetcd.views.figures.figure import Figure
+from learnetcd_lessons.fault_test.coverage import unconfirmed
 from learnetcd_lessons.fault_test.history import History
 from learnetcd_lessons.jupyter.plot_output import Plot
 
-Verdict = Literal["Passed", "Failed", "Stalled"]
+Verdict = Literal["Passed", "Failed", "Stalled", "Inconclusive"]
 
 
 @dataclass(frozen=True)
@@ -27,10 +28,12 @@ class Report:
 
     @property
     def verdict(self) -> Verdict:
-        """A stall says nothing about the program, because a busy computer can cause it."""
+        """A stall is not a failure, because a busy computer can cause it."""
         if any(self.violations.values()):
             return "Failed"
-        return "Passed" if self.is_complete else "Stalled"
+        if not self.is_complete:
+            return "Stalled"
+        return "Inconclusive" if unconfirmed(self.violations, self.history) else "Passed"
 
     @property
     def headline(self) -> str:
@@ -40,15 +43,18 @@ class Report:
         return f"{headline}: no verdict" if self.verdict == "Stalled" else headline
 
     def checklist(self) -> list[tuple[Verdict, str]]:
-        """A line for each promise. Only a complete run can confirm one."""
+        """A line for each promise. Only a complete run that has tested one can confirm it."""
+        missing = unconfirmed(self.violations, self.history)
         lines: list[tuple[Verdict, str]] = []
         for promise, evidence in self.violations.items():
             if evidence:
                 lines.append(("Failed", f"✗ {promise}: {count(len(evidence), 'violation')}"))
-            elif self.is_complete:
-                lines.append(("Passed", f"✓ {promise}"))
-            else:
+            elif not self.is_complete:
                 lines.append(("Stalled", f"? {promise}"))
+            elif promise in missing:
+                lines.append(("Inconclusive", f"? {promise}: {missing[promise]}"))
+            else:
+                lines.append(("Passed", f"✓ {promise}"))
         return lines
 
     def draw(self) -> Figure:

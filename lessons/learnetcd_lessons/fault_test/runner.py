@@ -7,17 +7,22 @@ from pathlib import Path
 
 import trio
 
-from learnetcd_lessons.fault_test.cluster import ProcessCluster, StallError, run_cluster
+from learnetcd_lessons.fault_test.cluster import (
+    ProcessCluster,
+    StallError,
+    program_folder,
+    run_cluster,
+)
+from learnetcd_lessons.fault_test.coverage import NO_CRASH, unconfirmed
 from learnetcd_lessons.fault_test.history import MEMBERS, History
 from learnetcd_lessons.fault_test.report import Report
+from learnetcd_lessons.fault_test.stalls import explain_stall
 
 CHECK_INTERVAL_S = 0.5
 AFTERMATH_S = 2
 """How long the clients continue after a violation, so that the picture shows what follows."""
-NO_CRASH = "No member crashes by itself"
-STALL_ADVICE = (
-    "Either your computer is busy, or the program hangs. Close other programs, and try again."
-)
+GRACE_S = 10
+"""How long they may continue after the last fault, until each promise has been put to the test."""
 
 Task = Callable[[ProcessCluster], Awaitable[None]]
 Check = Callable[[History], Sequence[object]]
@@ -28,6 +33,7 @@ def run_test(
     program: str | Path, clients: Sequence[Task], nemesis: Task, checks: Mapping[str, Check]
 ) -> Report:
     """Test a copy of the tiny edition. `checks` has a function for each promise."""
+    folder = program_folder(program)
 
     def find_violations(history: History) -> dict[str, Sequence[object]]:
         violations = {promise: check(history) for promise, check in checks.items()}
@@ -39,6 +45,11 @@ def run_test(
             await trio.sleep(CHECK_INTERVAL_S)
         scope.cancel()
 
+    async def wait_for_confirmation(history: History) -> None:
+        with trio.move_on_after(GRACE_S):
+            while unconfirmed(checks, history):  # noqa: ASYNC110 (as above)
+                await trio.sleep(CHECK_INTERVAL_S)
+
     async def main(cluster: ProcessCluster) -> Report:
         is_complete = False
         async with trio.open_nursery() as nursery:
@@ -49,13 +60,15 @@ def run_test(
                     for client in clients:
                         nursery.start_soon(client, cluster)
                     await nemesis(cluster)
+                    await wait_for_confirmation(cluster.history)
                     is_complete = True
                 except StallError as error:
-                    print(error, STALL_ADVICE, sep="\n")
+                    print(error)
+                    print(explain_stall(cluster.history, cluster.now(), folder))
             if scope.cancelled_caught:
                 await trio.sleep(AFTERMATH_S)
             nursery.cancel_scope.cancel()
         return Report(cluster.history, find_violations(cluster.history), cluster.now(), is_complete)
 
     print("Starting three members.", flush=True)
-    return run_cluster(program, main)
+    return run_cluster(folder, main)

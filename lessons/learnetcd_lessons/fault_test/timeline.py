@@ -23,7 +23,7 @@ RED = "#c81e1e"
 GREEN = "#23794a"
 GRAY = "#6b727b"
 DARK = "#3d434b"
-VERDICT_COLORS = {"Passed": GREEN, "Failed": RED, "Stalled": GRAY}
+VERDICT_COLORS = {"Passed": GREEN, "Failed": RED, "Stalled": GRAY, "Inconclusive": GRAY}
 LANES = {member: -number for number, member in enumerate(MEMBERS)}
 HEIGHTS = {"write": 0.5, "read": 0.29, "watch": 0.0}
 """Of an operation's mark, above the middle of the bar."""

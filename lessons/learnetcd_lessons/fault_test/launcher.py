@@ -1,0 +1,28 @@
+"""Run a program's folder: `python -P launcher.py FOLDER ARGUMENT...`.
+
+`python -m` would search the lesson folder first, where a student's `random.py` would replace the
+standard library's. This script searches it last.
+"""
+
+import runpy
+import sys
+from importlib.machinery import PathFinder
+from importlib.util import module_from_spec
+from pathlib import Path
+
+
+def main() -> None:
+    """Import the folder as a package, and run its `__main__.py`."""
+    folder = Path(sys.argv.pop(1))
+    sys.path.append(str(folder.parent))
+    spec = PathFinder.find_spec(folder.name, [str(folder.parent)])
+    if spec is None:
+        sys.exit(f"Python cannot import a folder named {folder.name!r}. Rename it.")
+    package = sys.modules[folder.name] = module_from_spec(spec)
+    assert spec.loader is not None
+    spec.loader.exec_module(package)
+    runpy.run_module(folder.name, run_name="__main__", alter_sys=True)
+
+
+if __name__ == "__main__":
+    main()
