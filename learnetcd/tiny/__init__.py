@@ -31,6 +31,7 @@ What is left out, and where the full edition has it:
     pre-vote, check-quorum      learnetcd/etcd/raft/election.py
     reads that skip the log     learnetcd/etcd/raft/reads.py
     membership changes          learnetcd/etcd/raft/membership.py
+    cluster IDs                 learnetcd/etcd/peer/handshake.py
     flow control                learnetcd/etcd/raft/flow_control.py
     one fsync for many writes   learnetcd/etcd/server/group_commit.py
     etcd's file formats         learnetcd/etcd/storage/
@@ -40,6 +41,7 @@ What is left out, and where the full edition has it:
     connection limits           learnetcd/etcd/server/http/
 
 Without flow control, a link must carry a snapshot within 10 seconds, and a batch of entries within
-an election timeout. A member trusts whatever reaches its peer port, so run it on loopback or on a
-network you trust.
+an election timeout. Without cluster IDs, nothing stops a member from joining with another cluster's
+log, and their stores then differ. A member trusts whatever reaches its peer port, so run it on
+loopback or on a network you trust.
 """

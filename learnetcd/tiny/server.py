@@ -224,7 +224,7 @@ def parse_request(method: str, path: str, form: Form) -> Request:
     if key == "/":
         raise EtcdError(209, "Invalid field", "expected a key: the tiny edition has no directories")
     for option in UNSUPPORTED_OPTIONS:
-        if form.get(option, "") not in ("", "false"):
+        if form.get(option) and (option == "ttl" or parse_bool(form, option)):
             raise EtcdError(209, "Invalid field", f'the tiny edition does not support "{option}"')
     if form.get("prevValue") == "":
         raise EtcdError(201, "PrevValue is Required in POST form", '"prevValue" cannot be empty')
@@ -233,12 +233,14 @@ def parse_request(method: str, path: str, form: Form) -> Request:
 
 
 def parse_bool(form: Form, name: str) -> bool | None:
-    """Read an optional `true` or `false`."""
+    """Read an optional `true` or `false`, in any spelling that etcd accepts."""
     if name not in form:
         return None
-    if form[name] not in ("true", "false"):
-        raise EtcdError(209, "Invalid field", f'invalid value for "{name}"')
-    return form[name] == "true"
+    if form[name] in ("true", "True", "TRUE", "t", "T", "1"):
+        return True
+    if form[name] in ("false", "False", "FALSE", "f", "F", "0"):
+        return False
+    raise EtcdError(209, "Invalid field", f'invalid value for "{name}"')
 
 
 def parse_index(form: Form, name: str) -> int | None:

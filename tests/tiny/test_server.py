@@ -60,6 +60,8 @@ def test_tiny_server_responds_as_etcd_did(member, name):
         ("PUT", "/v2/keys/", "value=1", 400, "no directories"),
         ("PUT", "/v2/keys/a/..", "value=1", 400, "no directories"),
         ("PUT", "/v2/keys/a", "value=1&ttl=5", 400, "does not support"),
+        ("PUT", "/v2/keys/a", "value=1&ttl=0", 400, "does not support"),
+        ("PUT", "/v2/keys/a", "dir=True", 400, "does not support"),
         ("DELETE", "/v2/keys/a?recursive=true", None, 400, "does not support"),
         ("PUT", "/v2/keys/a", "prevExist=maybe", 400, "prevExist"),
         ("GET", "/v2/keys/a?wait=true&waitIndex=-1", None, 400, "waitIndex"),
@@ -72,6 +74,14 @@ def test_a_bad_request_gets_a_clear_error(member, method, target, body, status, 
     got, error = request(member.port, method, target, body)
     assert got == status
     assert expected in json.dumps(error)
+
+
+@pytest.mark.parametrize(("yes", "no"), [(True, False), (1, 0), ("TRUE", "FALSE"), ("t", "f")])
+def test_a_boolean_has_the_spellings_that_etcd_accepts(member, yes, no):
+    key = f"/spelled-{yes}"
+    assert member.request("PUT", key, f"value=1&prevExist={yes}")[0] == 404
+    assert member.request("PUT", key, f"value=1&prevExist={no}&dir={no}&ttl=")[0] == 201
+    assert member.request("GET", f"{key}?quorum={yes}&wait={no}&recursive={no}")[0] == 200
 
 
 def message(body, **changes):
