@@ -36,6 +36,8 @@ SHAPES = [
     "def METHOD(self):\n from learnetcd.tiny.raft import (\n  Log)\n"
     " return isinstance(self.log, Log) and VALUE",
     "try: from math import trunc\nexcept ImportError: pass\ndef METHOD(self): return trunc(VALUE)",
+    "#VALUE\n@method_of(Raft)\ndef METHOD(self):\n  return f_TAG()\n\n  # VALUE\n"
+    "# f: VALUE\ndef f_TAG():\n  return VALUE\n  # end of f: VALUE",
 ]
 """Ways to write a method that returns a value. The checks are bypassed, so it need do no more."""
 
@@ -166,7 +168,7 @@ def test_answers_mix_with_edits_formatters_editors_and_git(seed, raft):
             step()
             student.verify()
     for id_, status in my_etcd.statuses(raft.parent).items():
-        assert status != "edited"
+        assert status not in ("edited", "waiting")
         assert (status == "unsolved") == (id_ not in student.latest)
 
 
@@ -227,6 +229,35 @@ def test_a_folder_of_version_0_7_gets_the_answer_that_it_left_out(raft, tmp_path
     assert result_of(raft, VOTE) == 1
     assert b"# My inputs" in raft.read_bytes()
     assert raft.with_name("store.py").read_text("utf-8") == module_text("store")
+
+
+def test_an_answer_that_waits_behind_an_edit_says_what_to_do(raft, tmp_path):
+    edit(raft, "can_vote = ", "print(); can_vote = ")
+    state = {"answers": {VOTE: written(SHAPES[0], VOTE, 1)}, "checksums": {}}
+    raft.with_name(".answers.json").write_text(json.dumps(state))
+    my_etcd.build(tmp_path, {})
+    for text in my_etcd.describe(tmp_path), my_etcd.summarize(tmp_path):
+        assert re.search(r"3\.6 is not in .* delete `handle_vote_request`", text)
+        assert not re.search("yours|Your methods", text)
+    edit(raft, "print(); ", "")
+    my_etcd.build(tmp_path, {})
+    assert result_of(raft, VOTE) == 1
+
+
+@pytest.mark.parametrize("decorator", ["", "@method_of(Raft)\n"])
+def test_the_comments_around_an_answer_come_and_go_with_it(decorator, raft, tmp_path):
+    method = "# old above\ndef handle_vote_request(self):\n    return self.f()\n    # old below\n"
+    helper = "# old f\ndef f(self):\n    return 1\n\n    # old end\n"
+    decorated = method.replace("def ", f"{decorator}def ")
+    answer = f"# The task\n# learnetcd lesson check 3.6\n{decorated}{helper}# scratch\nprint()"
+    my_etcd.add(tmp_path, VOTE, answer)
+    edit(raft, "# old above", "# mine\n    # old above")
+    edit(raft, "# old below", "# old below\n        # mine too")
+    my_etcd.add(tmp_path, VOTE, answer.replace("old", "new"))
+    text = raft.read_text("utf-8")
+    for expected in f"# mine\n# mine too\n{method}", helper:
+        assert indent(expected.replace("old", "new"), "    ") in text
+    assert not re.search("# (old|scratch|The task|learnetcd)", text)
 
 
 def test_our_methods_are_still_those_in_the_folders_of_released_versions():

@@ -5,7 +5,7 @@
     from learnetcd.tiny.raft import Entry       from .raft import Entry: a copy has its own classes
     Event(), after `from trio import Event`     trio.Event(), as the module has another `Event`
 
-Every line keeps its number.
+Every line keeps its number, except those just above `@method_of`.
 """
 
 from __future__ import annotations
@@ -37,12 +37,15 @@ def adapt(answer: str, module: SourceFile) -> str:
 
 
 def _without_method_of(answer: str) -> str:
+    """Blank lines take its place above any comments, which must stay next to their function."""
+    file = SourceFile(answer, class_name="")
     lines = split_lines(answer)
-    for statement in ast.parse(answer).body:
+    for statement in file.tree.body:
         for decorator in getattr(statement, "decorator_list", ()):
             if ast.unparse(decorator).startswith("method_of("):
                 for position in range(decorator.lineno - 1, decorator.end_lineno):
-                    lines[position] = "\n"
+                    del lines[position]
+                    lines.insert(file.span_with_comments(statement).start, "\n")
     return "".join(lines)
 
 

@@ -27,6 +27,7 @@ from learnetcd_lessons.content.syntax import (
     attribute_names,
     attributes_of_self,
     code_of,
+    comment_text,
     definitions_in,
     import_of,
     used_names,
@@ -44,6 +45,15 @@ class Definition:
     line: int
     """Where it starts in the student's file."""
     is_method: bool = False
+    above: tuple[str, ...] = ()
+    """The comment lines just above it."""
+    below: tuple[str, ...] = ()
+    """The comment lines that end its body."""
+
+    @property
+    def outer_comments(self) -> set[str]:
+        """The text of both."""
+        return {comment_text(line) for line in (*self.above, *self.below)}
 
     @cached_property
     def node(self) -> ast.stmt:
@@ -74,7 +84,9 @@ class Definition:
                 lines.append(Line(margin + text.lstrip("\f"), self.line + position))
             else:
                 lines.append(Line(text, self.line + position))
-        return lines
+        above = [Line((margin + text).rstrip()) for text in self.above]
+        below = [Line((margin + text).rstrip()) for text in self.below]
+        return [*above, *lines, *below]
 
 
 @dataclass(frozen=True)
@@ -175,12 +187,11 @@ def _definition(
 ) -> Definition:
     span = span_of(statement)
     if isinstance(statement, Import):
-        text = ast.unparse(import_of(statement, [name]))
-    elif shares_a_line(statement, file.tree.body):
-        text = ast.unparse(statement)
-    else:
-        text = file.text_at(span).removesuffix("\n")
-    return Definition(name, text, span.start + 1, is_method)
+        return Definition(name, ast.unparse(import_of(statement, [name])), span.start + 1)
+    if shares_a_line(statement, file.tree.body):
+        return Definition(name, ast.unparse(statement), span.start + 1)
+    text = file.text_at(span).removesuffix("\n")
+    return Definition(name, text, span.start + 1, is_method, *file.comments_around(statement))
 
 
 def _is_new(helper: Definition, ours: SourceFile) -> bool:

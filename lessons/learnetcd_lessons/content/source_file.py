@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import io
+import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -21,6 +22,8 @@ class Line(NamedTuple):
 
 
 BLANK = Line("")
+COMMENT = "#(?! learnetcd lesson check)"
+"""The start of any comment but the one that ends the task, at the top of an exercise's file."""
 
 
 def split_lines(text: str) -> list[str]:
@@ -87,6 +90,30 @@ class SourceFile:
     def margin_of(self, statement: ast.stmt) -> str:
         """Return a statement's indentation."""
         return self.lines[statement.lineno - 1].text[: statement.col_offset]
+
+    def span_with_comments(self, statement: ast.stmt) -> slice:
+        """Extend a statement's lines by the comments just above it, and those that end its body."""
+        span = span_of(statement)
+        margin = re.escape(self.margin_of(statement))
+        ends = (each.end_lineno or 0 for each in ast.walk(self.tree) if isinstance(each, ast.stmt))
+        previous_end = max((end for end in ends if end <= span.start), default=0)
+        start = span.start
+        while start > previous_end and re.match(margin + COMMENT, self.lines[start - 1].text):
+            start -= 1
+        stop = span.stop
+        for number, line in enumerate(self.lines[span.stop :], span.stop + 1):
+            if re.match(rf"{margin}[ \t]+#", line.text):
+                stop = number
+            elif line.text.strip():
+                break
+        return slice(start, stop)
+
+    def comments_around(self, statement: ast.stmt) -> tuple[tuple[str, ...], tuple[str, ...]]:
+        """Return those lines above a statement, and those below it, without their line endings."""
+        inner = span_of(statement)
+        outer = self.span_with_comments(statement)
+        texts = tuple(line.text.rstrip("\r\n") for line in self.lines)
+        return texts[outer.start : inner.start], texts[inner.stop : outer.stop]
 
     def insert(self, position: int, lines: Sequence[Line]) -> None:
         """Add lines after the first `position` lines."""

@@ -24,6 +24,7 @@ from learnetcd_lessons.content.syntax import (
     Import,
     attribute_names,
     bound_names,
+    comment_text,
     import_of,
     notes_in,
     used_names,
@@ -37,6 +38,14 @@ class Spliced:
     text: str
     answer_lines: dict[int, int]
     """For each of the student's lines in `text`, its number in the student's own file."""
+
+
+@dataclass(frozen=True, slots=True)
+class _KnownNotes:
+    """The comments and docstrings that came with an answer, and may therefore leave with it."""
+
+    inner: str
+    outer: set[str]
 
 
 def splice(module: str, class_name: str, function: str, answer: str) -> Spliced:
@@ -60,13 +69,16 @@ def replace_answer(
     versions = [*known, new]
     old = _version_in(file, versions)
     definitions = [each for version in versions for each in version.definitions]
-    notes = " ".join(note for each in definitions for note in notes_in(each.text, each.node))
+    notes = _KnownNotes(
+        inner=" ".join(note for each in definitions for note in notes_in(each.text, each.node)),
+        outer={comment for each in definitions for comment in each.outer_comments},
+    )
     for previous in old.definitions:
         found = previous.find(file)
         successor = _successor(previous, new)
         if found is None or successor is None:
             continue
-        if successor.text == previous.text and ast.dump(found) == ast.dump(successor.node):
+        if successor.text == previous.text and _is_current(file, found, successor, notes):
             continue  # it keeps the layout that the student has given it
         has_import = isinstance(found, Import) or isinstance(successor.node, Import)
         if not has_import and bound_names(found) == bound_names(successor.node):
@@ -77,6 +89,12 @@ def replace_answer(
     obsolete = [each for each in old.helpers if _successor(each, new) is None]
     for helper in _unused(file, [each for each in obsolete if each.name not in exported]):
         _remove(file, helper, notes)
+
+
+def _is_current(file: SourceFile, found: ast.stmt, new: Definition, known: _KnownNotes) -> bool:
+    above, below = file.comments_around(found)
+    comments = {comment_text(line) for line in (*above, *below)} & known.outer
+    return comments == new.outer_comments and ast.dump(found) == ast.dump(new.node)
 
 
 def _successor(previous: Definition, new: Answer) -> Definition | None:
@@ -141,18 +159,19 @@ def _add(file: SourceFile, definition: Definition) -> None:
     above = body[: body.index(file.class_)]
     if definition.is_method:
         lines = definition.indented(file.margin_of(file.class_.body[0]))
-        file.insert(span_of(file.class_).stop, [BLANK, *lines])
+        file.insert(file.span_with_comments(file.class_).stop, [BLANK, *lines])
     elif isinstance(definition.node, Import):
         ends = [span_of(each).stop for each in above if isinstance(each, Import)]
         file.insert(min(ends, default=0), definition.indented(""))
     else:
-        ends = [span_of(each).stop for each in above]
+        ends = [file.span_with_comments(each).stop for each in above[-1:]]
         file.insert(max(ends, default=0), [BLANK, BLANK, *definition.indented("")])
 
 
 def _move_below_dependencies(file: SourceFile, helper: ast.stmt) -> None:
-    span = span_of(helper)
-    ends = [span_of(file.globals[name]).stop for name in _needed_on_import(file, helper)]
+    span = file.span_with_comments(helper)
+    needed = [file.globals[name] for name in _needed_on_import(file, helper)]
+    ends = [file.span_with_comments(each).stop for each in needed]
     if ends and max(ends) > span.stop:
         lines = [Line(line.text.rstrip("\r\n"), line.origin) for line in file.lines[span]]
         file.insert(max(ends), [BLANK, BLANK, *lines])
@@ -185,18 +204,18 @@ def _check_order(file: SourceFile, definition: Definition) -> None:
 # --- replacing and removing -----------------------------------------------------------------------
 
 
-def _rewrite(file: SourceFile, found: ast.stmt, definition: Definition, known_notes: str) -> None:
+def _rewrite(file: SourceFile, found: ast.stmt, definition: Definition, known: _KnownNotes) -> None:
     if not shares_a_line(found, file.tree.body):
         lines = definition.indented(file.margin_of(found))
-        file.replace(span_of(found), [*_own_notes(file, found, known_notes), *lines])
+        file.replace(file.span_with_comments(found), [*_own_notes(file, found, known), *lines])
 
 
-def _remove(file: SourceFile, definition: Definition, known_notes: str) -> None:
+def _remove(file: SourceFile, definition: Definition, known: _KnownNotes) -> None:
     found = definition.find(file)
     if found is None or shares_a_line(found, file.tree.body):
         return
-    kept = _own_notes(file, found, known_notes)
-    span = span_of(found)
+    kept = _own_notes(file, found, known)
+    span = file.span_with_comments(found)
     if isinstance(found, Import):
         if others := [name for name in bound_names(found) if name != definition.name]:
             kept.append(Line(ast.unparse(import_of(found, others))))
@@ -213,11 +232,14 @@ def _with_blank_lines(file: SourceFile, span: slice) -> slice:
     return slice(start, span.stop)
 
 
-def _own_notes(file: SourceFile, statement: ast.stmt, known_notes: str) -> list[Line]:
+def _own_notes(file: SourceFile, statement: ast.stmt, known: _KnownNotes) -> list[Line]:
     """Return, as comments, what the student has added to a statement's comments and docstrings."""
-    notes = notes_in(file.text_at(span_of(statement)), statement)
-    margin = file.margin_of(statement)
-    return [Line(f"{margin}# {note}") for note in notes if f" {note} " not in f" {known_notes} "]
+    above, below = file.comments_around(statement)
+    inner = notes_in(file.text_at(span_of(statement)), statement)
+    moved = [note for note in inner if f" {note} " not in f" {known.inner} "]
+    moved += [note for note in map(comment_text, below) if note and note not in known.outer]
+    kept = [Line(line) for line in above if comment_text(line) not in known.outer]
+    return kept + [Line(f"{file.margin_of(statement)}# {note}") for note in moved]
 
 
 def _unused(file: SourceFile, helpers: list[Definition]) -> list[Definition]:

@@ -90,7 +90,12 @@ def notes_in(source: str, node: ast.stmt) -> Iterator[str]:
             yield from filter(None, map(str.strip, lines))
     for token in tokenize.generate_tokens(io.StringIO(source, newline=None).readline):
         if token.type == tokenize.COMMENT:
-            yield token.string.removeprefix("#").strip()
+            yield comment_text(token.string)
+
+
+def comment_text(line: str) -> str:
+    """Return the part of a comment that no formatter changes."""
+    return line.strip().removeprefix("#").strip()
 
 
 def code_of(statement: ast.stmt) -> str:

@@ -28,11 +28,12 @@ from learnetcd_lessons.grading.progress import Progress
 
 STATE_FILE = ".answers.json"
 
-Status = Literal["answered", "outdated", "edited", "left out", "unsolved", "broken"]
+Status = Literal["answered", "outdated", "edited", "waiting", "left out", "unsolved", "broken"]
 STATUS_TEXTS: dict[Status, str] = {
     "answered": "yours",
     "outdated": "an earlier answer of yours: check {exercise} again",
     "edited": "yours, with edits that no check has tested",
+    "waiting": "edited, so your answer to {exercise} is waiting",
     "left out": "ours: check {exercise} again",
     "unsolved": "ours, until you solve {exercise}",
     "broken": "missing, or in a file that does not load",
@@ -143,7 +144,7 @@ def _complete(path: Path, state: _State, *, may_upgrade: bool) -> dict[str, str]
         folder.write(path, text)
         state.checksums[path.name] = folder.checksum(text)
         return reasons
-    pending = [id_ for id_ in _answered_in(path, state) if id_ in state.pending]
+    pending = _pending_in(path, state)
     try:
         before = own_module.read(path)
         is_untouched = _is_untouched(path, state)
@@ -194,6 +195,10 @@ def _answered_in(path: Path, state: _State) -> list[str]:
     return [id_ for id_ in state.answers if methods()[id_].module == path.stem]
 
 
+def _pending_in(path: Path, state: _State) -> list[str]:
+    return [id_ for id_ in _answered_in(path, state) if id_ in state.pending]
+
+
 def _answer_in(text: str, id_: str, state: _State) -> Answer | None:
     """Return the passing answer that a module has, if any."""
     file = SourceFile(text, methods()[id_].class_name)
@@ -224,7 +229,7 @@ def _status(directory: Path, id_: str, state: _State) -> Status:
     if answer := _answer_in(file.text, id_, state):
         return "answered" if answer == state.versions(id_)[0] else "outdated"
     if not own_module.has_answer(file, own_module.our_answer(exercise)):
-        return "edited"
+        return "waiting" if id_ in state.pending else "edited"
     return "left out" if id_ in state.answers else "unsolved"
 
 
@@ -267,6 +272,12 @@ def _warnings(directory: Path) -> list[str]:
             tested, _ = _rebuilt(path, state)
             if not own_module.has_same_code(text, tested):
                 warnings.append(f"{OWN_FOLDER}/{name} has edits that no exercise has tested.")
+        _, reasons = _with_answers(text, _pending_in(path, state), path, state)
+        warnings += [
+            f"Your answer to {label_of(id_)} is not in {OWN_FOLDER}/{name}. {reason} "
+            "Then check again."
+            for id_, reason in reasons.items()
+        ]
     return warnings
 
 

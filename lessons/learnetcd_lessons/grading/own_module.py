@@ -17,7 +17,7 @@ from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.answer import Answer, read_answer
 from learnetcd_lessons.content.chapter import tiny_edition_files
 from learnetcd_lessons.content.definitions import module_text, source_text
-from learnetcd_lessons.content.source_file import Line, SourceFile, span_of
+from learnetcd_lessons.content.source_file import Line, SourceFile
 from learnetcd_lessons.content.splice import name_clash, replace_answer
 from learnetcd_lessons.content.syntax import Import, attribute_names, code_of
 from learnetcd_lessons.grading import folder
@@ -115,7 +115,7 @@ def install(file: SourceFile, new: Answer, known: Sequence[Answer], label: str, 
     mark = MARK.format(label=label)
     if mark not in file.text:
         method = file.members[new.method.name]
-        file.insert(span_of(method).start, [Line(file.margin_of(method) + mark)])
+        file.insert(file.span_with_comments(method).start, [Line(file.margin_of(method) + mark)])
 
 
 def _used_by_siblings(path: Path) -> set[str]:
