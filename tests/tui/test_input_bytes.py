@@ -10,8 +10,11 @@ from pathlib import Path
 import pytest
 from textual.drivers.linux_driver import LinuxDriver
 
+from learnetcd_tui.composed_text import TextSplitter
+from learnetcd_tui.console.editor import FileArea
 from learnetcd_tui.terminal_app import TerminalApp
 from tests.paths import ROOT
+from tests.tui.terminal_user import key_events, use
 from tests.tui.test_terminal import PtyApplication
 
 NOT_UTF_8 = bytes(range(0x80, 0x100)) + b"\xed\xa0\x80" + b"\xf0\x9f"
@@ -61,11 +64,40 @@ def test_a_job_that_is_continued_after_the_tui_has_quit_leaves_the_terminal_alon
     os.close(application.slave_fd)
 
 
+def composed(text: str) -> str:
+    """What a terminal with the kitty protocol sends for the text of an input method."""
+    return f"\x1b[0;;{':'.join(str(ord(character)) for character in text)}u"
+
+
+@pytest.mark.parametrize("text", ["é", "분산 저장소", "分布式键值存储" * 30, "👨‍👩‍👧", "a=1;2;3:4"])
+@pytest.mark.parametrize("read_size", [1, 7, 4096])
+def test_composed_text_arrives_intact(text: str, read_size: int):
+    data = f"{composed(text)}{text}{composed(text)}"
+    splitter = TextSplitter()
+    pieces = [splitter.feed(data[at : at + read_size]) for at in range(0, len(data), read_size)]
+    assert "".join(key.character for key in key_events("".join(pieces))) == text * 3
+
+
+def test_the_editor_keeps_the_spaces_and_joiners_of_other_scripts():
+    text = "東京\u3000👩\u200d💻"
+
+    async def scenario(user):
+        area = FileArea("")
+        await user.app.mount(area)
+        user.app.set_focus(area)
+        await user.type(text)
+        return area.text
+
+    assert use(TerminalApp(), scenario) == text
+
+
 def test_an_invalid_byte_is_replaced_and_the_tui_goes_on(start: Callable):
     tui = start("tui")
     tui.wait_for(b"Tour")
     os.write(tui.master_fd, NOT_UTF_8 + BAD_SEQUENCES + PASTE + b"$put ol\xe9 1\r")
     tui.wait_for("put ol\ufffd 1".encode())
+    os.write(tui.master_fd, f"put {composed('分布式键值存储')} 2\r".encode())
+    tui.wait_for("put 分布式键值存储 2".encode())
     os.write(tui.master_fd, EVERYTHING + b"\x15still here")
     tui.wait_for(b"still here")
     assert_quits_normally(tui)

@@ -40,6 +40,14 @@ def normalize(event: Key) -> Key | None:
     return event
 
 
+def invisible_text(event: Key) -> str:
+    """The key's space or joiner of another script, which Textual's fields would ignore."""
+    character = event.character
+    if character and not event.is_printable and unicodedata.category(character) in ("Zs", "Cf"):
+        return character
+    return ""
+
+
 def command_name(event: Key) -> str:
     """The name of the key that the user means outside a text field. Other signs stay as typed."""
     if not (event.character and event.is_printable):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from unicodedata import category
 
 from rich.cells import cell_len
 from rich.text import Text
@@ -13,6 +12,7 @@ from textual.widgets import Input
 
 from learnetcd.util.graphemes import graphemes
 from learnetcd.util.text import is_displayable
+from learnetcd_tui.key_events import invisible_text
 
 
 class ShellInput(Input):
@@ -52,8 +52,7 @@ class ShellInput(Input):
 
     def on_key(self, event: events.Key) -> None:
         """Also accept the spaces and joiners of other scripts, which `Input` would ignore."""
-        character = event.character
-        if character and not event.is_printable and category(character) in ("Zs", "Cf"):
+        if character := invisible_text(event):
             event.stop()
             self.replace(character, *self.selection)
 

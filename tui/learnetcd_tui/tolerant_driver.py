@@ -15,6 +15,8 @@ from textual.drivers.linux_driver import LinuxDriver
 from textual.events import Key
 from textual.message import Message
 
+from learnetcd_tui.composed_text import TextSplitter
+
 
 class TolerantDriver(LinuxDriver):
     """Replaces invalid bytes with U+FFFD, and drops malformed escape sequences."""
@@ -49,10 +51,11 @@ class TolerantDriver(LinuxDriver):
     def _read_tolerantly(self) -> None:
         decoder = getincrementaldecoder("utf-8")(errors="replace")
         parser = XTermParser()
+        splitter = TextSplitter()
         while not self.exit_event.is_set():
             readable, _, _ = select([self.fileno], [], [], 0.1)
             text = decoder.decode(os.read(self.fileno, 4096)) if readable else ""
-            for character in text:
+            for character in splitter.feed(text):
                 try:
                     for event in parser.feed(character):
                         self.process_message(event)

@@ -123,23 +123,26 @@ def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
     """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`.
 
     The key defaults to `last_key`. The mode defaults to "", which leaves the choice to the caller.
+    A key with spaces needs a mode, unless it is `last_key`: its last word may be a mistyped one.
     """
-    words = without_comment(text).split()
-    if not words:
+    text = without_comment(text).strip()
+    if text in ("", last_key):
         return last_key, ""
-    key, *options = words
+    first, *options = text.split()
     if not options:
-        return key, ""
-    option, *extra = options
-    looks_like_etcdctl = re.fullmatch(r"etcdctl|get|--\w.*", key)
-    if looks_like_etcdctl and option not in _READ_MODES:
+        return first, ""
+    modes = (*CONSISTENCIES, *_READ_MODES)
+    key, last = text.rsplit(maxsplit=1)
+    looks_like_etcdctl = re.fullmatch(r"etcdctl|get|--\w.*", first) and key != last_key
+    if looks_like_etcdctl and options[0] not in _READ_MODES:
         raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
-    mode = CONSISTENCIES.get(option, option)
-    if mode not in _READ_MODES:
-        raise unknown_name_error("read mode", mode, (*CONSISTENCIES, *_READ_MODES))
-    if extra:
+    if last in modes:
+        return key, CONSISTENCIES.get(last, last)
+    option, *extra = options
+    if option in modes:
         raise UserError(f"Unexpected {' '.join(extra)!r} after {option!r}.")
-    return key, mode
+    error = unknown_name_error("read mode", last, modes)
+    raise UserError(f"{error} If the key has spaces, add a mode after it.")
 
 
 def parse_extra_action(text: str) -> tuple[str, str]:

@@ -19,6 +19,7 @@ from textual.widgets.text_area import Document
 
 from learnetcd.stepping.prompt.kubeadm.editing import OpenFile
 from learnetcd.util.text import printable, printable_lines
+from learnetcd_tui.key_events import invisible_text
 from learnetcd_tui.shell_input import ShellInput, mask_controls
 
 KEYS = "^O Save and exit   ^X Exit   ^W Search   ^K Cut line   ^U Paste   (^ is Ctrl)"
@@ -58,6 +59,12 @@ class FileArea(TextArea):
         line = super().get_line(line_index)
         line.plain = mask_controls(line.plain)
         return line
+
+    def on_key(self, event: events.Key) -> None:
+        """Also accept the spaces and joiners of other scripts."""
+        if character := invisible_text(event):
+            event.stop()
+            self.replace(character, *self.selection, maintain_selection_offset=False)
 
     def action_cut_line(self) -> None:
         """Cut the cursor's line."""

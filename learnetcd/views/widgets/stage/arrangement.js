@@ -64,8 +64,7 @@ export class Arrangement {
   makeRoom() {
     this.#crampedWidth = this.#stage.clientWidth;
     this.#placePane();
-    const tabs = this.#pane.element.querySelector(".pane-tabs");
-    if (containsFocus(this.#stage)) tabs?.scrollIntoView({ block: "nearest" });
+    if (containsFocus(this.#stage)) this.revealPane();
   }
 
   revealPane() {

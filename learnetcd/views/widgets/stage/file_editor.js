@@ -1,6 +1,6 @@
 // The text box that `vi`, `vim` and `nano` open at the prompt. Python turns a saved text into a `sed` command.
 
-import { consume } from "./keys.js";
+import { consume, isComposing } from "./keys.js";
 import { button, div, html, span } from "./shapes.js";
 
 export class FileEditor {
@@ -25,6 +25,7 @@ export class FileEditor {
     this.#text.setAttribute("autocorrect", "off");
     this.element.onclick = (event) => event.stopPropagation();
     this.element.onkeydown = (event) => {
+      if (isComposing(event)) return;
       if (!(event.ctrlKey || event.metaKey) || !["s", "o"].includes(event.key)) return;
       consume(event);
       save();

@@ -7,11 +7,15 @@ const MARK = "data-lm-suppress-shortcuts";
 /** The target of the last key, if that was hidden. @type {Element | undefined} */
 let marked;
 
+/** Whether a key belongs to an input method. Safari ends the composition before its last key, and only sets that code.
+ * @param {KeyboardEvent} event */
+export const isComposing = (event) => event.isComposing || event.keyCode === 229;
+
 /** Whether a key belongs to the host, as Ctrl+S and Shift+Enter do. Shift with a character only selects it.
  * So do Option and AltGr with a symbol: a German Mac has `[` on Option+5. @param {KeyboardEvent} event */
 export function isShortcut(event) {
   const { key, ctrlKey, metaKey, altKey, shiftKey } = event;
-  if (metaKey) return true;
+  if (metaKey || isComposing(event)) return true;
   const isSymbol = /^[^a-zA-Z0-9 ]$/.test(key);
   if (isSymbol) return ctrlKey && !event.getModifierState("AltGraph");
   return ctrlKey || altKey || (shiftKey && (key.length > 1 || key === " "));

@@ -4,7 +4,7 @@ import { isShortcut } from "./keys.js";
 import { nameOf } from "./schedule.js";
 import { button, div, html } from "./shapes.js";
 
-/** @typedef {{frame: Frame, isTiny: boolean, send: (command: Command) => void}} MenuContext */
+/** @typedef {{frame: Frame, isTiny: boolean, typed: {key?: string}, send: (command: Command) => void}} MenuContext */
 
 /** The items for `member 2`, `link 1 3` or `message 1-2-7-0`; none for a thing that can only be asked about.
  * @type {(target: string, context: MenuContext) => HTMLElement[]} */
@@ -47,15 +47,16 @@ function isolateOrHeal(id, { frame, send }) {
 const healAll = (send) => button("Heal all links", () => send({ do: "heal" }));
 
 /** @type {(target: string, context: MenuContext) => HTMLElement[]} */
-function requests(target, { frame, send }) {
-  const field = html("input", { value: nextWrite(frame), ariaLabel: "Key and value", spellcheck: false });
-  const write = () => send({ do: "put", target, words: field.value });
+function requests(target, { frame, send, typed }) {
+  const value = nextWrite(frame, typed.key);
+  const field = html("input", { value, ariaLabel: "Key and value", spellcheck: false });
+  const key = () => field.value.split("=")[0].trim() || "x";
+  const write = () => {
+    if (field.value !== value && field.value.includes("=")) typed.key = key();
+    send({ do: "put", target, words: field.value });
+  };
   /** @type {(label: string, mode: string) => HTMLElement} */
-  const read = (label, mode) =>
-    button(label, () => {
-      const key = field.value.split("=")[0].trim() || "x";
-      send({ do: "get", target, words: `${key} ${mode}` });
-    });
+  const read = (label, mode) => button(label, () => send({ do: "get", target, words: `${key()} ${mode}` }));
   field.onkeydown = (event) => {
     if (event.key === "Enter" && !isShortcut(event)) write();
   };
@@ -66,17 +67,17 @@ function requests(target, { frame, send }) {
 }
 
 /** A value that the picture does not show yet, so that two writes differ without typing.
- * The key is x, unless only other keys have been written: then Read asks for the latest of those.
- * @param {Frame} frame */
-function nextWrite({ members, clients }) {
+ * The key is the one that the user has typed here. Otherwise it is x or, if only others have been written, the latest.
+ * @param {Frame} frame @param {string} [typedKey] */
+function nextWrite({ members, clients }, typedKey) {
   const entries = members.flatMap(({ log }) => log.map(({ text }) => text));
   const texts = [...entries, ...clients.map(({ request }) => request)];
   const writes = texts
-    .map((text) => /^(?:put )?([^\s=…"'\\]+)=(\d{1,9}$)?/.exec(text))
+    .map((text) => /^(?:put )?([^\s=…"'\\]+)=/.exec(text))
     .filter((write) => write !== null);
   const keys = writes.map(([, written]) => written);
-  const key = keys.includes("x") ? "x" : (keys.at(-1) ?? "x");
-  const values = writes.filter(([, written]) => written === key).map(([, , value]) => Number(value ?? 0));
+  const key = typedKey ?? (keys.includes("x") ? "x" : (keys.at(-1) ?? "x"));
+  const values = texts.map((text) => Number(`put ${text}`.split(`put ${key}=`)[1]?.match(/^\d{1,9}$/) ?? 0));
   return `${key}=${Math.max(0, ...values) + 1}`;
 }
 

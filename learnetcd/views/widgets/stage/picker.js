@@ -144,7 +144,7 @@ export class Picker {
   #onKey(event) {
     if (isSave(event)) return;
     event.stopPropagation();
-    if (isShortcut(event) || event.isComposing) return;
+    if (isShortcut(event)) return;
     const { value } = this.#field;
     if (event.key === "Escape") this.close();
     else if (event.target instanceof HTMLSelectElement) return;

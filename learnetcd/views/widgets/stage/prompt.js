@@ -10,7 +10,7 @@
 
 import { FileEditor } from "./file_editor.js";
 import { clamp } from "./geometry.js";
-import { allowOnlySave, consume, isShortcut } from "./keys.js";
+import { allowOnlySave, consume, isComposing, isShortcut } from "./keys.js";
 import { button, div, html, span } from "./shapes.js";
 
 /** Completions are requested once the user has stopped typing for this long. */
@@ -281,8 +281,9 @@ export class Prompt {
   #onKey(event) {
     const { key } = event;
     const { value, selectionStart } = this.#input;
+    if (isComposing(event)) return;
     if (event.ctrlKey && !event.shiftKey && this.#onControlKey(key)) return consume(event);
-    if (event.isComposing || isShortcut(event)) return;
+    if (isShortcut(event)) return;
     const hasGhost = selectionStart === value.length && this.#suggestion !== value;
     const canComplete = value && !this.#listsOptions && (hasGhost || this.#completions.length > 0);
     if (key === "Enter") this.#submit();

@@ -5,6 +5,8 @@ import { menu } from "./menus.js";
 export class Selector {
   #stage;
   #popup;
+  /** What the menus remember. @type {{key?: string}} */
+  #typed = {};
   #whatIf;
   #host;
 
@@ -62,6 +64,7 @@ export class Selector {
     const items = menu(target, {
       frame: this.#stage.beat.after,
       isTiny: Boolean(this.#stage.script?.is_tiny),
+      typed: this.#typed,
       send: (command) => this.#host.choose(command),
     });
     if (items.length) this.#popup.open(thing.ariaLabel ?? "", items, thing);

@@ -1,12 +1,13 @@
 // A plain code editor, for notebooks and for a site without Ace.
 
+import { isComposing } from "./keys.js";
 import { html } from "./shapes.js";
 
 /** @type {(label: string, onEdit: () => void) => Editor} */
 export function makeTextArea(label, onEdit) {
   const area = html("textarea", { spellcheck: false, wrap: "off", rows: 20, ariaLabel: label });
   area.addEventListener("keydown", (event) => {
-    if (event.key !== "Enter") return;
+    if (event.key !== "Enter" || isComposing(event)) return;
     const start = area.value.lastIndexOf("\n", area.selectionStart - 1) + 1;
     const line = area.value.slice(start, area.selectionStart);
     const blanks = " ".repeat(line.search(/[^ ]|$/) + (line.trimEnd().endsWith(":") ? 4 : 0));
