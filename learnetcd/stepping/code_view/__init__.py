@@ -7,10 +7,11 @@
 The code runs under a tracer, so it needs no annotations, and the view cannot differ from what ran.
 
 Modules, in reading order: `view` (what a pane draws), `tracer` (records calls), `values` (reads the
-values in a statement without running it again), `replay` (the full edition's code for an event).
+values in a statement without running it again), `replay` (the full edition's code for an event),
+`task_outline` (the calls of one step, by task).
 """
 
-from learnetcd.stepping.code_view.tracer import Call, record
+from learnetcd.stepping.code_view.tracer import Call, call_of, record
 from learnetcd.stepping.code_view.view import CodeLine, CodeView, most_relevant, view_of
 
-__all__ = ["Call", "CodeLine", "CodeView", "most_relevant", "record", "view_of"]
+__all__ = ["Call", "CodeLine", "CodeView", "call_of", "most_relevant", "record", "view_of"]

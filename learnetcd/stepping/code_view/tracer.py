@@ -1,6 +1,7 @@
 """The tracer: records which statements each call ran, and their values.
 
-It sees the current thread only. A coroutine is one call, however often it is suspended.
+It sees the current thread only. A coroutine is one call, however often it is suspended, unless its
+frame's `f_trace` is cleared: the rest is then recorded as another call.
 """
 
 from __future__ import annotations
@@ -32,6 +33,12 @@ class TracedSource:
         self.functions: dict[int, Function] = {}
         self.statements: dict[int, ast.AST] = {}
         self._index(ast.parse(text))
+
+    def statement_at(self, line: int) -> ast.AST:
+        """The statement of a line that has run, which may continue the head of a `with`."""
+        while line not in self.statements:
+            line -= 1
+        return self.statements[line]
 
     def _index(self, node: ast.AST) -> None:
         for child in ast.iter_child_nodes(node):
@@ -74,6 +81,13 @@ class Call:
     verdicts: dict[ast.AST, list[Verdict[Any]]] = field(default_factory=dict)
     """The full edition's rules, by the statement that evaluated them."""
     raised_at: ast.AST | None = None
+    resumed_at: int = 0
+    """The line at which a coroutine was suspended, if this record begins there."""
+
+    @property
+    def has_advanced(self) -> bool:
+        """Whether it has done more than pass control on to a call that it was awaiting."""
+        return not self.resumed_at or len(self.ran) > 1
 
     @property
     def lines(self) -> list[int]:
@@ -102,6 +116,12 @@ def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> I
     finally:
         set_trace(outer)
         recorder.is_open = False
+
+
+def call_of(frame: FrameType) -> Call | None:
+    """The call that a frame is being recorded as, if any."""
+    tracer = frame.f_trace
+    return tracer.call if isinstance(tracer, _FrameTracer) else None
 
 
 def comparison(clause: Clause[Any], facts: object) -> tuple[str, str]:
@@ -150,6 +170,10 @@ class _Recorder:
             parent = parent.f_back
         call = self._start_call(frame)
         caller = self._tracer_of(parent)
+        if call and call.resumed_at:
+            statement = call.source.statement_at(call.resumed_at)
+            call.ran[statement] = None
+            return _FrameTracer(self, call, caller, outer, statement)
         if call or (caller and caller.call):
             return _FrameTracer(self, call, caller, outer)
         return outer
@@ -177,7 +201,11 @@ class _Recorder:
         if definition is None:  # the file has changed since it was imported
             return None
         callers = self._callers_of(frame)
-        call = Call(code.co_name, path, callers, source, definition, _argument_texts(frame))
+        call = Call(code.co_name, path, callers, source, definition, {})
+        if frame.f_lineno > definition.lineno:
+            call.resumed_at = frame.f_lineno
+        else:
+            call.argument_texts = _argument_texts(frame)
         self.calls.append(call)
         return call
 

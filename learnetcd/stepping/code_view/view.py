@@ -70,14 +70,16 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
 
 
 def view_of(
-    call: Call, member: str, decisive: str = "", *, effect: ast.AST | None = None
+    call: Call, member: str, decisive: str = "", *, effect: ast.AST | None = None, line: int = 0
 ) -> CodeView:
     """The view of a call. Below a line that evaluates a rule, it lists the rule's comparisons.
 
-    A caller that knows more can pass text from the `decisive` line, or the statement whose `effect`
-    is to be explained by the condition that led to it.
+    A caller that knows more can pass text from the `decisive` line, the number of that `line`, or
+    the statement whose `effect` is to be explained by the condition that led to it.
     """
-    if statements := _statements_with(call, decisive):
+    if line and call.source.statement_at(line) in call.ran:
+        deciding = [call.source.statement_at(line)]
+    elif statements := _statements_with(call, decisive):
         deciding = [statements[-1]]
     else:
         deciding = _deciding_statements(call, effect)

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple, Protocol
 
 from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.model import Beat, Layer, StageView, Stop, partitions_in
 
@@ -105,6 +106,10 @@ class Run(Beats, Protocol):
 
     def details(self, topic: Topic, member: int) -> Sequence[str]:
         """The lines that describe a member's store, disk or tasks; none if they are unknown."""
+
+    def task_outline(self) -> TaskOutline | None:
+        """The tasks that ran in the current beat, if they are known."""
+        return None
 
     def bookmark(self) -> Bookmark:
         """The current place."""

@@ -5,8 +5,8 @@ thread, on a mock clock. Only the sockets and the disk are simulated. A run is t
 commands, so going back and acting differently replays them.
 
 Modules, in reading order: the simulation (`system`, `outside`, `sources`, `modules`, `guard`,
-`state`, `recovery`, `machine`, `inbox`, `client`, `safety`, `world`) and its thread (`host`); the
-beats (`step`, `frames`, `stepper`, `captions`, `folds`, `code`, `details`, `events`, `moment`,
-`recorder`); `rewind`, `run`, `replay` and `watcher` for a view, and `api` for a program; the films
-`failover` and `walk`; the `scenarios` of `check tiny`.
+`state`, `recovery`, `activity`, `machine`, `inbox`, `tasks`, `client`, `safety`, `world`) and its
+thread (`instrument`, `host`); the beats (`step`, `frames`, `stepper`, `captions`, `folds`, `code`,
+`outline`, `details`, `events`, `moment`, `recorder`); `rewind`, `run`, `replay` and `watcher` for a
+view, and `api` for a program; the films `failover` and `walk`; the `scenarios` of `check tiny`.
 """

@@ -15,7 +15,6 @@ import h11
 import trio
 from trio.testing import MemoryReceiveStream, MemorySendStream
 
-from learnetcd.stepping.code_view import Call
 from learnetcd.stepping.labels import Label, key_label, option, pair_label
 from learnetcd.stepping.stage.model import ClientState
 from learnetcd.stepping.tiny_cluster.guard import OtherDesignError
@@ -63,8 +62,6 @@ class Request:
     response: Response = Response()
     command: str = ""
     """What its handler has put into the member's inbox."""
-    calls: list[Call] = field(default_factory=list)
-    """The calls of the step in which it arrived, which include its handler."""
 
     @property
     def label(self) -> Label:
@@ -120,7 +117,6 @@ async def serve_message(machine: Machine, data: bytes) -> None:
 
 async def serve_request(machine: Machine, request: Request) -> None:
     """Let a member's server handle a client's request, and record the response."""
-    request.calls = machine.calls
     acknowledged = [write for write in _writes(machine, request.path) if write.response.action]
     sends = count(1)
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stepping.stage.code import NO_CODE
-from learnetcd.stepping.tiny_cluster.folds import apply_folds
+from learnetcd.stepping.tiny_cluster.folds import Fold, apply_folds
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.step import Effect, Step
@@ -20,16 +21,38 @@ ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
     "deposed": ('= "follower"', "= 'follower'"),
     "stored": ("Entry(", "entry in "),
     "commit": ("commit_index =",),
+    "snapshot": ("commit_index =",),
     "vote": ("RequestVoteReply(",),
 }
 """Text that the line with an effect probably contains, in any design."""
 
 
-def code_of(step: Step, machine: Machine) -> CodeView:
+class StepCode(NamedTuple):
+    """The view of a step, and the call that it shows."""
+
+    view: CodeView
+    call: Call | None = None
+
+
+def code_of(step: Step, machine: Machine) -> StepCode:
     """Show a call of the member that a step is about."""
-    view = _choose_call(step, machine)
+    view, call = _choose_call(step, machine)
     if machine.name not in step.failures:
         view = apply_folds(view, machine.world.sources.folds)
+    return StepCode(_with_file_names(view), call)
+
+
+def view_at(call: Call, member: str, folds: Sequence[Fold], line: int, note: str) -> CodeView:
+    """Show any call. If a line is given, it is the decisive one, and has a note for its value."""
+    view = view_of(call, member, line=line)
+    lines = list(view.lines)
+    decisive = [index for index, each in enumerate(lines) if each.is_decisive]
+    if line and decisive:
+        lines[decisive[-1]] = replace(lines[decisive[-1]], value=note)
+    return _with_file_names(apply_folds(replace(view, lines=tuple(lines)), folds))
+
+
+def _with_file_names(view: CodeView) -> CodeView:
     callers = []
     for caller in view.callers:
         path, _, function = caller.rpartition(": ")
@@ -37,20 +60,22 @@ def code_of(step: Step, machine: Machine) -> CodeView:
     return replace(view, path=file_name(view.path), callers=tuple(callers))
 
 
-def _choose_call(step: Step, machine: Machine) -> CodeView:
+def _choose_call(step: Step, machine: Machine) -> StepCode:
     name = machine.name
+    ran = list(machine.activity.calls)
     if failure := step.failures.get(name):
-        calls = [*machine.loop_calls, *machine.calls]
+        calls = [*_worker_calls(step, machine), *ran]
         failed = [call for call in calls if call.function == failure.function]
         view = view_of(failed[-1], name) if failed else NO_CODE
         lines = [replace(line, is_decisive=line.number == failure.line) for line in view.lines]
-        return replace(view, lines=tuple(lines), summary=str(failure).partition("\n")[0])
+        summary, _, _ = str(failure).partition("\n")
+        return StepCode(replace(view, lines=tuple(lines), summary=summary))
     for candidates, text in _landmarks(step, machine):
         if found := [call for call in candidates if call.has_run(text)]:
-            return view_of(found[-1], name, text)
+            return StepCode(view_of(found[-1], name, text), found[-1])
     if step.cause in ("crash", "drop", "idle", "wait"):
-        return NO_CODE
-    calls = [call for call in machine.calls if _is_in_raft(call)]
+        return StepCode(NO_CODE)
+    calls = [call for call in ran if _is_in_raft(call)]
     # A subclass's own methods matter most to its author.
     modules = machine.world.sources.paths.values()
     calls = [call for call in calls if call.path not in modules] or calls
@@ -59,13 +84,13 @@ def _choose_call(step: Step, machine: Machine) -> CodeView:
         if found := [call for call in calls if _assigns(call, text)]:
             calls = found
             break
-    call = most_relevant(calls or machine.calls)
-    return view_of(call, name) if call else NO_SOURCE
+    call = most_relevant(calls or ran)
+    return StepCode(view_of(call, name) if call else NO_SOURCE, call)
 
 
 def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]:
     """The lines outside Raft that a step is about, best first, each with where to look for it."""
-    calls = machine.calls
+    calls = list(machine.activity.calls)
     match step.cause:
         case "start":
             return [(calls, "in self.inputs")]
@@ -73,21 +98,28 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
             return [(calls, "return [decode(")]
         case "request":
             return [(calls, "member.submit("), (calls, "member.store.get(")]
-        case "response" if step.request:
-            earlier = step.request.calls
-            return [(earlier, "render_error(error), "), (earlier, "render_event(event), ")]
+        case "response":
+            return [(calls, "render_error(error), "), (calls, "render_event(event), ")]
         case "fsync" if step.gate:
             line = "fsync(self.directory" if step.gate.is_directory else "fsync(file"
-            return [(machine.worker_calls, line), (machine.worker_calls, "sync(")]
+            in_worker = _worker_calls(step, machine)
+            return [(in_worker, line), (in_worker, "sync("), (calls, "sync(")]
         case "tick" if step.effect == "snapshot":
             return [(calls, "raft.compact(")]
         case "message" if step.is_queued:
             return [(calls, "inbox.send(")]
     if step.sends_before_saving:
-        return [(machine.loop_calls, "self.send_messages()")]
+        return [(calls, "self.send_messages()")]
     if step.effect == "commit" and step.new.role != "leader":
         return [(calls, "self.nodes[key] =")]
     return []
+
+
+def _worker_calls(step: Step, machine: Machine) -> list[Call]:
+    """The calls of the worker thread whose fsync finishes in a step."""
+    if step.cause != "fsync" or step.gate is None:
+        return []
+    return machine.worker_calls.get(step.gate.task, [])
 
 
 def _is_in_raft(call: Call) -> bool:

@@ -10,12 +10,15 @@ import trio
 from learnetcd.stepping.stage.drawing import command_text
 from learnetcd.stepping.stage.run import Topic
 from learnetcd.stepping.tiny_cluster.machine import Machine
+from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
+from learnetcd.stepping.tiny_cluster.tasks import is_held, task_name, waiting_frames
 from learnetcd.tiny.codec import decode
 from learnetcd.tiny.raft import Entry, HardState, Snapshot
 from learnetcd.util.text import printable
 
 LINE_START = re.compile(rb"[0-9a-f]+\s\{")
+PATH_LENGTH = 2
 
 
 def details_of(machine: Machine) -> dict[Topic, list[str]]:
@@ -72,13 +75,13 @@ def _record(line: bytes) -> str:
 
 
 def _tasks(machine: Machine) -> list[str]:
-    """The line at which each task waits, with each task below the one that started it."""
+    """Where each task waits, with each task below the one that started it."""
     if machine.failure:
         return f"{machine.name} has stopped: {machine.failure}".split("\n")
     lines = []
 
     def add(task: trio.lowlevel.Task, branch: str, indent: str) -> None:
-        lines.append(f"{branch}{machine.name} {_waiting_line(machine, task)}")
+        lines.append(f"{branch}{task_name(machine, task)}: {_waiting_place(machine, task)}")
         children = [other for other in machine.tasks if _parent(other) is task]
         for child in children[:-1]:
             add(child, f"{indent}├─ ", f"{indent}│  ")
@@ -92,12 +95,16 @@ def _tasks(machine: Machine) -> list[str]:
 
 
 def _parent(task: trio.lowlevel.Task) -> trio.lowlevel.Task | None:
-    return task.parent_nursery.parent_task if task.parent_nursery else None
+    """The simulator borrows the loop's nursery for handlers, which a real listener would start."""
+    if task.parent_nursery is None or task.name.startswith(f"{__package__}."):
+        return None
+    return task.parent_nursery.parent_task
 
 
-def _waiting_line(machine: Machine, task: trio.lowlevel.Task) -> str:
-    sources = machine.world.sources
-    for frame, line in reversed(list(task.iter_await_frames())):
-        if frame.f_code.co_filename in sources.texts:
-            return f"{frame.f_code.co_name}: {sources.line(frame.f_code.co_filename, line)}"
-    return task.name.rpartition(".")[2]
+def _waiting_place(machine: Machine, task: trio.lowlevel.Task) -> str:
+    frames = waiting_frames(machine, task)
+    if not frames:
+        return "waits"
+    path = " › ".join(frame.f_code.co_name for frame in frames[-PATH_LENGTH:])
+    verb = "is about to resume" if is_held(machine, task) else "waits"
+    return f"{verb} in {path} ({file_name(frames[-1].f_code.co_filename)}:{frames[-1].f_lineno})"

@@ -16,7 +16,6 @@ from concurrent.futures import Future, wait
 from contextlib import ExitStack, redirect_stderr, redirect_stdout
 from queue import SimpleQueue
 from threading import Thread
-from types import FrameType
 from typing import Any, TypeVar
 
 import trio
@@ -25,12 +24,11 @@ from trio.testing import MockClock
 from learnetcd.stepping import code_view
 from learnetcd.stepping.cluster.programs.determinism import deterministic
 from learnetcd.stepping.tiny_cluster.guard import Guard, Place
-from learnetcd.stepping.tiny_cluster.machine import current_machine
+from learnetcd.stepping.tiny_cluster.instrument import Tracing
 from learnetcd.stepping.tiny_cluster.outside.hiding import Output, hidden
 from learnetcd.stepping.tiny_cluster.outside.interception import intercepting
 from learnetcd.stepping.tiny_cluster.outside.log_handlers import LogHandlers, remove_handlers_of
 from learnetcd.stepping.tiny_cluster.sources import Sources
-from learnetcd.stepping.tiny_cluster.system.disk import current_disk
 from learnetcd.stepping.tiny_cluster.world import World
 
 THREAD_NAME = "tiny cluster"
@@ -111,50 +109,6 @@ class Host:
                 raise RuntimeError("the tiny cluster's thread has ended")
 
 
-class _Tracing(trio.abc.Instrument):
-    """Traces the members' tasks, and nothing else. It must be created inside `record`."""
-
-    def __init__(self, sources: Sources, guard: Guard, calls: list[code_view.Call]) -> None:
-        self._paths = sources.texts
-        self._guard = guard
-        self._calls = calls
-        self._recorder: Any = sys.gettrace()
-        guard.watch(None)
-
-    def _record(self, frame: FrameType, event: str, argument: object) -> object:
-        """Most calls are inside trio and h11. Of those, only the result of the outermost counts."""
-        if frame.f_code.co_filename not in self._paths:
-            if not frame.f_back or frame.f_back.f_code.co_filename not in self._paths:
-                return None
-            frame.f_trace_lines = False
-        return self._recorder(frame, event, argument)
-
-    def _count_lines(self, frame: FrameType, _event: str, _argument: object) -> object:
-        """Record no new call. A task that resumes keeps its trace function."""
-        if frame.f_code.co_filename not in self._paths:
-            return None
-        return frame.f_trace or self._guard.trace
-
-    def before_task_step(self, task: trio.lowlevel.Task) -> None:
-        if machine := task.context.get(current_machine):
-            if task.context[current_disk] is machine.disk:
-                machine.tasks[task] = None
-            machine.log_handlers.attach()
-            self._guard.watch(self._record if machine.world.records_calls else self._count_lines)
-
-    def after_task_step(self, task: trio.lowlevel.Task) -> None:
-        if machine := task.context.get(current_machine):
-            self._guard.watch(None)
-            machine.log_handlers.detach()
-            machine.has_run = True
-            machine.calls += self._calls
-            self._calls.clear()
-
-    def task_exited(self, task: trio.lowlevel.Task) -> None:
-        if machine := task.context.get(current_machine):
-            machine.tasks.pop(task, None)
-
-
 def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None]) -> None:
     clock = MockClock()
     shared_handlers = LogHandlers()
@@ -174,7 +128,7 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
     texts = {path: text for path, text in sources.texts.items() if path != sources.paths["codec"]}
     guard.watch(guard.trace)  # `record` keeps it running
     with ending, code_view.record(texts) as calls:
-        trio.run(serve, clock=clock, instruments=[_Tracing(sources, guard, calls)])
+        trio.run(serve, clock=clock, instruments=[Tracing(sources, guard, calls)])
 
 
 async def _run_job(

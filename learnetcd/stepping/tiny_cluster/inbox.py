@@ -25,6 +25,7 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     async def receive(self) -> object:
         """Wait for an input, and then for its step."""
         machine = self._machine
+        machine.loop_task = trio.lowlevel.current_task()
         item = await self._inputs.receive()
         packet = self._packet_of(item)
         if isinstance(item, str):

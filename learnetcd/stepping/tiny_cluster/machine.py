@@ -12,10 +12,12 @@ from dataclasses import dataclass, field
 from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any, Literal
+from weakref import WeakKeyDictionary
 
 import trio
 
 from learnetcd.stepping.code_view import Call
+from learnetcd.stepping.tiny_cluster.activity import Activity
 from learnetcd.stepping.tiny_cluster.guard import Failure, InterfaceError
 from learnetcd.stepping.tiny_cluster.inbox import GatedInputs
 from learnetcd.stepping.tiny_cluster.outside.log_handlers import LogHandlers
@@ -46,6 +48,7 @@ class Gate:
     command: str = ""
     request: Request | None = None
     packet: Packet | None = None
+    task: trio.lowlevel.Task = field(default_factory=trio.lowlevel.current_task)
     opened: trio.Event = field(default_factory=trio.Event)
 
 
@@ -64,12 +67,12 @@ class Machine:
         """None while it is down."""
         self.failure: Failure | None = None
         self.state = State(name)
-        self.calls: list[Call] = []
-        """The calls that have begun since this list was last replaced."""
-        self.loop_calls: list[Call] = []
-        """The calls with which it started, which include its loop."""
-        self.worker_calls: list[Call] = []
-        """The calls of the step in which its latest worker thread began."""
+        self.activity = Activity()
+        """What its tasks have done since this was last replaced."""
+        self.worker_calls: WeakKeyDictionary[trio.lowlevel.Task, list[Call]] = WeakKeyDictionary()
+        """The calls of each task's latest worker thread."""
+        self.loop_task: trio.lowlevel.Task | None = None
+        """The task that takes its inputs."""
         self.tasks: dict[trio.lowlevel.Task, None] = {}
         """Its tasks, oldest first."""
         self.inbox: list[Packet] = []
@@ -90,7 +93,6 @@ class Machine:
         """Start the member from its disk."""
         self.failure = None
         self.log_handlers = LogHandlers()
-        self.loop_calls = self.calls
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)
         self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))
@@ -115,8 +117,6 @@ class Machine:
         """Bring `state` up to date."""
         guard = self.world.guard
         self.has_run = False
-        if self.disk.waits and any(call.has_run("sync(") for call in self.calls):
-            self.worker_calls = self.calls
         if self.member is not None:
             saved = self._recovery.state(self.disk)
             try:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from learnetcd.stepping import stage
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage.run import Topic, Verb
 from learnetcd.stepping.tiny_cluster.client import Request, Response
 from learnetcd.stepping.tiny_cluster.events import EventRecord
@@ -61,6 +62,7 @@ class Moment:
     """What identifies its step in a run of other code, best first."""
     events: tuple[EventRecord, ...]
     cut_links: frozenset[frozenset[str]]
+    outline: TaskOutline | None
 
     @property
     def leader(self) -> str:

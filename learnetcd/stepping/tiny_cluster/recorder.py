@@ -8,16 +8,18 @@ from itertools import combinations
 
 from learnetcd.errors import UserError
 from learnetcd.stepping import stage
+from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.memory import with_earlier_commits
 from learnetcd.stepping.tiny_cluster import frames
 from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
-from learnetcd.stepping.tiny_cluster.code import code_of
+from learnetcd.stepping.tiny_cluster.code import StepCode, code_of
 from learnetcd.stepping.tiny_cluster.details import details_of
 from learnetcd.stepping.tiny_cluster.events import events_of
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
+from learnetcd.stepping.tiny_cluster.outline import outline_of
 from learnetcd.stepping.tiny_cluster.outside.hiding import hidden
 from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.stepper import Stepper
@@ -40,9 +42,10 @@ class Recorder(Stepper):
         step = await self._dispatch(command)
         self.report(step)
         machines = world.machines
+        code = code_of(step, machines[step.name]) if step.name else StepCode(NO_CODE)
         return Moment(
             command,
-            self._add_beat(step),
+            self._add_beat(step, code.view),
             world.states,
             details={name: details_of(machine) for name, machine in machines.items()},
             busy=frozenset(
@@ -55,6 +58,7 @@ class Recorder(Stepper):
             landmarks=_landmarks(step),
             events=tuple(events_of(step)),
             cut_links=frozenset(world.cut_links),
+            outline=outline_of(step, machines[step.name], code) if step.name else None,
         )
 
     async def repeat(self, moment: Moment, *, records_calls: bool) -> None:
@@ -177,7 +181,7 @@ class Recorder(Stepper):
             if not packet.is_routine
         )
 
-    def _add_beat(self, step: Step) -> stage.Beat:
+    def _add_beat(self, step: Step, code: CodeView) -> stage.Beat:
         animation = self.animation
         world = self.world
         winner = step.name if step.effect == "elected" or _is_late_vote(step) else ""
@@ -209,7 +213,6 @@ class Recorder(Stepper):
             label=words.label,
             focus=step.name,
         )
-        code = code_of(step, world.machines[step.name]) if step.name else NO_CODE
         occurrences = self.journal.end_beat()
         beat = replace(animation.beats[-1], citation=cite(step), code=code, occurrences=occurrences)
         if step.cause != "tick" or step.effect != "timeout":

@@ -23,8 +23,7 @@ def rebuild(host: Host, moments: Sequence[Moment]) -> Recorder:
 
     async def repeat(first: int, _world: World) -> None:
         for number, moment in enumerate(moments[first : first + BATCH], start=first):
-            starts_a_loop = moment.command.verb in ("start", "restart")
-            await recorder.repeat(moment, records_calls=starts_a_loop or number >= first_recorded)
+            await recorder.repeat(moment, records_calls=number >= first_recorded)
 
     for first in range(0, len(moments), BATCH):
         checkpoint("Replaying", first, len(moments))
@@ -37,11 +36,10 @@ async def _new_recorder(world: World) -> Recorder:
 
 
 def _start_of_unfinished_calls(moments: Sequence[Moment]) -> int:
-    """A later beat may show the handler of a waiting client, or the calls of a busy member."""
+    """A later beat may show the worker thread of a member that is still busy."""
     busy = set(NAMES)
     for number in reversed(range(len(moments))):
         busy &= moments[number].busy
-        responses = moments[-1].responses[: len(moments[number].responses)]
-        if not busy and all(response.state != "waiting" for response in responses):
+        if not busy:
             return number
     return 0

@@ -16,6 +16,7 @@ from threading import current_thread
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.simulator.network import describe_cut, parse_cut
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop, partitions_in
@@ -150,6 +151,10 @@ class TinyRun(Run):
     def code(self, beat: Beat) -> CodeView:
         """The lines that ran in a beat."""
         return beat.code or NO_CODE
+
+    def task_outline(self) -> TaskOutline | None:
+        """The tasks that ran in the current beat, if any did."""
+        return self.moment.outline
 
     def details(self, topic: Topic, member: int) -> Sequence[str]:
         """The lines that describe a member's store, disk or tasks."""

@@ -9,6 +9,7 @@ from itertools import permutations
 from learnetcd.stepping.stage.animation.journal import Journal, Status
 from learnetcd.stepping.stage.drawing import Animation
 from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.activity import Activity
 from learnetcd.stepping.tiny_cluster.client import CONNECTION_LOST, Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES, Gate
 from learnetcd.stepping.tiny_cluster.routine import classify
@@ -45,7 +46,7 @@ class Stepper:
         earlier_violations = len(world.safety.violations)
         waiting = [request for request in world.requests if request.response.state == "waiting"]
         for name, machine in world.machines.items():
-            machine.calls = []
+            machine.activity = Activity()
             machine.taken = step.taken[name] = []
         step.risk = self._risk(step.name)
         step.is_ruled_out = world.safety.is_ruled_out

@@ -32,7 +32,7 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
                 async for taken in _perform(stepper, action):
                     stepper.report(taken)
                     for name, machine in world.machines.items():
-                        calls[name] += machine.calls
+                        calls[name] += machine.activity.calls
             _add_beat(stepper, step, calls[step["member"]])
         return stepper.animation.beats
 

@@ -10,8 +10,9 @@ from tests.tiers import IS_LONG
 
 
 def appearance(moment):
-    code = re.sub(r"0x[0-9a-f]+|tiny_run_\w+", "", repr(moment.beat.code))
-    return replace(moment.beat, code=None), code, moment.details
+    views = [item.view() for item in moment.outline.items] if moment.outline else []
+    code = re.sub(r"0x[0-9a-f]+|tiny_run_\w+", "", repr([moment.beat.code, *views]))
+    return replace(moment.beat, code=None), code, moment.details, moment.outline
 
 
 def test_the_steps_after_a_rewind_have_the_same_beats_and_code():

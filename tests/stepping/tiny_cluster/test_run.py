@@ -30,9 +30,9 @@ def test_one_put_leads_from_the_socket_to_the_fsync_and_back():
     run = idle_run()
     start = run.view().number + 1
     act(run, "Write to S1")
-    assert run.details("tasks", 1)[-1] == "└─ S1 submit: result = await results.receive()"
+    assert run.details("tasks", 1)[-1].startswith("client handler: waits in handle_key › submit")
     run.next()
-    assert run.details("tasks", 1)[0].startswith("S1 save: await trio.to_thread.run_sync")
+    assert run.details("tasks", 1)[0].startswith("member's loop: waits in save_records › save")
     assert run.details("disk", 1)[-1].endswith("x=1 (not synced)")
     play_until(run, "201 Created")
     assert run.details("store", 1) == ["x = 1"]

@@ -1,0 +1,49 @@
+"""A member's tasks: what each is called, and where it waits."""
+
+from __future__ import annotations
+
+from types import FrameType
+
+from trio.lowlevel import Task
+
+from learnetcd.stepping.tiny_cluster.machine import Machine
+from learnetcd.stepping.tiny_cluster.system.threads import run_sync
+
+LOOP = "member's loop"
+WORKER = "worker thread"
+MAIN = "main task"
+
+NAMES_BY_FUNCTION = {
+    ".Machine._run": MAIN,
+    ".Machine.send_tick": "timer",
+    ".tiny_cluster.client.serve_request": "client handler",
+    ".tiny_cluster.client.serve_message": "peer handler",
+    ".Member.run_timer": "timer",
+}
+
+
+def task_name(machine: Machine, task: Task) -> str:
+    """A task's role. One that a student's copy has added is named after its function."""
+    if task is machine.loop_task:
+        return LOOP
+    for function, name in NAMES_BY_FUNCTION.items():
+        if task.name.endswith(function):
+            return name
+    return f"{task.name.rpartition('.')[2]} task"
+
+
+def waiting_frames(machine: Machine, task: Task) -> list[FrameType]:
+    """The frames of the member's own code in which a task is suspended, outermost first."""
+    texts = machine.world.sources.texts
+    return [frame for frame, _ in task.iter_await_frames() if frame.f_code.co_filename in texts]
+
+
+def waits_for_worker(task: Task) -> bool:
+    """Whether a task is inside `trio.to_thread.run_sync`."""
+    return any(frame.f_code is run_sync.__code__ for frame, _ in task.iter_await_frames())
+
+
+def is_held(machine: Machine, task: Task) -> bool:
+    """Whether the loop has its next input, and only the simulator keeps it from running."""
+    gates = machine.world.gates(machine.name, "proposal", "message")
+    return task is machine.loop_task and bool(gates)
