@@ -99,9 +99,20 @@ class TextView(ScrollableContainer):
     DEFAULT_CSS = "TextView { scrollbar-size: 1 1; }"
     BINDINGS = [("shift+left", "page_left"), ("shift+right", "page_right")]
 
+    class Resized(Message):
+        """Its height or that of its text has changed."""
+
     def __init__(self) -> None:
         self._text = Static()
         super().__init__(self._text)
+
+    def on_resize(self) -> None:
+        """Tell the parent, which may want to scroll."""
+        self.post_message(self.Resized())
+
+    def watch_virtual_size(self) -> None:
+        """Only now can the new text be scrolled to its end."""
+        self.post_message(self.Resized())
 
     def set_lines(self, lines: Iterable[Line]) -> None:
         """Replace the text."""

@@ -31,7 +31,7 @@ from learnetcd_tui.options import (
     reject_tiny_options,
     resolve_source,
 )
-from learnetcd_tui.saved_state import Preferences, SavedScore
+from learnetcd_tui.saved_state import SavedScore, user_preferences
 from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 if TYPE_CHECKING:
@@ -147,7 +147,7 @@ def run_on_screen(
         is_new=is_new,
         shows_details=view == "inspect",
         animates=animates and is_animation_enabled(),
-        preferences=Preferences(user_state_path("learnetcd") / "tui.json"),
+        preferences=user_preferences(),
     )
     return run_application(application)
 

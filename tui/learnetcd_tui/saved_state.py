@@ -13,6 +13,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from platformdirs import user_state_path
+
 from learnetcd.errors import UserError
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.platforms import replace_file
@@ -33,10 +35,10 @@ class Preferences:
         return self._flags.get(name) is True
 
     def set(self, name: str, value: bool) -> None:
-        """Change a flag and store it."""
+        """Change a flag and store it, along with any that another TUI has stored meanwhile."""
         self._flags[name] = value
         if self._path is not None:
-            _write(self._path, self._flags)
+            _write(self._path, _read(self._path) | {name: value})
 
 
 class SavedScore(Score):
@@ -72,3 +74,8 @@ def _write(path: Path, values: Mapping[str, object]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         new.write_text(f"{json.dumps(values)}\n", "utf-8")
         replace_file(new, path)
+
+
+def user_preferences() -> Preferences:
+    """The preferences in the user's state directory."""
+    return Preferences(user_state_path("learnetcd") / "tui.json")

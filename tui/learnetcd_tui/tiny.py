@@ -16,6 +16,7 @@ from learnetcd.stepping.tiny_cluster.watcher import Watcher
 from learnetcd_tui.app.folder_application import FolderApplication
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.options import CLUSTER_OPTIONS, flag_for_attribute
+from learnetcd_tui.saved_state import user_preferences
 
 
 def open_tiny(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplication]]:
@@ -27,7 +28,8 @@ def open_tiny(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicati
             raise UserError(f"--tiny cannot be combined with {flag_for_attribute(name)}.")
     seed = 1 if args.seed is None else args.seed
     if not args.tiny and args.scenario is None:
-        return open_run(seed=seed, snapshot_count=args.snapshot_count), RunApplication
+        run = open_run(seed=seed, snapshot_count=args.snapshot_count)
+        return run, partial(RunApplication, preferences=user_preferences())
     folder = find_copy(args.tiny, args.own_copies) if args.tiny else FOLDER
     if args.scenario is None:
         watcher = Watcher(folder, seed, args.snapshot_count)

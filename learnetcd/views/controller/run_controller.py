@@ -14,6 +14,7 @@ from functools import partial
 from typing import get_args
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.run import Action, Run, Topic, Verb
 from learnetcd.views.controller.key_defaults import default_member, isolating_groups
@@ -62,6 +63,8 @@ class RunController:
         self.is_film = not run.actions()
         self.selected: Target | None = None
         self.history = UndoHistory(run)
+        self._selected_call: tuple[TaskOutline, int] | None = None
+        """The outline in which the user has selected an item, and that item's position."""
 
     @property
     def frame(self) -> Frame:
@@ -88,7 +91,7 @@ class RunController:
         """Whether a key can ever do something in this run."""
         if key.action in (*VIEW_ACTIONS, *MOVES, "choose_member", "undo", "redo"):
             return True
-        return not self.is_film and (key.action in VERBS or key.label in TOPICS)
+        return not self.is_film and (key.action in (*VERBS, "effect") or key.label in TOPICS)
 
     def press(self, key: Key) -> Action | Topic | None:
         """Handle a key. Return an action that needs an answer first, or a tab to toggle."""
@@ -98,6 +101,8 @@ class RunController:
             return TOPICS[key.label]
         if key.action == "choose_member":
             self._select_member(int(key.argument))
+        elif key.action == "effect":
+            self.select_next_call()
         elif key.action == "undo":
             self._travel(self.history.undo)
         elif key.action == "redo":
@@ -123,6 +128,39 @@ class RunController:
             names = ", ".join(known.name for known in self.frame.members)
             raise UserError(f"There is no member {member}. The members are {names}.")
         self.selected = Target("member", member=member)
+
+    # -- the outline of tasks ----------------------------------------------------------------------
+
+    @property
+    def outline(self) -> TaskOutline | None:
+        """The current beat's outline with its selection, unless a diagram row is selected."""
+        if self.selected and self.selected.kind == "row":
+            return None
+        current = self.run.task_outline()
+        if self._selected_call:
+            outline, position = self._selected_call
+            if outline is current:
+                return replace(outline, position=position)
+        return current
+
+    def select(self, target: Target) -> None:
+        """Select a member, a row, a message, or an item of the outline."""
+        outline = self.run.task_outline()
+        if target.kind != "call":
+            self.selected = target
+        elif outline and 0 <= target.index < len(outline.items):
+            self._selected_call = outline, target.index
+
+    def select_next_call(self) -> None:
+        """Select the outline's next item, or after its last, the first one of the next beat."""
+        if self.selected and self.selected.kind == "row":
+            self.selected = None
+        outline = self.outline
+        if outline and outline.position + 1 < len(outline.items):
+            self.select(Target("call", index=outline.position + 1))
+        else:
+            self.move(self.run.next)
+            self.select(Target("call", index=0))
 
     # -- actions -----------------------------------------------------------------------------------
 
@@ -187,6 +225,7 @@ class RunController:
         after = self.frame
         if after is before:
             return
+        self._selected_call = None
         members = (*before.members, *after.members)
         lasting = [Target("member", member=member.id) for member in members if member.up]
         lasting += [Target("flight", name=message.id) for message in after.messages]

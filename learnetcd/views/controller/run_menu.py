@@ -25,6 +25,9 @@ KINDS: dict[str, tuple[Group, str]] = {
 }
 """The group of each kind of action, and other words that people try for it."""
 
+NEXT_CALL = "go to the next call, in this task or the next one"
+NEXT_CALL_KEYWORDS = "step follow trio code handler loop wait wake await"
+
 
 class RunMenu:
     """The items at one moment of a run. Each has either a key, or an entry in `actions`."""
@@ -61,6 +64,10 @@ class RunMenu:
         for group, labels in shortcuts.LABELS.items():
             for key in filter(None, map(key_of_label, labels.split())):
                 is_action = key in VERB_KEYS.values() and key.action != "step"
-                if self._controller.has_key(key) and not is_action:
+                if is_action or not self._controller.has_key(key):
+                    continue
+                if key.action == "effect":
+                    yield MenuItem(group, key.label, NEXT_CALL, NEXT_CALL_KEYWORDS, key=key)
+                else:
                     keywords = shortcuts.KEYWORDS.get(key.label, "")
                     yield MenuItem(group, key.label, key.help, keywords, key=key)

@@ -20,7 +20,7 @@ class Target:
 
     kind: str
     """A part of the run (member, entry, vote, timer, message, client, event, term, record,
-    revision, lease, proxy, logs, stage) or a control (choice, step, tab, key, row)."""
+    revision, lease, proxy, logs, stage, call) or a control (choice, step, tab, key, row)."""
     member: int = 0
     index: int = 0
     """A log index, list position, step, term, client number or record number."""

@@ -7,6 +7,7 @@ from dataclasses import replace
 from learnetcd.etcd.tracing import TraceEvent, clients, replication, storage
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.code_view.replay import code_of_event
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.session.explain.causes import HOUSEKEEPING
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.timeline import Timeline
@@ -14,7 +15,7 @@ from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.steps import RANKS
 from learnetcd.views.controller.display import selected_source
 from learnetcd.views.controller.target import Target
-from learnetcd.views.pages.page import Code, Page
+from learnetcd.views.pages.page import Code, Outline, OutlineRow, Page
 from learnetcd.views.pages.stages import code_of_selected_stage
 from learnetcd.views.pages.subject import Subject
 
@@ -30,9 +31,25 @@ def build(subject: Subject, page: Page) -> None:
         member = f"{code.member} ran " if code.member else ""
         page.heading = f"{member}{code.function} in {code.path}"
         page.add(Code(code))
+    if subject.outline:
+        callers = [caller.rpartition(" ")[2] for caller in code.callers]
+        page.heading = f"{' › '.join([*callers, code.function])} in {code.path}"
+        page.outline = _outline(subject.outline, code.member)
+
+
+def _outline(outline: TaskOutline, member: str) -> Outline:
+    rows: dict[str, OutlineRow] = {}
+    for position, item in enumerate(outline.items):
+        row = rows.setdefault(item.task, OutlineRow(item.task, []))
+        row.calls.append((item.label, Target("call", index=position)))
+    selected = Target("call", index=outline.position)
+    title = f"{member}'s tasks take turns"
+    return Outline(title, list(rows.values()), selected, outline.selected.sentence)
 
 
 def _code_of(subject: Subject) -> CodeView:
+    if subject.outline:
+        return subject.outline.selected.view()
     controller = subject.controller
     selected = subject.selected
     if controller and (subject.selected_index("event") or subject.cluster.is_part):

@@ -92,7 +92,9 @@ def build_tasks(subject: Subject, page: Page) -> None:
     member = subject.member_view
     work = member.work()
     if not work.tasks:
-        text = NO_TASKS if member.alive else f"{member.name} is down, so it has no tasks."
+        text = f"{NO_TASKS} {subject.offer_tiny_edition('trio tasks')}"
+        if not member.alive:
+            text = f"{member.name} is down, so it has no tasks."
         if subject.cluster.is_part:
             text = f"{member.name} runs in another process, so its tasks are not visible from here."
         page.say(text, "dim")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from functools import cached_property
 
 from learnetcd.etcd.tracing import member_name
@@ -41,7 +42,9 @@ SCREEN_ITEMS = [
 class Menu:
     """The items at one moment of a run, and the search among them."""
 
-    def __init__(self, controller: Controller, filter_name: str = "") -> None:
+    def __init__(
+        self, controller: Controller, filter_name: str = "", extra: Sequence[Place] = ()
+    ) -> None:
         self.controller = controller
         self.filter_name = filter_name
         places = view_places(controller)
@@ -49,7 +52,7 @@ class Menu:
         actions = [item for item in menu_items(controller) if item.command not in replaced_keys]
         groups = list(Group)
         self.items = sorted(
-            [*places, *SCREEN_ITEMS, *actions],
+            [*places, *SCREEN_ITEMS, *actions, *extra],
             # A search shows each action on the selected member before those on other members.
             key=lambda item: (not item.concerns(controller.member), groups.index(item.group)),
         )

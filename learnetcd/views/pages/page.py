@@ -134,6 +134,24 @@ class Bytes:
 Block = Heading | Paragraph | Clause | PageDivider | Table | Code | Listing | Command | Bytes
 
 
+@dataclass(frozen=True, slots=True)
+class OutlineRow:
+    """A task, with the label and the target of each of its calls."""
+
+    task: str
+    calls: list[tuple[str, Target]]
+
+
+@dataclass(frozen=True, slots=True)
+class Outline:
+    """The tasks that ran in a step. It stays above the code of the selected call."""
+
+    title: str
+    rows: list[OutlineRow]
+    selected: Target
+    sentence: str
+
+
 @dataclass(slots=True)
 class Page:
     """Blocks that scroll, below a heading that does not."""
@@ -144,6 +162,7 @@ class Page:
     """The target of the row to highlight."""
     starts_over: bool = False
     """Whether a view returns to the top when the run moves."""
+    outline: Outline | None = None
 
     def add(self, item: Block | TableRow) -> None:
         """Append a block. A row continues the table at the end of the page, or starts one."""

@@ -13,7 +13,7 @@ from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows,
 from learnetcd.views.controller.menu.item import Group, MenuItem
 from learnetcd.views.pages.catalog import SECTIONS
 
-Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary"]
+Kind = Literal["tab", "picture", "scene", "export", "profile", "glossary", "edition"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -48,6 +48,18 @@ PICTURES = {
     "database": ("draw the size of the database", "space"),
 }
 """The pictures that scenes open with, each with its description and keywords."""
+
+TINY_EDITION = Place(
+    Group.EDITIONS,
+    "",
+    "open the tiny edition, and step through its trio code",
+    "tiny trio async await task handler loop inbox wait wake http server wal fsync code source",
+    detail="A small etcd whose HTTP handlers, loop and WAL all run. q returns to this run.",
+    kind="edition",
+    name="tiny",
+    only_shows=True,
+)
+"""Only a terminal can open it."""
 
 AMBIGUOUS_NAMES = ("run",)
 """A user who types one of these more likely wants to play."""

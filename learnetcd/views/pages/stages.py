@@ -68,11 +68,13 @@ def code_of_selected_stage(subject: Subject) -> CodeView | None:
         if not isinstance(stage.source, str):
             code = code_of_event(timeline, stage.step, stage.member, stage.source)
         elif stage.name == "receive":
-            code = listing("", stage.source, UNTRACED_HTTP if session.is_live else SKIPS_HTTP)
+            skipped = f"{SKIPS_HTTP} {subject.offer_tiny_edition('an HTTP handler')}"
+            code = listing("", stage.source, UNTRACED_HTTP if session.is_live else skipped)
         else:
             code = code_of_call(timeline, stage.step, stage.member, stage.source)
     if stage.part == WAL and not session.is_live:
-        return replace(code, summary=f"{code.summary} {SKIPS_FILE}")
+        offer = subject.offer_tiny_edition("that")
+        return replace(code, summary=f"{code.summary} {SKIPS_FILE} {offer}")
     return code
 
 

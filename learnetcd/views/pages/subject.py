@@ -8,6 +8,7 @@ from functools import cached_property
 
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.code_view import CodeView
+from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.stepping.session.session import Session
@@ -34,6 +35,8 @@ class Subject:
     """What a run without a session knows about a member."""
     has_keys: bool = False
     """Whether a page may mention the TUI's keys."""
+    outline: TaskOutline | None = None
+    """The tasks that ran in the beat, in the tiny edition."""
 
     @staticmethod
     def of(controller: Controller, view: StageView | None = None) -> Subject:
@@ -86,6 +89,12 @@ class Subject:
     def lines_about(self, topic: Topic) -> Sequence[str]:
         """What a run without a session says about the member's store, disk or tasks."""
         return self.details(topic, self.member) if self.details else ()
+
+    def offer_tiny_edition(self, what: str) -> str:
+        """A sentence that leads from what the simulator skips to the edition that runs it."""
+        if self.has_keys:
+            return f"To step through {what}, open the tiny edition: press / and type tiny."
+        return f"The tiny edition lets you step through {what}."
 
     def name_of(self, member: int) -> str:
         """A member's name, which is configured for real members."""

@@ -57,7 +57,7 @@ class RunBridge:
             case {"do": "select", "target": str(target)} if not target.startswith("client "):
                 controller.selected = parse_click_target(target)
             case {"do": "select", "row": dict(fields)}:
-                controller.selected = Target.from_json(fields)
+                controller.select(Target.from_json(fields))
             case {"do": "select"}:
                 controller.selected = None
             case {"do": "key", "words": str(name)} if name in BROWSER_KEYS:
@@ -72,6 +72,9 @@ class RunBridge:
     def _press(self, key: Key) -> None:
         if key.action == "space_time":
             self._pane.toggle(DIAGRAM)
+        elif key.action == "effect":
+            self.controller.press(key)
+            self._pane.open("code")
         elif key.action == "menu":
             self._picker = self._search(key.label, "")
         else:
@@ -124,7 +127,8 @@ class RunBridge:
         run = self._run
         view = run.view()
         first = max(0, view.number - PRELOADED_BEATS)
-        subject = Subject(run, view, self.controller.selected, details=run.details)
+        outline = self.controller.outline
+        subject = Subject(run, view, self.controller.selected, details=run.details, outline=outline)
         return {
             "title": view.title,
             "layers": view.layers,

@@ -318,6 +318,17 @@ class Commands:
         self._switch_run(session)
         self.redraw()
 
+    def open_tiny_edition(self) -> None:
+        """Show the tiny edition until the user quits it. Real members could not wait that long."""
+        command = "learnetcd tui --tiny"
+        self.player.is_playing = False
+        if self.app.keeps_running:
+            self.controller.notice = f"Run `{command}` in another terminal."
+        else:
+            self.controller.notice = "You are back in the full edition, where you left it."
+            self._run_in_terminal(command if self.player.animates else f"{command} --no-animation")
+        self.redraw()
+
     def open_new_cluster(self, *, tour: bool) -> None:
         """Leave any lesson or scene for three new members."""
         self._leave_run()

@@ -22,7 +22,7 @@ class FolderApplication(RunApplication):
     """Shows the run of a folder that is being edited."""
 
     def __init__(self, run: Run, watcher: Watcher, **options: bool) -> None:
-        super().__init__(run, **options)
+        super().__init__(run, preferences=None, **options)
         self._watcher = watcher
         if watcher.run.moment.beat.kind == "crash":  # a scenario has failed where no code runs
             self.open_tab("why")

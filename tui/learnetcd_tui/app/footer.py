@@ -27,6 +27,7 @@ PAST = KeyHint("v", "v", "past")
 PRESENT = KeyHint("v", "v", "present")
 END = KeyHint("end", "End", "the end")
 STAGES = KeyHint("question_mark", "?", "back to the stages")
+NEXT_CALL = KeyHint("e", "e", "next call")
 LOSS = KeyHint("Y", "Y", "show me a loss")
 
 
@@ -76,6 +77,7 @@ def run_footer_keys(app: RunApplication, state: StageState) -> tuple[KeyHint, ..
     if state.selected:
         hints = _selection_footer(state, moves, pane)
         return tuple(hint for hint in hints if controller.has_key(KEYS_BY_NAME[hint.name]))
+    moves.append(NEXT_CALL)
     cluster = keys.cluster_keys(state, controller.target_member, has_prompt=False)
     cluster.remove(keys.ONE_MESSAGE)  # Next is almost as small here
     if state.is_playing:

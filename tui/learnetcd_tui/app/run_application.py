@@ -11,10 +11,12 @@ from learnetcd.stepping.stage.run import Action, Run
 from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.run_controller import RunController
-from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd.views.controller.run_menu import NEXT_CALL, RunMenu
 from learnetcd_tui.app.footer import run_footer_keys
 from learnetcd_tui.app.stage_app import COMMON_KEYS, StageApp
-from learnetcd_tui.stage import keys
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.saved_state import Preferences
+from learnetcd_tui.stage import keys, tiny_tour
 from learnetcd_tui.stage.run_player import RunPlayer
 from learnetcd_tui.stage.state import StageState
 
@@ -26,10 +28,21 @@ class RunApplication(StageApp[RunPlayer]):
     """Shows a run, and passes the keys to its controller."""
 
     def __init__(
-        self, run: Run, *, light: bool = False, ascii_only: bool = False, animates: bool = True
+        self,
+        run: Run,
+        *,
+        light: bool = False,
+        ascii_only: bool = False,
+        animates: bool = True,
+        preferences: Preferences | None = None,
     ) -> None:
-        """Open the Code tab if the run is about its code, and otherwise only the picture."""
+        """Open the Code tab if the run is about its code, and otherwise only the picture.
+
+        With `preferences`, a user who has not seen the tiny edition's tour gets it.
+        """
         super().__init__(RunPlayer(run, animates=animates), light=light, ascii_only=ascii_only)
+        self._preferences = preferences or Preferences()
+        self._is_touring = preferences is not None and not preferences.get(tiny_tour.PREFERENCE)
         if not self.controller.is_film or any(beat.code for beat in run.beats()):
             self.open_tab("code")
 
@@ -44,9 +57,23 @@ class RunApplication(StageApp[RunPlayer]):
         view = state.view
         if self.controller.is_film and (view.at_end or view.number == 0 or view.beat.code):
             state = replace(state, aside="" if state.shows_why else view.beat.why)
+        elif self._is_touring:
+            hint = tiny_tour.next_tiny_hint(view.beat.after)
+            aside = self._describe_call() if hint == tiny_tour.FOLLOW else ""
+            state = replace(state, hint=hint, aside=aside)
         elif view.number == 0:
             state = replace(state, hint="Press → to start, or / for everything that you can do.")
+        elif not state.selected:
+            state = replace(state, hint=self._describe_call())
         return replace(state, keys=run_footer_keys(self, state))
+
+    def _describe_call(self) -> str:
+        outline = self.controller.outline
+        return outline.selected.sentence if outline and self.tab == "code" else ""
+
+    def _end_tour(self) -> None:
+        self._is_touring = False
+        self._preferences.set(tiny_tour.PREFERENCE, True)
 
     def pane_subject(self, state: StageState) -> Subject:
         """The current beat, and the member that is selected or else the one that it is about."""
@@ -54,10 +81,22 @@ class RunApplication(StageApp[RunPlayer]):
 
         run = self.controller.run
         selected = self.controller.selected
-        return Subject(run, state.view, selected, details=run.details, has_keys=True)
+        outline = self.controller.outline
+        return Subject(
+            run, state.view, selected, details=run.details, has_keys=True, outline=outline
+        )
+
+    def click(self, target: Target) -> None:
+        """A click may also select a call in the outline."""
+        if target.kind == "call":
+            self.player.attempt(partial(self.controller.select, target))
+        else:
+            super().click(target)
 
     def press(self, name: str) -> None:
         """Handle a key."""
+        if self.state and self.state.hint == tiny_tour.FINISHED:
+            self._end_tour()
         if self.state and not self.controller.is_film:
             name = keys.normalize_case(name, [key.name for key in self.state.keys])
         self._press_exactly(name)
@@ -85,6 +124,9 @@ class RunApplication(StageApp[RunPlayer]):
                 self._ask_for(action)
             case str(tab):
                 self.toggle_tab(tab)
+            case None if key.action == "effect":
+                self.player.selected = None
+                self.open_tab("code")
             case None if key.action == "choose_member":
                 self.player.selected = self.controller.selected
 
@@ -95,6 +137,8 @@ class RunApplication(StageApp[RunPlayer]):
     def _close_one_thing(self) -> None:
         if self.controller.selected:
             self.controller.selected = None
+        elif self._is_touring and self.tab in ("", "code"):
+            self._end_tour()
         else:
             self.close_pane()
 
@@ -125,4 +169,5 @@ class RunApplication(StageApp[RunPlayer]):
     def _show_help(self) -> None:
         from learnetcd_tui.dialogs.help import essential_keys, show_help  # lazy, like the menu
 
-        show_help(self, keys=essential_keys(self.controller.has_key))
+        extra = [] if self.controller.is_film else [("e", NEXT_CALL)]
+        show_help(self, keys=essential_keys(self.controller.has_key), extra=extra)

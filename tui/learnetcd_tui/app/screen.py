@@ -7,7 +7,7 @@
     footer, or a question
 
 On a short screen, a text below the picture leaves it only its cards. Why also leaves it the rows
-that it explains.
+that it explains, and Code the logs. A pane that needs less room leaves the rest to the picture.
 """
 
 from __future__ import annotations
@@ -41,6 +41,8 @@ if TYPE_CHECKING:
 MIN_WIDTH = 60
 MIN_HEIGHT = 16
 TALL_HEIGHT = 30
+ROWS_AROUND_MIDDLE = 5
+"""The usual rows of the title, the caption and the footer."""
 
 WIDE_WIDTH = 160
 """From this width on, the pane starts open, and every page goes beside the picture."""
@@ -191,8 +193,14 @@ class MainScreen(Screen[None]):
         if below is not None and below.has_class("-brief"):  # it takes only the rows that it needs
             has_text_below = False
         is_crowded = has_text_below and height < TALL_HEIGHT
-        self.is_picture_covered = is_crowded and not shows_rows_above_why(state)
-        self.picture.styles.height = brief_height(state, height) if is_crowded else "1fr"
+        is_short = False
+        if pane := parts.pane:
+            pane.set_class(is_crowded and below is pane and state.shows_code, "-compact")
+            is_short = below is pane and 0 < pane.wanted_height < self._rows_for_pane(state)
+            pane.styles.height = pane.wanted_height if is_short else None
+        covers = is_crowded and not is_short
+        self.is_picture_covered = covers and not shows_rows_above_why(state)
+        self.picture.styles.height = brief_height(state, height) if covers else "1fr"
         self.middle.display = parts.cover is None
         self.caption.display = parts.cover is None or bool(state.notice or state.hint)
         self.caption.set_class(below is not None, "-brief")
@@ -203,6 +211,16 @@ class MainScreen(Screen[None]):
             console.display = True
             rows = max(height * 3 // 10, min(console.wanted_rows, height // 2 + 3))
             console.styles.height = "1fr" if parts.cover else rows
+
+    def _rows_for_pane(self, state: StageState) -> int:
+        """The height below which a pane leaves rows to the picture."""
+        height = self.app.size.height
+        room = height - ROWS_AROUND_MIDDLE
+        if height >= TALL_HEIGHT:
+            return room // 2
+        if state.selected_stage:  # a part of its picture would be of no use
+            return 0
+        return room - brief_height(state, height)
 
 
 def _place(widget: Widget, width_beside: int, below: Widget | None) -> Widget | None:

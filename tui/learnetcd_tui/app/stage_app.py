@@ -137,7 +137,9 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
 
     def screen_state(self) -> StageState:
         """Catch up with the run, and return what to draw."""
-        return replace(self.player.state(), shows_why=self.tab == "why")
+        return replace(
+            self.player.state(), shows_why=self.tab == "why", shows_code=self.tab == "code"
+        )
 
     def screen_parts(self) -> Parts:
         """The optional widgets that are open."""
@@ -414,6 +416,10 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
     def on_details_pane_tab_changed(self, event: Message) -> None:
         """The new tab may need another place."""
         self.is_pane_open = True
+        self.redraw()
+
+    def on_details_pane_rewrapped(self) -> None:
+        """The pane may leave another number of rows to the picture."""
         self.redraw()
 
     # --- questions ------------------------------------------------------------------------------

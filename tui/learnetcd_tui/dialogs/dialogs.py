@@ -22,7 +22,7 @@ from learnetcd.views.controller.target import Target
 from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
-from learnetcd.views.pages.places import Place
+from learnetcd.views.pages.places import TINY_EDITION, Place
 from learnetcd_tui.canvas import preformatted, prose
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text
@@ -77,7 +77,8 @@ class Dialogs:
         """Offer what is possible now, or the part of it that one of the menu's `FILTERS` names."""
         self.controller.pause()
         title = LISTS[filter_name].title if filter_name else "Actions"
-        self._ask(MenuDialog(title, Menu(self.controller, filter_name)), self._perform_item)
+        menu = Menu(self.controller, filter_name, extra=[TINY_EDITION])
+        self._ask(MenuDialog(title, menu), self._perform_item)
 
     def _perform_item(self, item: MenuItem) -> None:
         if isinstance(item, Place):
@@ -113,6 +114,8 @@ class Dialogs:
                 self.host.perform("profile", place.name)
             case "glossary":
                 self._define(place.name, GLOSSARY[place.name])
+            case "edition":
+                self.host.open_tiny_edition()
 
     def _define(self, term: str, meaning: str) -> None:
         self.app.push_screen(TextDialog(term, partial(prose, meaning), max_width=DEFINITION_WIDTH))

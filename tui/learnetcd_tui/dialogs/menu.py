@@ -24,7 +24,7 @@ from learnetcd.views.pages.places import Place
 from learnetcd_tui.canvas import fit, width_of
 from learnetcd_tui.dialogs.picker import DialogChoice, PickerDialog
 
-PLACEHOLDER = "type what you want: kill the leader, snapshot, lease, WAL"
+PLACEHOLDER = "type what you want: kill the leader, snapshot, WAL, trio code"
 
 
 class MenuDialog(PickerDialog[MenuItem]):

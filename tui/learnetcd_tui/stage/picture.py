@@ -28,6 +28,11 @@ ROOMY_DIAGRAM_ROWS = 6
 """With more room than this, the diagram gives up a row to set the logs apart, and with twice as
 much, another for the tally."""
 
+SUMMARY_ROWS = 3
+"""Above the code on a short screen, these rows have the logs, or an election's newest rows."""
+
+MIN_SUMMARY_HEIGHT = 22
+
 CHAIN_ROWS = 20
 """With less room than this, the causes of a selected row take the rows of the logs."""
 
@@ -65,7 +70,11 @@ def brief_height(state: StageState, screen_height: int) -> int:
     if state.selected_stage and not state.shows_why:
         return 0  # its code needs the room
     beat = state.view.beat
-    return MIN_BOARD_ROWS if beat.board or beat.after.log_grid else CARD_ROWS
+    if beat.board or beat.after.log_grid:
+        return MIN_BOARD_ROWS
+    if state.shows_code and screen_height >= MIN_SUMMARY_HEIGHT and not state.row_caption:
+        return CARD_ROWS + SUMMARY_ROWS
+    return CARD_ROWS
 
 
 def shows_rows_above_why(state: StageState) -> bool:
@@ -96,6 +105,9 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     clients = state.history.clients_in(frame)
     cards = draw_cards(frame, clients, lanes, state.selected_member)
     heights = _divide_height(state, height)
+    if not heights.logs and _prefers_logs(state, height - CARD_ROWS):
+        _indexes, *logs = draw_logs(state, width)
+        return [*cards, *Viewport(state, height - CARD_ROWS - len(logs)).draw(lanes), *logs]
     lines = [*cards, *Viewport(state, heights.diagram).draw(lanes)]
     if heights.logs:
         lines += fill([], heights.gap_above_logs)
@@ -104,6 +116,15 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     if not state.row_caption:  # the tally belongs to the beat's own caption
         lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
     return lines[:height]
+
+
+def _prefers_logs(state: StageState, room: int) -> bool:
+    """Whether the logs take the place of the tally and of the diagram, above the code."""
+    beat = state.view.beat
+    if not state.shows_code or state.selected_mark or not state.frame.last_index:
+        return False
+    is_election = any(meter.kind == "votes" for meter in meters_of(beat, beat.after))
+    return len(beat.after.members) <= room and not is_election
 
 
 def _divide_height(state: StageState, height: int) -> _Heights:

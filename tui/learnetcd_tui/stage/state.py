@@ -43,6 +43,7 @@ class StageState:
     """The member that the user has selected, which stays marked from beat to beat; 0 for none."""
     shows_why: bool = False
     """Whether the tab Why is open. A table of logs then shows its verdicts."""
+    shows_code: bool = False
     has_answer: bool = False
     """Whether Why answers a question, such as who can win, instead of explaining a row."""
 

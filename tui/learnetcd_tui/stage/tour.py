@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from learnetcd.stepping.stage import Frame, Member
 
-FINISHED = "Tour complete. Press / to search all actions, $ for etcdctl, s for lessons."
+FINISHED = "Tour complete. Press / and type tiny to step the trio code, or s for lessons."
 SKIPPED = "The tour is closed. To take it later, press s and choose tour."
 
 KEYS = ("P", "H")

@@ -7,12 +7,15 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
+from typing import NamedTuple
 
 from rich.syntax import Syntax
 
 from learnetcd.stepping.code_view import CodeLine, CodeView
-from learnetcd_tui.canvas import Line, item, width_of
+from learnetcd.util.text import printable
+from learnetcd_tui.canvas import Line, item, split_to_width, width_of
 
 TOKEN_STYLES = {
     "Token.Keyword": "vote",
@@ -25,41 +28,77 @@ TOKEN_STYLES = {
 }
 """The style of each kind of token, and of its subkinds."""
 GUTTER = 7
+HANGING_INDENT = 4
+BREAK = re.compile(r"(?<= )")
 
 
-def draw_code(code: CodeView, width: int) -> tuple[list[Line], int]:
-    """Return the lines, and the position of the last one that decided, or else that ran."""
-    important = [line for line in code.lines if line.is_decisive]
-    important = important or [line for line in code.lines if line.ran]
+class DrawnCode(NamedTuple):
+    """The rows of a function."""
+
+    lines: list[Line]
+    decisive: range
+    """The rows of the lines that decided."""
+    ran: list[int]
+
+
+def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> DrawnCode:
+    """Draw a function, and wrap its long lines."""
+    has_run = any(line.ran or line.is_decisive for line in code.lines)
     lines = []
-    if code.callers:
+    if code.callers and shows_callers:
         callers = " › ".join(caller.rpartition(" ")[2] for caller in code.callers)
         lines += item("Called from ", callers, width, "comment")
-    position = 0
+    decisive: list[int] = []
+    ran: list[int] = []
     for line in code.lines:
-        is_dim = bool(important) and not (line.ran or line.is_decisive)
+        is_dim = has_run and not (line.ran or line.is_decisive)
+        start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
-        if line in important:
-            position = len(lines) - 1
-    return lines, position
+        if line.ran or line.is_decisive:
+            ran += range(start, len(lines))
+        if line.is_decisive:
+            decisive += range(start, len(lines))
+    return DrawnCode(lines, range(decisive[0], decisive[-1] + 1) if decisive else range(0), ran)
 
 
 def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
     """A line of code with its value, which moves below it if it does not fit."""
     code = line.text.lstrip()
-    indent = " " * (GUTTER + len(line.text) - len(code))
+    indent = " " * min(GUTTER + len(line.text) - len(code), width // 2)
     if code.startswith("#"):  # the lines of a comment have been joined
         return item(f"{indent}# ", code.removeprefix("#"), width, "comment")
-    row = Line("▶", "key") if line.is_decisive else Line("┃" if line.ran else " ", "durable")
-    row.add(f"{line.number or '':>4}  ", "dim")
-    for text, style in [(line.text, "dim")] if is_dim else _highlight(line.text):
-        row.add(text, f"{style} subject" if line.is_decisive else style)
+    pieces = [(code, "dim")] if is_dim else _highlight(code)
+    if line.is_decisive:
+        pieces = [(text, f"{style} subject") for text, style in pieces]
+    bar = "┃" if line.ran else " "
+    rows = [Line("▶", "key") if line.is_decisive else Line(bar, "durable")]
+    rows[0].add(f"{line.number or '':>4}  ", "dim").pad_to(len(indent))
+    margin = len(indent) + HANGING_INDENT
+    for word in _words(pieces, width - margin):
+        if rows[-1].width + width_of(word.text.rstrip()) > width:
+            rows.append(Line(bar, "durable").pad_to(margin))
+        for span in word.spans:
+            fits = rows[-1].width + width_of(span.text) <= width
+            rows[-1].add(span.text if fits else span.text.rstrip(), span.style)
     if not line.value:
-        return [row]
+        return rows
     style = "key" if line.is_decisive else "warn"
-    if row.width + width_of(f"  ← {line.value}") <= width:
-        return [row.add(f"  ← {line.value}", style)]
-    return [row, *item(f"{indent}  ← ", line.value, width, style)]
+    if rows[-1].width + width_of(f"  ← {line.value}") <= width:
+        rows[-1].add(f"  ← {line.value}", style)
+        return rows
+    return rows + item(f"{indent}  ← ", line.value, width, style)
+
+
+def _words(pieces: list[tuple[str, str]], width: int) -> list[Line]:
+    """Regroup styled pieces so that each group ends where a row may end, and fits in one."""
+    words = [Line()]
+    for text, style in pieces:
+        for chunk in filter(None, BREAK.split(printable(text))):
+            for part in split_to_width(chunk, width):
+                if words[-1].text.endswith(" ") or words[-1].width + width_of(part) > width:
+                    words.append(Line())
+                words[-1].add(part, style)
+    return words
 
 
 @lru_cache(maxsize=1024)

@@ -42,13 +42,38 @@ class PageLayout:
     anchor: int | None = None
     """The line to bring into sight when the run moves. Without one, the page stays where it is."""
     is_anchor_at_top: bool = False
+    decisive: range = range(0)
+    """In code, the rows that must be in sight."""
+    ran: set[int] = field(default_factory=set)
+
+    def first_visible_row(self, height: int) -> int:
+        """Where to scroll to: the anchor goes near the top, or else three quarters down."""
+        if self.ran:
+            return self._first_row_of_code(height)
+        line = self.anchor or 0
+        if self.is_anchor_at_top:
+            return max(0, line - height // 4)
+        return 0 if line < height - 1 else line - height * 3 // 4
+
+    def _first_row_of_code(self, height: int) -> int:
+        """Show the decisive rows and the next one, with as many rows that ran as possible."""
+
+        def count_ran(top: int) -> int:
+            return len(self.ran.intersection(range(top, top + height)))
+
+        if self.decisive:
+            tops = range(max(0, self.decisive.stop + 1 - height), self.decisive.start + 1)
+            return max(tops, key=count_ran, default=self.decisive.start)
+        if 3 * count_ran(0) >= 2 * len(self.ran):
+            return 0  # the summary is worth more than the last few lines
+        return max(range(len(self.lines)), key=count_ran)
 
 
 def lay_out(page: Page, width: int) -> PageLayout:
     """Wrap a page."""
     layout = PageLayout(width)
     for block in page.blocks:
-        _add_block(block, layout)
+        _add_block(block, layout, page)
     if page.starts_over and layout.anchor is None:
         layout.anchor = 0
     return layout
@@ -59,7 +84,7 @@ def target_of(line: Line) -> Target | None:
     return line.spans[0].target if line.spans else None
 
 
-def _add_block(block: Block, layout: PageLayout) -> None:
+def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
     lines = layout.lines
     width = layout.width
     match block:
@@ -84,9 +109,11 @@ def _add_block(block: Block, layout: PageLayout) -> None:
         case Bytes():
             lines += hex_dump(block, width)
         case Code():
-            code, important = draw_code(block.code, width)
-            layout.anchor = len(lines) + important
-            lines += code
+            code = draw_code(block.code, width, shows_callers=page.outline is None)
+            top = len(lines)
+            layout.decisive = range(top + code.decisive.start, top + code.decisive.stop)
+            layout.ran = {top + row for row in code.ran}
+            lines += code.lines
         case Table():
             _add_table(block, layout)
         case _:

@@ -8,6 +8,7 @@ from rich.text import Text
 from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import Binding
+from textual.containers import Horizontal
 from textual.content import Content
 from textual.message import Message
 from textual.widget import Widget
@@ -16,15 +17,19 @@ from textual.widgets import OptionList, Static, Tab, Tabs
 from learnetcd.util.text import printable
 from learnetcd.views.pages import catalog
 from learnetcd.views.pages.catalog import SECTIONS, TABS
+from learnetcd.views.pages.page import Page
 from learnetcd.views.pages.subject import Subject
-from learnetcd_tui.canvas import Target
-from learnetcd_tui.drawing import TextView
+from learnetcd_tui.canvas import Target, wrap
+from learnetcd_tui.drawing import Drawing, TextView
 from learnetcd_tui.tabs.layout import PageLayout, lay_out, target_of
+from learnetcd_tui.tabs.outline import draw_outline
 from learnetcd_tui.tabs.rows import RowList
 
 MARGINS = 2
 """The columns to the left of a page, and of its scroll bar."""
+BORDER_ROWS = 2
 ROOMY_HEIGHT = 20
+MIN_NOTE_WIDTH = 68
 ABOUT_A_MEMBER = ("why", "code", "store", "disk", "state", "tasks")
 NEWEST_LAST = ("disk", "events", "clients")
 
@@ -46,8 +51,13 @@ class DetailsPane(Widget):
         border: round $panel;
         border-subtitle-color: $foreground 70%;
         &:focus-within { border: round $primary; }
-        Tabs { height: 1; }
-        &.-roomy Tabs { margin-bottom: 1; }
+        &.-compact, &.-compact:focus-within { border: none; }
+        &.-compact #bar { background: $surface; }
+        #bar, Tabs { height: 1; }
+        Tabs { width: 1fr; }
+        #note { width: auto; padding-right: 1; }
+        #outline { padding-left: 1; }
+        &.-roomy #bar { margin-bottom: 1; }
         Underline { display: none; }
         Tab { color: $foreground 70%; }
         Tab.-active { color: $foreground; background: $panel; text-style: bold underline; }
@@ -89,6 +99,9 @@ class DetailsPane(Widget):
     class TabChanged(Message):
         """The user opened another tab or section, so `wanted_width` may have changed."""
 
+    class Rewrapped(Message):
+        """A new width may have changed `wanted_height`."""
+
     def __init__(self) -> None:
         super().__init__()
         self.section = "why"
@@ -97,20 +110,26 @@ class DetailsPane(Widget):
         self._tab_names = list(TABS[:-1])
         self._tabs = Tabs(*(Tab(_label(name), id=name) for name in TABS))
         self._tabs.can_focus = False
+        self._note = Static(id="note", markup=False)
+        self._outline = Drawing(id="outline")
+        self._outline.display = False
+        self._outline_title = ""
         self._heading = Static(id="heading", markup=False)
         self._text = TextView()
         self._list = RowList()
         self._list.display = False
         self._shown: tuple[str, PageLayout, bool] | None = None
         """The page on the screen, and whether it has the light theme's colors."""
-        self._place: tuple[str, int, int, Target | None] | None = None
+        self._place: tuple[object, ...] | None = None
         """The section, member, step and selection that the page was last scrolled for."""
+        self._wrapped_width = 0
         self._came_from = "events"
         """The row of More to highlight."""
 
     def compose(self) -> ComposeResult:
         """Mount the tabs, and the widgets that the pages share."""
-        yield from (self._tabs, self._heading, self._text, self._list)
+        yield Horizontal(self._tabs, self._note, id="bar")
+        yield from (self._outline, self._heading, self._text, self._list)
 
     # -- what the application uses -----------------------------------------------------------------
 
@@ -123,6 +142,17 @@ class DetailsPane(Widget):
     def wanted_width(self) -> int:
         """The columns that the open page needs. It does not change as the run moves."""
         return WIDTHS.get(self.section, PROSE_WIDTH)
+
+    @property
+    def wanted_height(self) -> int:
+        """The rows that the open page needs, or 0 for all, which keeps an outline in place."""
+        if self._shown is None or self._outline.display:
+            return 0
+        heading, layout, _ = self._shown
+        rows = 1 + len(wrap(heading, layout.width + 1)) + max(1, len(layout.lines))
+        if rows >= ROOMY_HEIGHT:
+            rows += 1
+        return rows if self.has_class("-compact") else rows + BORDER_ROWS
 
     def show(self, subject: Subject) -> None:
         """Describe this subject from now on."""
@@ -182,16 +212,33 @@ class DetailsPane(Widget):
         width = (self.size.width or self.wanted_width) - MARGINS
         page = catalog.build(self.section, subject)
         layout = lay_out(page, width)
+        self._show_outline(page, width)
+        heading = self._heading_of(page, width)
         previous_row = self._list.highlighted
         with self._list.prevent(OptionList.OptionHighlighted):
-            self._set_page(page.heading, layout)
+            self._set_page(heading, layout)
             has_cursor = self._list.display and self._highlight(page.cursor, previous_row)
-        place = (self.section, subject.member, subject.beat.last, subject.selected)
+        place = (self.section, subject.member, subject.beat.last, subject.selected, page.outline)
         is_new_section = self._place is None or self._place[0] != self.section
         if place != self._place and (is_new_section or layout.anchor is not None):
             self.call_after_refresh(self._reveal, layout, has_cursor)
         self._place = place
         self._show_keys()
+
+    def _show_outline(self, page: Page, width: int) -> None:
+        lines = draw_outline(page.outline, width + 1) if page.outline else []
+        self._outline.display = bool(lines)
+        self._outline.styles.height = len(lines)
+        self._outline.show(lambda width, height: lines)
+        self._outline_title = page.outline.title if page.outline else ""
+
+    def _heading_of(self, page: Page, width: int) -> str:
+        """Below an outline, the heading is also the rule that sets the code apart."""
+        if page.outline is None:
+            return page.heading
+        end = " ↑↓ scroll ─" if self.has_class("-compact") else ""
+        start = f"─ {page.heading} ".ljust(width - len(end), "─")
+        return start + end if len(start + end) <= width else start
 
     def _set_page(self, heading: str, layout: PageLayout) -> None:
         light = not self.app.current_theme.dark
@@ -223,21 +270,17 @@ class DetailsPane(Widget):
         return row is not None
 
     def _reveal(self, layout: PageLayout, has_cursor: bool) -> None:
-        """Show the highlighted row, or else put the anchor at the top or three quarters down."""
+        """Show the highlighted row, or else the anchor."""
         if has_cursor and not layout.is_anchor_at_top:
             self._list.scroll_to_highlight()
             return
-        line = layout.anchor or 0
-        height = self._body.scrollable_content_region.height
-        top = 0 if line < height - 1 else line - height * 3 // 4
-        if layout.is_anchor_at_top:
-            top = max(0, line - height // 4)
+        top = layout.first_visible_row(self._body.scrollable_content_region.height)
         self._body.scroll_to(0, top, animate=False, immediate=True)
 
     @on(events.DescendantFocus)
     @on(events.DescendantBlur)
     def _show_keys(self) -> None:
-        """Say in the border which keys work here."""
+        """Say which keys work here: in the border, or without one, beside the tabs."""
         keys = []
         if self._body.has_focus:
             enter = SECTIONS[self.section].enter
@@ -254,12 +297,28 @@ class DetailsPane(Widget):
                 keys.append("j: scroll")
         if self.border_subtitle != (text := "  ".join(keys)):
             self.border_subtitle = Text(text)
+        note = self._outline_title
+        if self.has_class("-compact") and (self._body.has_focus or not note):
+            note = text
+        self._note.display = self.size.width >= MIN_NOTE_WIDTH
+        if self._note.content != note:
+            self._note.update(note)
 
     def on_resize(self) -> None:
         """Wrap for the new width."""
         self.set_class(self.size.height >= ROOMY_HEIGHT, "-roomy")
         self._place = None
         self._redraw()
+        if self.size.width != self._wrapped_width:
+            self._wrapped_width = self.size.width
+            self.post_message(self.Rewrapped())
+
+    def on_text_view_resized(self) -> None:
+        """Keep the decisive line in sight when the outline or the caption takes its row."""
+        if self._shown is not None:
+            _, layout, _ = self._shown
+            if layout.ran:
+                self._reveal(layout, has_cursor=False)
 
     # -- input -------------------------------------------------------------------------------------
 

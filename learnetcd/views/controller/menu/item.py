@@ -27,6 +27,7 @@ class Group(Enum):
     SETTINGS = "Rules and settings"
     QUESTIONS = "Explanations"
     VIEWS = "Scenes, views and files"
+    EDITIONS = "The readable code"
 
 
 @dataclass(frozen=True, slots=True)

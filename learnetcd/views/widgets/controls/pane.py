@@ -70,6 +70,8 @@ class Pane:
         offers = self._selection_offers(subject.selected)
         if self.name == "why" and _is_about_request(subject):
             offers.insert(0, offer("Show the HTTP request", do="tab", words="clients"))
+        if self.name == "code" and subject.lines_about("tasks"):
+            offers.insert(0, offer("Next call (e)", do="key", words="e"))
         return offers
 
     def _selection_offers(self, selected: Target | None) -> list[dict[str, Any]]:

@@ -7,6 +7,7 @@ import { Diagram } from "./diagram.js";
 import { activeElementNear, containsFocus, FocusGroup } from "./focus.js";
 import { consume, isShortcut } from "./keys.js";
 import { button, div, html } from "./shapes.js";
+import { renderOutline } from "./task_outline.js";
 
 /** Shown until Python has said which tabs the run has. */
 const USUAL_TABS = {
@@ -26,6 +27,7 @@ export class Pane {
   /** The page, the step and the diagram's selection for which the body was last scrolled. */
   #scrolled = { name: "", step: -1, selected: "" };
   #tabs = html("div", { role: "tablist", ariaLabel: "Details" });
+  #outline = div("task-outline");
   #header = div("pane-header");
   #body = html("div", { className: "pane-body", role: "tabpanel", tabIndex: 0 });
   #footer = div("pane-footer");
@@ -35,6 +37,7 @@ export class Pane {
   element = div(
     "le-pane",
     div("pane-tabs", this.#tabs, this.#closer),
+    this.#outline,
     this.#header,
     this.#body,
     this.#footer,
@@ -95,8 +98,9 @@ export class Pane {
     this.#drawTabs(state);
     this.#header.replaceChildren(...this.#heading(state), ...this.#memberButtons(state, script, beat));
     this.#footer.replaceChildren(
-      ...state.offers.map(({ label, command }) => button(label, () => send(command))),
+      ...state.offers.map(({ label, command }) => Object.assign(button(label, () => send(command)), { value: label })),
     );
+    this.#drawOutline(page?.outline);
     if (shareLink && name === "more") this.#footer.append(shareLink);
     if (diagram && !state.offers.length)
       this.#footer.append("Select an arrow or a note to see what caused it.");
@@ -115,6 +119,17 @@ export class Pane {
     const hasMoved = step !== this.#scrolled.step || selected !== this.#scrolled.selected;
     if (isNew || page?.starts_over || hasMoved) this.#scrollToAnchor();
     this.#scrolled = { name: page || diagram ? name : "", step, selected };
+  }
+
+  /** @param {Page["outline"]} outline */
+  #drawOutline(outline) {
+    this.#outline.replaceChildren();
+    if (!outline) return;
+    this.#outline.append(...renderOutline(outline, (row) => this.#host.send({ do: "select", row })));
+    this.#footer.append(html("p", { className: "call-sentence" }, outline.sentence));
+    const selected = this.#outline.querySelector("[aria-current=true]");
+    if (selected instanceof HTMLElement)
+      this.#outline.scrollTop = selected.offsetTop - this.#outline.clientHeight / 2;
   }
 
   /** The buttons stay in place, so that a response does not interrupt a click. @param {PaneState} state */

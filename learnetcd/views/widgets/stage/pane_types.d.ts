@@ -26,6 +26,14 @@ interface Page {
   blocks: PageBlock[];
   cursor?: Target | null;
   starts_over: boolean;
+  outline?: Outline | null;
+}
+
+interface Outline {
+  title: string;
+  rows: { task: string; calls: [label: string, target: Target][] }[];
+  selected: Target;
+  sentence: string;
 }
 
 type PageBlock =

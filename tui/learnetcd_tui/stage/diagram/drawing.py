@@ -44,6 +44,10 @@ class Viewport:
         self._past = diagram.rows
         self._pending = self._fit_pending(diagram.pending)
         self._room = max(0, height - max(len(self._pending), RESERVED_ROWS))
+        if height <= RESERVED_ROWS and not mark:  # only the newest rows fit
+            self._past = (*diagram.rows, *_sent_in(state, diagram.pending)[: height - 1])
+            self._pending = []
+            self._room = height
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled
         self.scrolled = max(0, min(wanted, len(self._past) - self._room))
         """By how many rows it is scrolled back."""
@@ -132,6 +136,11 @@ class Viewport:
 
     def _draw_blank(self, lanes: Lanes) -> Line:
         return draw_row(DiagramRow(Backdrop.of(self._state.frame)), lanes, Emphasis("now"))
+
+
+def _sent_in(state: StageState, pending: Sequence[DiagramRow]) -> list[DiagramRow]:
+    """The rows of the messages that the current beat has sent."""
+    return [row for row in pending if row.step >= state.view.beat.first]
 
 
 def _ids(row: DiagramRow) -> set[str]:

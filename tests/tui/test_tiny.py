@@ -1,0 +1,74 @@
+"""The tiny edition's screen: its outline, its tour, and the way there."""
+
+import pytest
+
+from learnetcd.stepping.code_view import CodeLine, CodeView
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.pages.menu import Menu
+from learnetcd.views.pages.places import TINY_EDITION
+from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.saved_state import Preferences
+from learnetcd_tui.stage import tiny_tour
+from learnetcd_tui.tabs.code import draw_code
+from tests.paths import ROOT
+from tests.tui.screen_helpers import ELECTION, SMALL, new_app
+from tests.tui.terminal_user import screen_after, use
+
+
+def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
+    async def scenario(user):
+        await user.type("right", "right")
+        await user.type("right")
+        for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
+            assert text in user.screen
+        await user.type("NNNP", "enter", "N")
+        await user.click("execute() wakes 3")
+        for text in ("★ leader", "x=1 ✓", "[execute() wakes 3]", "← wakes the client handler"):
+            assert text in user.screen
+        await user.type("k", "e")
+        assert "[waits in run()]" in user.screen
+
+    use(RunApplication(open_run(), animates=False), scenario, SMALL)
+
+
+def test_the_tour_ends_with_a_write_and_is_shown_once(tmp_path):
+    def new_tiny_app():
+        preferences = Preferences(tmp_path / "tui.json")
+        return RunApplication(open_run(), animates=False, preferences=preferences)
+
+    async def scenario(user):
+        for hint, keys in [
+            (tiny_tour.START, ["N"]),
+            (tiny_tour.ELECT, ["NNN"]),
+            (tiny_tour.WRITE, ["p", "enter"]),
+            (tiny_tour.FOLLOW, ["N", "eeeeee"]),
+            (tiny_tour.FINISHED, ["q"]),
+        ]:
+            assert hint in user.screen
+            await user.type(*keys)
+
+    of_the_full_edition = Preferences(tmp_path / "tui.json")
+    use(new_tiny_app(), scenario, SMALL)
+    of_the_full_edition.set("has_seen_tour", True)
+    assert "Tour" not in screen_after(new_tiny_app(), size=SMALL)
+
+
+@pytest.mark.parametrize("query", ["tiny", "trio", "wal code", "handler", "tasks"])
+def test_the_menu_offers_the_tiny_edition_first(query):
+    assert Menu(new_app().controller, extra=[TINY_EDITION]).find(query)[0] is TINY_EDITION
+
+
+def test_a_short_pane_leaves_the_rest_to_the_picture():
+    screen = screen_after(new_app(), *ELECTION, "k", size=SMALL)
+    for text in ("ack 1", "no-op ✓", "no keys"):
+        assert text in screen
+
+
+@pytest.mark.parametrize("width", [40, 78])
+def test_wrapped_code_fits_and_loses_nothing(width):
+    source = (ROOT / "learnetcd/tiny/member.py").read_text("utf-8").splitlines()
+    for text in [*source, f"name = '{'鍵' * 90}'"]:
+        code = CodeView("S1", "member.py", (), "run", (CodeLine(0, text),))
+        rows = draw_code(code, width).lines
+        assert max(row.width for row in rows) <= width
+        assert "".join(row.text for row in rows).replace(" ", "") == text.replace(" ", "")
