@@ -15,7 +15,7 @@ from rich.color import Color
 from rich.segment import Segment
 from textual.strip import Strip
 
-from learnetcd_tui.app import Application
+from learnetcd_tui.app.stage_app import StageApp
 from tests.tui.terminal_user import User
 
 KEY_NAMES = {"→": "right", "↑": "up", "↵": "enter"}
@@ -49,7 +49,7 @@ class AnimationFrame:
     presses: int = 1
 
 
-async def animate(application: Application, scenes: list[AnimationFrame], still_frame: int) -> str:
+async def animate(application: StageApp, scenes: list[AnimationFrame], still_frame: int) -> str:
     """Press the keys, one after the other, and draw the screen after each.
 
     A viewer that asks for less motion sees the scene with the number `still_frame`, and no other.

@@ -1,7 +1,7 @@
-"""The picture of the README, an animated SVG: `make picture`.
+"""The README's pictures of the TUI, as animated SVGs: `make picture`.
 
-It shows the first election and the first write of `learnetcd tui`, stepped by key in the real
-application. The lines below the screen are written by hand. A test fails when the screen changes.
+They show the first election and write of `learnetcd tui`, and a write's way through the tiny
+edition's tasks, stepped by key in the real application. A test fails when the screen changes.
 """
 
 import asyncio
@@ -10,11 +10,15 @@ from animation import AnimationFrame, animate
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.controller.controller import Controller
 from learnetcd_tui.app import Application
+from learnetcd_tui.app.run_application import RunApplication
 from tests.paths import ROOT
+from tests.stepping.tiny_cluster.copies import act, play_until
 
 PICTURE = ROOT / "tui" / "first-election.svg"
+TASKS_PICTURE = ROOT / "tui" / "trio-tasks.svg"
 
 ELECTION = [
     AnimationFrame("", "learnetcd tui starts paused, with three members.", seconds=3),
@@ -37,12 +41,37 @@ ELECTION = [
 STILL_FRAME = 11
 """The scene for viewers that ask for less motion."""
 
+WRITE = [
+    AnimationFrame("", "A write reaches the tiny edition's HTTP handler."),
+    AnimationFrame("e", "The handler puts it into the inbox, which wakes the loop."),
+    AnimationFrame("e", "Then it waits for the result."),
+    AnimationFrame("e", "The loop passes the write to Raft.", seconds=3),
+    AnimationFrame("e", "It sends nothing until the entry is on disk."),
+    AnimationFrame("e", "A worker thread writes the WAL, and calls fsync.", presses=2),
+    AnimationFrame("e", "Now the messages may leave."),
+    AnimationFrame("N", "A follower's acknowledgment makes a majority."),
+    AnimationFrame("e", "The loop applies the write to the store.", seconds=3),
+    AnimationFrame("e", "This line wakes the handler.", seconds=6),
+    AnimationFrame("e", "The handler resumes where it waited.", presses=2),
+    AnimationFrame("→", "The client has its response."),
+]
+WRITE_STILL_FRAME = 9
+
+
+def trio_tasks() -> str:
+    """The SVG of the tiny edition."""
+    run = open_run()
+    play_until(run, "Only heartbeats")
+    act(run, "Write to S1")
+    return asyncio.run(animate(RunApplication(run, animates=False), WRITE, WRITE_STILL_FRAME))
+
 
 def first_election() -> str:
-    """The whole SVG."""
+    """The SVG of the full edition."""
     application = Application(Controller(Session(new_cluster())), animates=False)
     return asyncio.run(animate(application, ELECTION, STILL_FRAME))
 
 
 if __name__ == "__main__":
     PICTURE.write_text(first_election(), encoding="utf-8")
+    TASKS_PICTURE.write_text(trio_tasks(), encoding="utf-8")

@@ -3,7 +3,7 @@
 from xml.etree import ElementTree
 
 import pytest
-from readme_picture import ELECTION, PICTURE, first_election
+from readme_picture import ELECTION, PICTURE, TASKS_PICTURE, first_election, trio_tasks
 
 from tests.views.widgets.example_animation import REFRESH, words_in
 
@@ -23,3 +23,7 @@ def test_animation_has_one_captioned_frame_per_scene(current_svg: str):
     assert film is not None
     captions = [picture.findtext(f"{svg}text[@class='caption']") for picture in film]
     assert captions == [scene.caption for scene in ELECTION]
+
+
+def test_the_picture_of_the_tasks_has_the_current_text():
+    assert words_in(TASKS_PICTURE.read_text(encoding="utf-8")) == words_in(trio_tasks()), REFRESH

@@ -3,15 +3,20 @@
 import re
 import subprocess
 import sys
+from functools import partial
 
 import pytest
 
 from learnetcd import Cluster
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd_tui.app.run_application import RunApplication
+from learnetcd_tui.saved_state import Preferences
 from tests.paths import ROOT
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import use
 
 IN_THE_TUI, IN_PYTHON = (ROOT / "docs/tutorial.md").read_text("utf-8").split("## A hook\n")
+BEFORE_TINY, IN_TINY, AFTER_TINY = re.split(r"\nThere, |## A fault of your own\n", IN_THE_TUI)
 
 INSTRUCTION = re.compile(
     r"""\b[Pp]ress\s`(?P<key>[^`]+)`(?:\s(?P<times>twice|three\stimes|four\stimes|until))?
@@ -30,16 +35,16 @@ KEYS = {
     "Enter": "enter",
     "Esc": "escape",
 }
-MAX_PRESSES = 20
+MAX_PRESSES = 25
 
 
 def shows(user, text):
     return " ".join(text.split()) in " ".join(user.screen.split())
 
 
-async def follow(user):
+async def follow(text, user):
     repeated_key = None
-    for instruction in INSTRUCTION.finditer(IN_THE_TUI):
+    for instruction in INSTRUCTION.finditer(text):
         assert not user.app._exit, instruction[0]
         key = KEYS.get(instruction["key"], instruction["key"])
         times = " ".join((instruction["times"] or "").split())
@@ -62,7 +67,16 @@ async def follow(user):
 
 @pytest.mark.parametrize(("size", "is_new"), [(SMALL, True), ((120, 40), False)])
 def test_the_tui_shows_what_the_tutorial_quotes(size, is_new):
-    use(new_app(is_new=is_new), follow, size)
+    app = new_app(is_new=is_new)
+    commands = []
+    app.commands._run_in_terminal = commands.append  # a pilot has no terminal to lend
+    use(app, partial(follow, BEFORE_TINY + AFTER_TINY), size)
+    assert commands == ["learnetcd tui --tiny --no-animation"]
+
+
+def test_the_tiny_edition_shows_what_the_tutorial_quotes():
+    app = RunApplication(open_run(), animates=False, preferences=Preferences())
+    use(app, partial(follow, IN_TINY), SMALL)
 
 
 def test_the_keys_that_the_tutorial_only_mentions_do_what_it_says():
