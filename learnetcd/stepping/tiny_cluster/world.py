@@ -13,6 +13,7 @@ from typing import Any
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
+from learnetcd.stepping.tiny_cluster.activity import Activity
 from learnetcd.stepping.tiny_cluster.client import (
     CONNECTION_LOST,
     Request,
@@ -140,6 +141,7 @@ class World:
         """End every task."""
         for machine in self.machines.values():
             machine.stop()
+            machine.activity = Activity()  # or unwinding would change the last step's calls
             machine.log_handlers.added.clear()  # another world may be running by now
         self.nursery.cancel_scope.cancel()
         self._clock.autojump_threshold = 0  # for the workers that still sleep
