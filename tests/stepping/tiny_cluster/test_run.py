@@ -6,13 +6,13 @@ from random import Random
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.checks.raft_lab.designs import DESIGNS, SOLUTIONS
 from tests.stepping.stage.claims.frames import assert_claim
 from tests.stepping.stage.claims.story import check_tallies
+from tests.stepping.tiny_cluster.claims import assert_truthful
 from tests.stepping.tiny_cluster.copies import act, copy_with, decisive_line, play_until
 from tests.stepping.tiny_cluster.occurrences import assert_consistent
 
@@ -144,8 +144,8 @@ def test_a_correct_design_survives_random_actions_which_replay(design, tmp_path)
             action = random.choice([action for action in run.actions() if action.verb == verb])
             action.perform(action.default)
     assert_consistent(run.beats())
+    assert_truthful(run)
     for earlier, beat in pairwise(run.beats()):
-        assert len(beat.caption.split()) <= MAX_CAPTION_WORDS, beat.caption
         assert beat.before == earlier.after
         check_tallies(beat, assert_claim)
         assert (beat.after.violation, beat.after.marks) == ("", ()), beat.why

@@ -1,0 +1,159 @@
+"""The tiny edition's cards, logs and captions, compared with the full edition's."""
+
+from dataclasses import fields
+
+import pytest
+
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.stage import Stage
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from tests.stepping.tiny_cluster.claims import assert_truthful
+from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
+
+IDLE = "Only heartbeats"
+
+STORY = (
+    ("isolate {leader}", "Isolate {leader}", False),
+    ("put {leader} x=1", "Write to {leader}", True),
+    ("heal", "Heal the network", True),
+    ("put {leader} x=2", "Write to {leader}", True),
+    ("crash {leader}", "Crash {leader}", False),
+    ("restart {leader}", "Restart {leader}", True),
+    ("snapshot {leader}", "Take a snapshot on {leader}", False),
+)
+"""What happens to the first leader in each edition, and whether the cluster then settles."""
+
+OMISSIONS = {
+    "Member.heartbeat_ms": "A tiny leader has no heartbeat timer: it sends on every tick.",
+}
+
+
+@pytest.fixture(scope="module")
+def story():
+    run = open_run()
+    play_until(run, IDLE)
+    leader = run.moment.leader
+    for _, action, settles in STORY:
+        act(run, action.format(leader=leader))
+        if settles:
+            play_until(run, IDLE)
+    return run
+
+
+def full_story():
+    session = Session(new_cluster(default_setup(3, seed=1)))
+    stage = Stage(session)
+
+    def settle():
+        for _ in range(12):
+            stage.next()
+
+    settle()
+    (leader,) = [one.name for one in stage.view().beat.after.members if one.role == "leader"]
+    for command, _, settles in STORY:
+        session.act(command.format(leader=leader))
+        if settles:
+            settle()
+    return stage
+
+
+def filled_fields(run):
+    members = [member for beat in run.beats() for member in beat.after.members]
+    parts = [*members, *(tile for member in members for tile in member.log)]
+    return {
+        f"{type(part).__name__}.{field.name}"
+        for part in parts
+        for field in fields(part)
+        if getattr(part, field.name)
+    }
+
+
+def beat_with(run, words):
+    return next(beat for beat in run.beats() if words in beat.caption)
+
+
+def test_both_editions_fill_the_same_fields_of_members_and_entries(story):
+    assert filled_fields(full_story()) ^ filled_fields(story) == OMISSIONS.keys()
+
+
+def test_no_step_omits_a_write_or_suggests_a_false_rule(story):
+    assert_truthful(story)
+
+
+def test_the_shortest_timer_runs_out_at_the_time_that_it_showed(story):
+    start, timeout = story.beats(0, 1)
+    first = min(start.after.members, key=lambda member: member.timeout_ms)
+    assert (timeout.focus, timeout.after.now_ms) == ((first.id,), first.timeout_ms)
+
+
+def test_a_deposed_leader_discards_the_write_that_was_crossed_out(story):
+    beat = beat_with(story, "steps down, discards x=1")
+    tiles = [tile for member in beat.before.members for tile in member.log]
+    assert [tile.text for tile in tiles if tile.conflicts] == ["x=1"]
+    assert beat.code.function == "handle_append"
+
+
+def test_a_snapshot_is_not_told_as_a_timer(story):
+    assert story.beats()[-1].caption.startswith("S1 takes a snapshot")
+
+
+def test_a_snapshot_that_replaces_a_write_discards_it():
+    run = open_run(snapshot_count=2)
+    play_until(run, IDLE)
+    act(run, "Isolate S1")
+    act(run, "Write to S1")
+    play_until(run, "compacts its log")
+    act(run, "Heal the network")
+    play_until(run, "discards x=1, and installs a snapshot")
+    assert "discarded" in [item.kind for item in run.moment.beat.occurrences]
+    play_until(run, "restores its store")
+
+
+def run_with_an_inherited_write(folder=None):
+    run = open_run(folder)
+    play_until(run, IDLE)
+    act(run, "Write to S1")
+    play_until(run, "S3's fsync makes x=1 durable")
+    act(run, "Crash S1")
+    return run
+
+
+def test_a_new_leader_commits_an_earlier_write_through_its_own_entry():
+    run = run_with_an_inherited_write()
+    play_until(run, "commits up to entry 3, and applies x=1")
+    assert [meter.index for meter in run.moment.beat.after.meters] == [3]
+    assert_truthful(run)
+
+
+def test_a_copy_that_counts_an_entry_of_an_earlier_term_is_shown_doing_so(tmp_path):
+    edits = {" and self.log.term_at(index) == self.term": "", 'self.propose("")': "pass"}
+    run = run_with_an_inherited_write(copy_with(tmp_path, "raft.py", edits))
+    play_until(run, "commits x=1")
+    beat = run.moment.beat
+    assert "entry 1 is of the earlier term 1" in beat.why
+    assert [(meter.index, meter.reached) for meter in beat.after.meters] == [(1, True)]
+
+
+def test_a_copy_that_acknowledges_before_its_fsync_is_shown_doing_so(tmp_path):
+    edits = {"self.step(item)\n                #": "self.step(item); self.send_messages()\n#"}
+    run = open_run(copy_with(tmp_path, "member.py", edits))
+    play_until(run, "sends an acknowledgment before its fsync")
+    with pytest.raises(AssertionError, match="ack 1"):
+        assert_truthful(run)
+
+
+def test_a_failed_swap_changes_no_key_and_a_delete_notifies_the_watcher():
+    run = open_run()
+    act(run, "Write to S1")
+    play_until(run, IDLE)
+    run.perform(Command("watch", "S2", key="x"))
+    assert run.moment.beat.after.clients[-1].state == "watching"
+    run.perform(Command("put", "S1", key="x", value="9", options={"prevValue": "0"}))
+    play_until(run, "changes no key")
+    run.perform(Command("delete", "S1", key="x"))
+    play_until(run, "S2 notifies the watcher: delete x.")
+    assert run.moment.beat.after.members[1].log[-1].text == "-x"
+    assert not any("applies x=9" in beat.caption for beat in run.beats())
