@@ -122,7 +122,7 @@ class Recorder(Stepper):
         await self.world.load()
         for name in NAMES:
             await self.world.start(name)
-        self.world.tick_ms = time_to_wakeup_ms(MAX_TICKS * TICK_MS)
+        self.world.tick_ms = _tick_ms(self.world)
 
     def _packet(self, message_id: str) -> Packet:
         for packet in self.world.packets:
@@ -247,6 +247,11 @@ def _server_note(world: World) -> str:
     for name in world.modules.missing_handlers:
         return f"The simulator calls `{name}`, which your server.py lacks, so it runs ours instead."
     return ""
+
+
+def _tick_ms(world: World) -> int:
+    """The interval of the members' timers. The first task to wake up may be another one."""
+    return world.machines[NAMES[0]].modules.tick_ms or time_to_wakeup_ms(MAX_TICKS * TICK_MS)
 
 
 def _patience_ms(world: World) -> int:

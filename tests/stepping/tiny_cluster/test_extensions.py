@@ -1,12 +1,79 @@
 """The pictures and captions of code that the simulator has not seen."""
 
+import pytest
+
 from learnetcd import TinyCluster
-from tests.stepping.tiny_cluster.extensions import with_pre_vote
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from tests.stepping.tiny_cluster import projects
+from tests.stepping.tiny_cluster.claims import assert_truthful
+from tests.stepping.tiny_cluster.copies import act, play_until
+from tests.stepping.tiny_cluster.occurrences import assert_consistent
+
+IDLE = "Only heartbeats"
+
+
+def idle_run(parent, design):
+    run = open_run(projects.copy_of(parent, design))
+    play_until(run, IDLE)
+    return run
+
+
+def captions_after(run, action):
+    start = run.number + 1
+    act(run, action)
+    play_until(run, IDLE)
+    assert_consistent(run.beats())
+    assert_truthful(run)
+    return [beat.caption for beat in run.beats(start)]
 
 
 def test_the_raft_that_the_member_imports_runs_with_its_new_role(tmp_path):
-    cluster = TinyCluster(with_pre_vote(tmp_path))
-    cluster.step()
-    assert "pre-candidate" in [member.role for member in cluster.members]
-    cluster.put("x", "1")
-    assert cluster.get("x") == "1"
+    subclass = "\nclass Own(Raft):\n    def start_election(self): self.role = 'polling'"
+    design = [
+        ("raft", "self.log.compact(record)", f"...{subclass}"),
+        ("member", "Message, Raft,", "Message, Own as Raft,"),
+    ]
+    cluster = TinyCluster(projects.copy_of(tmp_path, design))
+    assert 'takes the role "polling"' in cluster.step()
+    assert cluster["S1"].role == "polling"
+
+
+@pytest.mark.parametrize("design", [projects.PRE_VOTE_AS_FOLLOWER, projects.PRE_VOTE_WITH_ROLE])
+def test_a_denied_pre_vote_has_its_own_name(design, tmp_path):
+    captions = captions_after(idle_run(tmp_path, design), "Time out S2")
+    assert captions[0].startswith("S2 times out")
+    assert "S1 receives PreVote from S2, and sends ✗ PreVoteReply to S2." in captions
+    assert "S2 receives ✗ PreVoteReply from S1, and sends nothing." in captions
+
+
+def test_each_confirmation_of_a_read_is_a_step(tmp_path):
+    captions = captions_after(idle_run(tmp_path, projects.READ_INDEX_BY_MESSAGES), "Read from S1")
+    assert sum("receives Confirm" in caption for caption in captions) == 4
+
+
+def test_the_heartbeat_reply_that_confirms_a_read_is_a_step(tmp_path):
+    captions = captions_after(idle_run(tmp_path, projects.READ_INDEX_BY_HEARTBEATS), "Read from S1")
+    assert "S1 receives a heartbeat reply from S2, and can now respond to get x." in captions
+
+
+@pytest.mark.parametrize(
+    ("design", "words"),
+    [
+        (projects.TTL_BY_TASK, "S2 applies the delete of a"),
+        (projects.TTL_BY_SYNC, 'S2 applies "sync", and deletes a'),
+    ],
+)
+def test_an_expiry_is_a_delete(design, words, tmp_path):
+    run = idle_run(tmp_path, design)
+    run.perform(Command("put", "S1", key="a", value="1", options={"ttl": "1"}))
+    play_until(run, words)
+    act(run, "Read from S1", "a")
+    play_until(run, "not found")
+    assert not run.moment.beat.after.violation
+
+
+def test_a_task_that_wakes_up_often_does_not_shorten_the_timers(tmp_path):
+    design = [("member", "start_soon(self.run_timer)", "...; nursery.start_soon(trio.sleep, 0.01)")]
+    run = open_run(projects.copy_of(tmp_path, design))
+    assert run.moment.beat.after.members == open_run().moment.beat.after.members

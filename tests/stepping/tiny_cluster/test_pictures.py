@@ -16,7 +16,7 @@ from tests.stepping.tiny_cluster.copies import act, copy_with, play_until
 IDLE = "Only heartbeats"
 
 STORY = (
-    ("isolate {leader}", "Isolate {leader}", False),
+    ("cut {sides}", "Isolate {leader}", False),
     ("put {leader} x=1", "Write to {leader}", True),
     ("heal", "Heal the network", True),
     ("put {leader} x=2", "Write to {leader}", True),
@@ -53,8 +53,9 @@ def full_story():
 
     settle()
     (leader,) = [one.name for one in stage.view().beat.after.members if one.role == "leader"]
+    sides = f"{leader[1]}|{'123'.replace(leader[1], '')}"
     for command, _, settles in STORY:
-        session.act(command.format(leader=leader))
+        session.act(command.format(leader=leader, sides=sides))
         if settles:
             settle()
     return stage

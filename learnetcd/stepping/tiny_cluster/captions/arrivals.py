@@ -11,7 +11,9 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     entries_text,
     is_added,
     kind_of,
+    message_text,
     noun,
+    receives_text,
     sends_text,
     short,
 )
@@ -27,11 +29,12 @@ MATCH_RULE = RULES["entry"].rule
 def describe_arrival(step: Step, packet: Packet) -> Words:
     """Say what has arrived, and why it has changed so little."""
     message = packet.message
-    for request in step.woken:
+    if step.woken:
+        request = step.woken[0]
         return Words(
-            f"{step.name} receives {noun(packet)} from {message.sender}, "
+            f"{step.name} {receives_text(step, packet)}, "
             f"and can now respond to {short(request.label.without_options)}.",
-            f"The request's handler has woken up. The message is {message.body}.",
+            f"The request's handler has woken up. {message_text(step, packet)}",
         )
     if message.term < step.old.term and not is_added(packet):
         outcome = sends_text(step) if step.shown else "ignores it"
@@ -50,7 +53,7 @@ def describe_arrival(step: Step, packet: Packet) -> Words:
             return _reply(step, packet)
     if type(message.body).__name__ == "ForwardProposal" and step.new.role != "leader":
         return _plainly(step, packet, "Only a leader may append a command to the log.")
-    return _plainly(step, packet, f"The message is {message.body}, of term {message.term}.")
+    return _plainly(step, packet, message_text(step, packet))
 
 
 def describe_vote_request(step: Step, packet: Packet) -> Words:
@@ -154,8 +157,7 @@ def _plainly(step: Step, packet: Packet, why: str) -> Words:
         outcome = "replies"
     elif step.is_syncing:
         outcome = "writes to its WAL"
-    sender = packet.message.sender
-    return Words(f"{step.name} receives {noun(packet)} from {sender}, and {outcome}.", why)
+    return Words(f"{step.name} {receives_text(step, packet)}, and {outcome}.", why)
 
 
 def _replies(step: Step) -> list[str]:

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from learnetcd.stepping.labels import key_label
 from learnetcd.stepping.tiny_cluster.captions.words import (
     entries_text,
+    is_added_command,
     kind_of,
     noun,
     sends_text,
@@ -94,8 +95,9 @@ def _store(step: Step) -> Iterator[str]:
         yield f"executes {subject}, which changes no key"
     elif applied:
         yield f"applies {subject}"
-    elif step.old.store != step.new.store and not step.restores_store:
-        yield _direct_change(step)
+    is_explained = bool(applied) and not any(is_added_command(one.command) for one in applied)
+    if step.old.store != step.new.store and not (is_explained or step.restores_store):
+        yield _changed_keys(step)
 
 
 def _changes_no_key(step: Step) -> bool:
@@ -106,7 +108,7 @@ def _changes_no_key(step: Step) -> bool:
     return is_same and new.store_index is not None and bool(writes_among(step.applied))
 
 
-def _direct_change(step: Step) -> str:
+def _changed_keys(step: Step) -> str:
     old = step.old.store
     new = step.new.store
     key, *others = {key for key, _ in old.items() ^ new.items()}

@@ -49,4 +49,4 @@ def _wait(step: Step, request: Request) -> str:
         return "It puts a command into the member's inbox, and waits for the result."
     if not step.new.leader:
         return f"It waits, because {step.name} knows no leader."
-    return "It waits for the member's loop."
+    return "It waits for the result."

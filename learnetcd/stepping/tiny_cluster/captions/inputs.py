@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage.drawing import command_text
 from learnetcd.stepping.tiny_cluster.captions.arrivals import (
     COMMIT_RULE,
     MAJORITY_RULE,
@@ -18,8 +17,9 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     is_added,
     kind_of,
     listed,
+    message_text,
     noun,
-    short,
+    receives_text,
 )
 from learnetcd.stepping.tiny_cluster.frames import QUORUM
 from learnetcd.stepping.tiny_cluster.machine import NAMES
@@ -60,7 +60,7 @@ def describe_input(step: Step) -> Words:
     if step.cause == "proposal" and not any(step.taken[name]):
         why = f"No client is waiting for this command. {why}"
     if packet and is_added(packet):
-        why += f" The message is {packet.message.body}."
+        why += f" {message_text(step, packet)}"
     return Words(caption, why, f"{name} leads" if step.effect == "elected" else "")
 
 
@@ -84,7 +84,7 @@ def _caption(step: Step, changes: list[str]) -> str:
     elif packet := step.packet:
         if premise := _premise(step):
             return first_that_fits(f"{premise}, so {brief}", brief)
-        cause = f"receives {noun(packet)} from {packet.message.sender}"
+        cause = receives_text(step, packet)
         if step.effect == "deposed" and packet.message.term > step.old.term:
             cause = (
                 f"sees term {packet.message.term} in {noun(packet)} from {packet.message.sender}"
@@ -122,7 +122,7 @@ def _proposal(step: Step, command: str) -> str:
     is_forwarded = any(getattr(one.message.body, "command", "") == command for one in step.shown)
     if step.appended or is_forwarded:
         return f"proposes {command_noun(command)}"
-    return f"takes {short(command_text(command))} from its inbox"
+    return f"takes {command_noun(command)} from its inbox"
 
 
 def _without_effect(step: Step) -> Words:

@@ -26,8 +26,8 @@ class Words(NamedTuple):
 
 
 def sends_text(step: Step) -> str:
-    """Name one kind of message, preferably one whose receiver is running."""
-    packets = step.shown
+    """Name one kind of message, preferably not a heartbeat, and to a running member."""
+    packets = [packet for packet in step.shown if not packet.is_heartbeat] or step.shown
     what = noun(max(packets, key=lambda packet: step.after[packet.message.receiver].is_up))
     receivers = {packet.message.receiver for packet in packets if noun(packet) == what}
     return f"sends {what} to {listed(sorted(receivers))}"
@@ -52,6 +52,21 @@ def noun(packet: Packet) -> str:
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
 
 
+def receives_text(step: Step, packet: Packet) -> str:
+    """`receives a vote from S2`. One that has waited in the inbox was received earlier."""
+    verb = "handles" if step.gate else "receives"
+    return f"{verb} {noun(packet)} from {packet.message.sender}"
+
+
+def message_text(step: Step, packet: Packet) -> str:
+    """A message's fields, and its term if that is not its receiver's."""
+    message = packet.message
+    text = f"The message is {message.body}."
+    if message.term != step.old.term:
+        text += f" It carries term {message.term}, and found {step.name} in term {step.old.term}."
+    return text
+
+
 def command_noun(command: str) -> str:
     """`x=1`, `the read` or `the delete of x`."""
     if not command:
@@ -59,7 +74,15 @@ def command_noun(command: str) -> str:
     label = Label(command_text(command))
     if label.verb == "delete":
         return f"the delete of {short(key_label(label.key))}"
-    return "the read" if label.verb == "get" else short(label)
+    if label.verb == "get":
+        return "the read"
+    return f'"{short(label)}"' if is_added_command(command) else short(label)
+
+
+def is_added_command(command: str) -> bool:
+    """Whether a command is something other than a put, a get, a delete or the no-op."""
+    label = Label(command_text(command))
+    return bool(command) and not label.pairs and label.verb not in ("get", "delete")
 
 
 def entries_text(entries: Sequence[Entry]) -> str:
