@@ -7,8 +7,10 @@ from functools import lru_cache
 
 import trio
 
+from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.stepping.stage.drawing import command_text
 from learnetcd.stepping.stage.run import Topic
+from learnetcd.stepping.tiny_cluster.captions.words import writes_among
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.system.disk import FileState
@@ -30,6 +32,14 @@ def _store(machine: Machine) -> list[str]:
     if not machine.state.is_up:
         return [f"{machine.name} is down, and its store was only in memory."]
     pairs = [f"{key} = {value}" for key, value in sorted(machine.state.store.items())]
+    state = machine.state
+    unapplied = [entry for entry in state.log.entries if entry.index > state.applied_index]
+    if writes_among(unapplied):  # after a restart, the store alone would look like data loss
+        entries = describe_entries(unapplied[0].index, unapplied[-1].index)
+        note = f"{machine.name} has {entries} in its log, waiting to be applied."
+        if state.commit_index <= state.applied_index:
+            note += " It applies only what it knows to be committed."
+        return [*pairs, note] if pairs else [f"No keys yet. {note}"]
     return pairs or ["No keys."]
 
 

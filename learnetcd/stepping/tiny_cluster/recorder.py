@@ -158,6 +158,12 @@ class Recorder(Stepper):
             step = await self.take(Step("tick", name), partial(self.world.hurry, name))
             if self._is_notable(step) or step.sent:
                 return step
+            # The first tick may start to save a snapshot, behind which the others would pile up.
+            while gates := self.world.gates(name, "fsync"):
+                step = await self.advance(gates[0])
+                if step.effect or step.sent or step.applied:
+                    return step
+                self.report(step)
         return await self.take(Step("idle"))
 
     async def _snapshot(self, name: str) -> Step:

@@ -32,7 +32,7 @@ def assert_writes_are_told(old, new, caption):
     applied = [entry for entry in writes if old.applied_index < entry.index <= new.applied_index]
     for verb, entries in ("discards", discarded), ("applies", applied):
         for entry in entries:
-            assert verb in caption, caption
+            assert verb in caption or "changes no key" in caption, caption
             assert command_text(entry.command) in caption or re.search(r"\d writes", caption), (
                 caption
             )

@@ -22,7 +22,6 @@ STORY = (
     ("put {leader} x=2", "Write to {leader}", True),
     ("crash {leader}", "Crash {leader}", False),
     ("restart {leader}", "Restart {leader}", True),
-    ("snapshot {leader}", "Take a snapshot on {leader}", False),
 )
 """What happens to the first leader in each edition, and whether the cluster then settles."""
 
@@ -40,11 +39,13 @@ def story():
         act(run, action.format(leader=leader))
         if settles:
             play_until(run, IDLE)
+    act(run, f"Take a snapshot on {leader}")  # the full edition takes its own
     return run
 
 
 def full_story():
-    session = Session(new_cluster(default_setup(3, seed=1)))
+    setup = default_setup(3, seed=1).with_knobs(snapshot_entries=2, keep_entries=1)
+    session = Session(new_cluster(setup))
     stage = Stage(session)
 
     def settle():
@@ -97,6 +98,11 @@ def test_a_deposed_leader_discards_the_write_that_was_crossed_out(story):
     assert beat.code.function == "handle_append"
 
 
+def test_the_store_of_a_restarted_member_says_that_its_entries_wait(story):
+    story.seek(beat_with(story, "loads 3 entries").last)
+    assert "entries 1 to 3 in its log, waiting to be applied" in story.details("store", 1)[0]
+
+
 def test_a_snapshot_is_not_told_as_a_timer(story):
     assert story.beats()[-1].caption.startswith("S1 takes a snapshot")
 
@@ -111,6 +117,15 @@ def test_a_snapshot_that_replaces_a_write_discards_it():
     play_until(run, "discards x=1, and installs a snapshot")
     assert "discarded" in [item.kind for item in run.moment.beat.occurrences]
     play_until(run, "restores its store")
+
+
+def test_a_member_with_an_unsaved_snapshot_times_out_once():
+    run = open_run()
+    play_until(run, IDLE)
+    act(run, "Take a snapshot on S2")
+    act(run, "Time out S2")
+    assert run.moment.beat.caption == "S2 times out, and becomes a candidate in term 2."
+    play_until(run, "S2 becomes the leader of term 2")
 
 
 def run_with_an_inherited_write(folder=None):

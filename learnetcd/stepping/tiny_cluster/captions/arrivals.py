@@ -155,6 +155,8 @@ def _plainly(step: Step, packet: Packet, why: str) -> Words:
         outcome = sends_text(step)
     elif step.sent:
         outcome = "replies"
+    elif step.is_syncing and step.new.durable.snapshot != step.new.log.snapshot:
+        outcome = "starts to save its snapshot"
     elif step.is_syncing:
         outcome = "writes to its WAL"
     return Words(f"{step.name} {receives_text(step, packet)}, and {outcome}.", why)
