@@ -186,3 +186,5 @@ READ_INDEX_BY_HEARTBEATS = [
     ("raft", "self.handle_append_reply(message.sender, reply)", NOTE_ECHO),
     ("raft", 'self.propose("")', "self.confirmed = {}\n            ..."),
 ]
+
+ALL_PROJECTS = [*TTL_BY_TASK, *PRE_VOTE_WITH_ROLE, *READ_INDEX_BY_MESSAGES]

@@ -47,7 +47,7 @@ WRONG = {
     "a majority has a leader": ("pre-vote", [*PRE_VOTE, DISLOYAL]),
     "cannot win": ("pre-vote", [*PRE_VOTE, ANY_LOG]),
     "no majority has replied": ("read-index", [*READ_INDEX, UNCONFIRMED]),
-    "sent before the read": ("read-index", [*READ_INDEX, ANY_REPLY]),
+    "last confirmed its term": ("read-index", [*READ_INDEX, ANY_REPLY]),
     "is a new leader": ("read-index", [*READ_INDEX, UNCOMMITTED]),
     "is a follower": ("read-index", [*READ_INDEX, ANY_ROLE]),
 }
@@ -73,7 +73,7 @@ def test_a_wrong_design_fails_for_its_own_reason(words, tmp_path):
 
 
 def test_all_projects_together_pass_every_check(tmp_path, capsys):
-    folder = copy_of(tmp_path, [*TTL, *projects.PRE_VOTE_WITH_ROLE, *READ_INDEX])
+    folder = copy_of(tmp_path, projects.ALL_PROJECTS)
     for project in PROJECTS:
         assert check(folder, "--scenario", project) == 0
     assert check(folder) == 0

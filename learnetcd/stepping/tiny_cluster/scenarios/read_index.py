@@ -94,7 +94,7 @@ def _read_with_delayed_replies(driver: Driver) -> Script:
     write = yield from driver.send("put", "x", "5")
     yield from driver.expect(write, HTTPStatus.OK, "The new leader has a majority")
     driver.situation = (
-        f"{old} has been replaced, and counted replies that were sent before the read began."
+        f"{old} has been replaced, and its peers last confirmed its term before the read began."
     )
     read = yield from driver.send("get", "x", at=old)
     yield from driver.run(200)
