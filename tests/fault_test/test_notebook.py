@@ -39,7 +39,7 @@ def test_the_three_runs_end_as_the_text_says(program):
     assert own.history.ok("watch")
     assert own.history.changes_of("snapshot")
     assert "acknowledged write" in own.draw().svg
-    assert outputs[-1].text == "your etcd: red\nno fsync:  None"
+    assert "your etcd: red\nno fsync:  None" in [output.text for output in outputs]
 
 
 def test_an_interrupt_stops_the_members(program):

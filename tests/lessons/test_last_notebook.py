@@ -15,8 +15,10 @@ from learnetcd_lessons.content.unnumbered import FAULT_TEST
 from learnetcd_lessons.fault_test.history import Change, History, Operation
 from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
-from learnetcd_lessons.terminal.output import stored_outputs
+from learnetcd_lessons.terminal.cell_runner import run_cells
+from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.fault_test.programs import MUTANTS, run_without_processes
+from tests.stepping.tiny_cluster.projects import ALL_PROJECTS, copy_of
 
 
 @pytest.fixture(scope="module")
@@ -113,6 +115,14 @@ def test_a_method_can_be_pasted_between_the_quotes_of_each_example(run):
     assert first == second
     copy = mutant(names["my_etcd"], "Wal.recover", eval(f"{first}\n{pasted}\n{first[-3:]}"))
     assert pasted in (copy / "wal.py").read_text("utf-8")
+
+
+def test_each_projects_cell_shows_its_reward(tmp_path):
+    cells = code_cells(FAULT_TEST.subfolder())[-3:]
+    ttl, pre_vote, read_index = run_cells(cells, my_etcd=copy_of(tmp_path, ALL_PROJECTS)).values()
+    assert ttl.text.endswith(": ['web']")
+    assert pre_vote.text.count("becomes the leader") == 1
+    assert "added 0 entries" in read_index.text
 
 
 def test_it_ends_a_route_of_at_most_twenty_hours():

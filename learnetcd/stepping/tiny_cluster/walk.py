@@ -10,6 +10,7 @@ from functools import partial
 
 from learnetcd.stepping import code_view, stage
 from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.host import Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.sources import read_sources
@@ -69,7 +70,7 @@ async def _perform(stepper: Stepper, action: str) -> AsyncIterator[Step]:
             yield await stepper.take(Step("heal"), partial(world.cut, set()))
         case "put", name, assignment:
             key, value = assignment.split("=")
-            send = partial(world.request, name, key, value, is_local=False)
+            send = partial(world.request, Request(len(world.requests) + 1, name, "put", key, value))
             yield await stepper.take(Step("request", name), send)
             yield await stepper.advance(*world.gates(name, "proposal"))
         case "respond", name:
