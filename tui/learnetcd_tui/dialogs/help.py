@@ -46,8 +46,9 @@ ENTRY_SYMBOLS = {
     "x=1": "on disk",
     "✓": "committed",
     "✗": "to be overwritten",
+    "…": "folded",
 }
-SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2", "…": "folded"}, ENTRY_SYMBOLS)
+SYMBOLS = (MESSAGE_SYMBOLS | {"t2": "term 2"}, ENTRY_SYMBOLS)
 
 HELP_WIDTH = 80
 MIN_LABEL_WIDTH = 7
