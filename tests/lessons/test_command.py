@@ -284,9 +284,7 @@ def test_a_learning_path_decides_the_next_exercise(
     assert max(map(len, out.split("\n"))) <= 80
     assert len(out.split("\n")) <= 24
     assert main(["lesson", "path", "interview"]) == 0
-    assert (
-        f"Next: {ids_of(chapter_by_number(3))[0]}, in 03_leader_election" in capsys.readouterr().out
-    )
+    assert "Next: next_leader, in 03_leader_election" in capsys.readouterr().out
     progress = Progress.read(current_folder)
     for id_ in progress.ids():
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")

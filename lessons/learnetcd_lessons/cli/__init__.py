@@ -6,5 +6,5 @@
 
 Modules, in reading order: `parser` (all commands and their arguments); `reading`, `search`,
 `exercises`, `film`, `belief_test`, `certificate` (for learners); `assignments` (for teachers);
-`authoring` (for authors).
+`authoring` (for authors); `lab` (the command `learnetcd lab`).
 """

@@ -33,6 +33,7 @@ import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
+from importlib.resources import files
 from itertools import pairwise, takewhile
 
 from learnetcd.errors import UserError
@@ -327,9 +328,19 @@ def _parse_fold(label: str, body: list[str], number: int) -> Prose:
         directive, _, arguments = line.partition(" ")
         if directive == "{tiny}":
             lines.append(_parse_listing("tiny", arguments, [], line_number).text)
+        elif directive == "{solution}":
+            lines.append(_solution_listing(arguments, line_number))
         else:
             lines.append(line)
     return Prose("\n".join(lines), fold=label or "Answer")
+
+
+def _solution_listing(folder: str, number: int) -> str:
+    """List the `solution.py` in an exercise's folder, such as `linearizable_reads/serve_read`."""
+    path = files("learnetcd_lessons").joinpath("chapters", *folder.split("/"), "solution.py")
+    if not path.is_file():
+        raise UserError(f"Line {number}: there is no chapters/{folder}/solution.py.")
+    return f"```python\n{path.read_text(encoding='utf-8')}```"
 
 
 def _parse_listing(kind: str, arguments: str, body: list[str], number: int) -> Prose:
