@@ -162,6 +162,7 @@ SAMPLED = {
     "checks/test_swarm.py::test_correct_code_raises_no_alarm": 2,
     "etcd/member/test_v3_backlog.py::test_watchers_get_the_same_events_with_any_limit": 3,
     "lab/test_class.py::test_every_question_fits_a_phone_and_a_laptop": 4,
+    "lab/test_class.py::test_the_boards_of_a_scene_share_one_large_scale": 3,
     "lectures/test_class_record.py::test_a_lecture_resumes_after_each_part": 8,
     "lessons/test_etcd_client.py::test_a_solution_of_another_design_passes": 2,
     "lessons/test_pages.py::test_every_page_of_every_chapter_opens": 4,

@@ -9,7 +9,7 @@ import { follow } from "./news.js";
 /** @typedef {{kind: string, title?: string, points?: string[], script?: Script}} Slide */
 /** @typedef {{title: string, lines: string[]}} Why */
 /** @typedef {{is_detour?: boolean, can_undo?: boolean, pre_vote?: boolean, option_count?: number, notice?: string, why?: Why}} Detour */
-/** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide}} Screen */
+/** @typedef {Slide & Detour & Playback & {address?: string, qr_code?: string, is_start?: boolean, hands_example?: string, switch?: string, next?: Slide, scenes?: SceneBoards[]}} Screen */
 
 /** @type {Record<string, Key>} */
 const KEYS = {

@@ -1,10 +1,13 @@
 """The no-op on a detour.
 
 Many scenes leave out the no-op that a new leader appends, to keep their logs short. After a crash
-during a write, that write would then never commit, which is not what etcd does.
+during a write, that write would then never commit, which is not what etcd does. The stage
+shows the no-op as a single beat (`stage/no_op.py`).
 """
 
 from __future__ import annotations
+
+from dataclasses import replace
 
 from learnetcd.stepping.session import table_runs
 from learnetcd.stepping.session.session import Session
@@ -20,7 +23,10 @@ def enable_no_op(session: Session, rehearsed: Session) -> None:
     Call this just before a step. The decision then belongs to that step's beat, so Back never stops
     at it.
     """
-    timeline = session.history.timeline
+    history = session.history
+    if not history.storyboard.is_lecture:  # "What if" has started another cluster
+        history.storyboard = replace(history.storyboard, is_lecture=True)
+    timeline = history.timeline
     world = timeline.world
     is_on = all(world.config(member).empty_entry for member in world.member_ids)
     if is_on or session.steps_ahead or _keeps_setup(session):

@@ -27,10 +27,20 @@ stage.element.classList.add("fills", "steady");
 function learn(news) {
   if (news.shown?.stage) {
     [isOpen, isPlaying] = [false, true];
-    show(news.shown.stage);
+    showProjected(news.shown.stage);
   } else if (news.question) [question, result, isOpen] = [news.question, undefined, true];
   else if (news.result) [result, isOpen] = [news.result, false];
   draw();
+}
+
+/** Show a script at the scale of its scene. @param {Script} script */
+function showProjected(script) {
+  show({ ...script, scene_boards: sceneOf(script)?.boards });
+}
+
+/** @param {Script} script */
+function sceneOf({ title, picture }) {
+  return screen.scenes?.find((scene) => scene.title === title && scene.picture === picture);
 }
 
 function draw() {
@@ -70,7 +80,8 @@ function drawQuestion({ text, options }, result) {
   });
   find("options").replaceChildren(...rows);
   find("why").textContent = result?.why ?? "";
-  find("poll").hidden = Boolean(result);
+  find("poll").hidden = Boolean(result) || (!isOpen && !total);
+  find("answers").hidden = !total && !screen.qr_code;
   find("answers").textContent = `${total} answer${total === 1 ? "" : "s"}`;
   find("advice").textContent = !isOpen
     ? "Voting is closed"
@@ -87,6 +98,8 @@ lead({
   /** @param {Screen} data */
   screen(data) {
     screen = data;
+    const { script } = stage; // a page that has just opened may get it first
+    if (script && !script.scene_boards && sceneOf(script)) showProjected(script);
     draw();
     drawDetour(screen);
   },

@@ -108,6 +108,7 @@ class RehearsedLecture:
             conflicts=bool(questions),
             is_voting=is_voting,
             warnings=bool(questions) and not is_answering,
+            earlier_violations=True,
         )
 
     def _decisive_meters(self, questions: list[int], answers: list[int]) -> frozenset[str]:

@@ -5,10 +5,11 @@ always shows the facts, but it withholds these comments:
 
     the cross on an entry that will be overwritten      until the scene's last vote has closed
     the meters that count votes, or copies              until a vote on their first majority closes
-    warnings, such as a red card                        until the next vote has closed
-    all meters, the caption, a violated invariant       while the class votes
+    warnings: a red card, a violated invariant          until the next vote has closed
+    all meters, and the caption                         while the class votes
     labels, and a board's note on a failed request      while the class votes
     the mark on an outdated leader                      while the class votes
+    on a board, the violation of an earlier step        always
     the scene's title                                   always
 
 They are removed from the data, so the projector, the phones and the terminal all agree. A
@@ -26,6 +27,7 @@ from learnetcd.stepping.stage.board import Board, BoardArrow, BoardRow, Line, Ti
 from learnetcd.stepping.stage.meters import with_commit_meters
 from learnetcd.stepping.stage.model import Meter, map_frames
 from learnetcd.stepping.stage.pictures.author_notes import AuthorNote
+from learnetcd.stepping.stage.pictures.kubernetes.cards import ETCD_ROW
 from learnetcd.stepping.stage.pictures.logs import with_log_grid
 from learnetcd.stepping.stage.pictures.picture import describe_rows
 
@@ -46,7 +48,9 @@ class Spoilers:
     """Whether to hide the crosses on entries that will be overwritten."""
     is_voting: bool = False
     warnings: bool = False
-    """Whether to hide what is red on a board, which is any picture other than Raft's."""
+    """Whether to hide violations, and what is red on a board (any picture other than Raft's)."""
+    earlier_violations: bool = False
+    """Whether a board shows a violation only as it happens. Its evidence is in Raft's picture."""
     is_detour: bool = False
     """The lecturer has left the script, so only the title is withheld."""
 
@@ -62,6 +66,8 @@ class Spoilers:
         """The same beat without the spoilers."""
         if self.is_voting:
             beat = replace(beat, caption="", why="", citation="", subjects=(), verdicts=None)
+        if self.earlier_violations and beat.board and beat.before.violation == beat.after.violation:
+            beat = map_frames(beat, lambda frame: replace(frame, violation=""))
         return replace(
             map_frames(beat, self._remove_from_frame),
             board_before=self._remove_from_board(beat.board_before),
@@ -85,7 +91,7 @@ class Spoilers:
         meters = tuple(meter for meter in meters if meter.kind not in self.meters)
         if "votes" in self.meters:
             frame = replace(frame, empty_meter=None)
-        violation = "" if self.is_voting else frame.violation
+        violation = "" if self.is_voting or self.warnings else frame.violation
         if self.warnings:
             frame = replace(frame, clients=tuple(map(_client_without_warning, frame.clients)))
         frame = replace(frame, members=members, meters=meters, violation=violation)
@@ -102,12 +108,17 @@ def without_warnings(board: Board, *, is_voting: bool) -> Board:
     neutral = replace(
         board,
         rows=tuple(_row_without_warnings(row, is_voting) for row in board.rows),
-        tiles=tuple(_recolor(tile, "good") for tile in board.tiles),
+        tiles=tuple(map(_tile_without_warning, board.tiles)),
         lines=tuple(_recolor(line, "muted") for line in board.lines),
         markers=tuple(marker for marker in board.markers if marker.tone != "bad"),
         arrows=tuple(_recolor(arrow, "active") for arrow in board.arrows),
     )
     return board if neutral == board else replace(neutral, description=describe_rows(neutral))
+
+
+def _tile_without_warning(tile: Tile) -> Tile:
+    """A dashed tile is not in the store, so it must not look like one that is."""
+    return _recolor(tile, "muted" if tile.style == "dashed" else "good")
 
 
 def _recolor(item: _Colored, tone: Tone) -> _Colored:
@@ -139,6 +150,8 @@ def _row_without_warnings(row: BoardRow, is_voting: bool) -> BoardRow:
     if card := row.card:
         tone = "plain" if card.tone == "bad" else card.tone
         lines = tuple(line for line in card.lines if line.tone != "bad")
+        if row.id == ETCD_ROW:  # the cluster's health is a fact
+            lines = tuple(replace(line, tone="plain") for line in card.lines)
         row = replace(row, card=replace(card, lines=lines, tone=tone))
     # A cross or a red note reports a failed request. The class must see that as it happens, so it
     # is hidden only during a vote. The row's other notes are then hidden too, because a

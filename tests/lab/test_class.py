@@ -10,6 +10,7 @@ from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.parts import QuestionPart
+from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import lecturers_address, projector_address, serve_room
 from learnetcd_lectures.terminal.app import LectureApp
@@ -361,16 +362,27 @@ PLACES = """() => JSON.stringify([...document.querySelectorAll(".member .halo")]
 PRESENTER_PARTS = "#now, #preview, .disc, .tile, .sentence, .slide, #notes, #votes, footer button"
 
 
-@pytest.mark.parametrize("name", ["election", "majority"])
-def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+BOARD_PLACE = """board => {
+  const { a: scale, f: top } = board.getScreenCTM();
+  const room = board.closest(".picture").getBoundingClientRect();
+  const fits = [...board.querySelectorAll(".part")].every(part => {
+    const box = part.getBoundingClientRect();
+    return box.top >= room.top && box.bottom <= room.bottom && box.right <= room.right;
+  });
+  return [scale, top, fits];
+}"""
+
+
+def projected_frames(name: str, page: Page) -> Iterator[Presentation]:
+    """Give a lecture at 1280x720, and stop at each frame between its first and last card."""
     presentation = start_presentation(name)
     presenter = Presenter(presentation)
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1280, "height": 720})
-    places = set()
     with serve_room(presentation.room, port=0) as address:
+        presenter.publish()
         page.goto(projector_address(presentation.room, address))
+        expect(page.locator("#title")).to_be_visible()
         for _ in presentation.parts[2:]:
             presenter.act("next")
             beat = presentation.spoilers.remove_from_beat(presenter.controller.stage.view().beat)
@@ -378,13 +390,36 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
             has_question = presentation.room.screen["kind"] == "question"  # it arrives separately
             expect(page.locator("#panel")).to_be_visible(visible=has_question)
             page.evaluate(LAID_OUT)
-            places.add(page.evaluate(PLACES))
-            if presentation.is_voting:  # nothing has been overwritten yet
-                expect(page.locator(".tile > .was")).to_have_count(0)
-            if beat.caption.startswith("Both reject S2"):
-                expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
+            yield presentation
+
+
+@pytest.mark.parametrize("name", ["election", "majority"])
+def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    places = set()
+    for presentation in projected_frames(name, page):
+        places.add(page.evaluate(PLACES))
+        if presentation.is_voting:  # nothing has been overwritten yet
+            expect(page.locator(".tile > .was")).to_have_count(0)
+        if presentation.controller.stage.view().beat.caption.startswith("Both reject S2"):
+            expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
     assert len(places) == 1
     assert places != {"[]"}
+
+
+@pytest.mark.parametrize("name", ["kubernetes", "locks", "lost-update"])
+def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    board = page.locator("svg.board")
+    places = {}
+    for presentation in projected_frames(name, page):
+        *place, fits = board.evaluate(BOARD_PLACE)
+        first = places.setdefault(presentation.spoilers.title, place)
+        assert fits, presentation.part
+        assert place == pytest.approx(first, rel=0.02), presentation.part
+        assert board.evaluate(SMALLEST_TEXT) >= 20
+        expect(page.locator("#answers")).to_be_hidden()  # nobody has voted
+    assert len(places) == len(presentation.rehearsed.scenes)
 
 
 @pytest.mark.parametrize("name", [*lecture_names(), "9"])  # chapter 9 has the longest options

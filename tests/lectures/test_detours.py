@@ -90,6 +90,27 @@ def test_a_write_commits_although_its_leader_crashes():
     assert logs == [[("x=1", "committed"), ("no-op", "committed")]] * 2
 
 
+@pytest.mark.parametrize(
+    ("position", "inputs"),
+    [
+        (3, [PageCommand("put", "member 3", "x=1")]),
+        (3, [PageCommand("put", "member 1", "x=1")]),
+        (LEADING, [WRITE, "next", CRASH]),
+        (LEADING, [PageCommand("time_out", "member 1")]),
+    ],
+)
+def test_a_no_op_takes_one_step_in_each_direction(position, inputs):
+    captions = []
+
+    def read(presenter):
+        captions.append(presenter.controller.stage.view().beat.caption)
+
+    present(position, *inputs, *["next", read] * 7, *[read, "back"] * 7)
+    (caption,) = [caption for caption in captions[:7] if "no-op" in caption]
+    assert "empty entry" in caption
+    assert captions == captions[::-1]
+
+
 @pytest.mark.parametrize("way_back", [["back"] * 4, [PageCommand("undo")] * 2])
 def test_going_back_past_the_no_op_setting_rejoins_the_lecture(way_back):
     lecture = present(LEADING, WRITE, "next", CRASH, "next", *way_back)

@@ -5,7 +5,7 @@ import pytest
 from learnetcd.stepping.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecturer.projector import preview_next_stage
-from learnetcd_lectures.parts import ActionPart, AnswerPart
+from learnetcd_lectures.parts import ActionPart, AnswerPart, ClusterPart, QuestionPart
 from learnetcd_lectures.rehearsal import press
 from tests.lectures.helpers import rehearsed_lecture, start_presentation
 
@@ -44,9 +44,22 @@ def test_a_lecture_is_played_to_its_end_by_the_lecturers_own_keys(name: str):
     assert "".join("ABC"[part.right] for part in answered) == ANSWERS[name]
 
 
+@pytest.mark.parametrize("name", ANSWERS)
+def test_every_frame_has_a_written_caption_and_key_frames_are_checked(name: str):
+    lecture = rehearsed_lecture(name)
+    frames = {at: part for at, part in enumerate(lecture.parts) if isinstance(part, ClusterPart)}
+    for at, part in frames.items():
+        assert part.caption, part
+        rewinds = isinstance(part, ActionPart) and lecture.steps[at] < lecture.steps[at - 1]
+        assert ("rewind" in part.caption) == rewinds, part
+        is_decisive = isinstance(lecture.parts[at + 1], QuestionPart | AnswerPart)
+        if rewinds or is_decisive or at == max(frames):
+            assert part.expected, part
+
+
 def test_lecturer_preview_shows_the_correct_beat_before_a_rewind():
     lecture = start_presentation("split-vote")
-    lecture.go_to([getattr(part, "line", "") for part in lecture.parts].index("2 K U") - 1)
+    lecture.go_to([getattr(part, "line", "") for part in lecture.parts].index("2 U") - 1)
     (beat,) = preview_next_stage(lecture)["beats"]
     assert beat["after"]["members"][1]["voted_for"] == 1
     assert beat["kind"] == "restart"

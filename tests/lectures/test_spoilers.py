@@ -63,6 +63,7 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
         ("election", "When does S2", "votes", "S2 counts votes"),
         ("one-write", "When is x=1", "commit", "copies of x=1"),
         ("two-leaders", "Only S1 has x=A", "cross", "x=A ✗"),
+        ("majority", "S2 has the committed b", "violation", "without a committed entry"),
     ],
 )
 def test_a_spoiler_is_withheld_until_the_vote_closes(
@@ -121,3 +122,16 @@ def test_a_failed_transaction_is_shown_when_it_happens_but_not_during_a_vote():
     assert "then put lock=bob" in json.dumps(published_script(lecture)["beats"][-1]["board"])
     lecture.go_forward()
     assert "then put lock=bob" not in json.dumps(published_script(lecture)["beats"][-1]["board"])
+
+
+def test_a_restore_shows_the_outage_and_only_the_violation_that_its_board_explains():
+    lecture = start_presentation("kubernetes")
+    lecture.go_to(question_index(lecture, "The apiserver resumes") - 2)
+    rows = published_script(lecture)["beats"][-1]["board"]["rows"]
+    assert "all members are down" in json.dumps(rows)
+    banners = []
+    for _ in range(4):
+        lecture.go_forward()
+        banners.append(published_script(lecture)["beats"][-1]["after"]["violation"])
+    assert banners[:3] == ["", "", ""]
+    assert "revision 3" in banners[3]

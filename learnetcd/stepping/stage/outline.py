@@ -27,6 +27,7 @@ from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.foreground import only_closes_connections
 from learnetcd.stepping.stage.memory import BeatPart, Memory
+from learnetcd.stepping.stage.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.passage import FAULTS, HEADLINES, LONG_WAIT_MS, NEWS, Passage
 from learnetcd.stepping.stage.pictures.catalog import (
     LOGS,
@@ -359,6 +360,8 @@ class Outline:
     def _group_parts(self, picture: str) -> Iterator[tuple[list[BeatPart], Caption | None]]:
         """Group the parts by the author's captions, and those between captions by their news."""
         captions = self.storyboard.captions if picture == self.default_picture else ()
+        if self.joins_no_op(picture):
+            captions = (*captions, *self._no_op_captions())
 
         def caption_of(part: BeatPart) -> Caption | None:
             return next((caption for caption in captions if caption.covers(part.last)), None)
@@ -372,6 +375,16 @@ class Outline:
             else:
                 for group in self._split_at_news(picture, parts, is_typed=bool(line)):
                     yield group, None
+
+    def joins_no_op(self, picture: str) -> bool:
+        """Whether a new leader's no-op takes only one beat of a picture, in free play."""
+        return picture == RAFT and self.storyboard.is_lecture
+
+    def _no_op_captions(self) -> Iterator[Caption]:
+        unscripted = (part.span for part in self.parts if self._is_free_play(part.last))
+        for is_no_op, spans in groupby(unscripted, belongs_to_no_op):
+            if is_no_op and (caption := no_op_caption(list(spans))):
+                yield caption
 
     def _split_at_news(
         self, picture: str, parts: Iterator[BeatPart], *, is_typed: bool

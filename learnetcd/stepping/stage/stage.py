@@ -56,6 +56,7 @@ from learnetcd.stepping.stage.model import (
     Stop,
     map_frames,
 )
+from learnetcd.stepping.stage.no_op import plan_no_op
 from learnetcd.stepping.stage.outline import Outline
 from learnetcd.stepping.stage.pictures.catalog import (
     LABELS,
@@ -388,6 +389,9 @@ def _without_hidden_rules(beat: Beat, session: Session) -> Beat:
 
 def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decision]:
     """The decisions of a picture's next beat, if the cluster runs on its own."""
+    is_detour = outline.joins_no_op(picture) and world.step > len(outline.storyboard.decisions)
+    if is_detour and (no_op := plan_no_op(world, shows_disks=outline.shows_disks)):
+        return no_op
     decisions: list[Decision] = []
     for parts in count(1):
         steps_left = MAX_SKIPPED_STEPS - len(decisions)

@@ -14,6 +14,7 @@ from learnetcd_lectures.lecturer.projector import (
     preview_next_screen,
     speaker_notes,
 )
+from learnetcd_lectures.lecturer.scene_boards import scene_boards
 from learnetcd_lectures.presentation import Presentation
 
 
@@ -35,6 +36,7 @@ class Publisher:
         """The time on the monotonic clock from which the class's duration is counted."""
         self._was_on_title_card = presentation.position == 0
         self._preview: _Preview | None = None
+        self._scene_boards: dict[int, object] = {}
         self._has_warned = False
         """Whether the lecturer knows that the record cannot be written."""
 
@@ -51,7 +53,8 @@ class Publisher:
         self._write_record()
         self.publish_notes()
         screen = build_screen(presentation, self._address, overlays)
-        presentation.room.set_screen(screen | {"next": self._next_screen()})
+        ahead = {"next": self._next_screen(), "scenes": self._nearby_scenes()}
+        presentation.room.set_screen(screen | ahead)
 
     def publish_notes(self) -> None:
         """Update the notes and the clock on the presenter page."""
@@ -68,6 +71,20 @@ class Publisher:
                 notice = f"This class is not being saved: {error.strerror}."
                 self._presentation.controller.notice = notice
             self._has_warned = True
+
+    def _nearby_scenes(self) -> list[object]:
+        """The boards of this scene, and of any that is one key press away."""
+        rehearsed = self._presentation.rehearsed
+        if not rehearsed.runs:
+            return []
+        position = self._presentation.position
+        scenes = range(
+            rehearsed.scene_at(max(0, position - 1)), rehearsed.scene_at(position + 1) + 1
+        )
+        for scene in scenes:
+            if scene not in self._scene_boards:
+                self._scene_boards[scene] = scene_boards(rehearsed, scene)
+        return [self._scene_boards[scene] for scene in scenes]
 
     def _next_screen(self) -> object:
         """Preview the next key press, only once for each move, since it may replay a scene."""

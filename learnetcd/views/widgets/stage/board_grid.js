@@ -19,10 +19,11 @@ const CROWDED_ROWS = 5;
  * @param {Board} board
  * @param {number} width
  * @param {boolean} isNarrow Whether the columns start at the left edge, above the cards.
+ * @param {number} cardLimit The greatest width of a card.
  */
-export function gridOf(board, width, isNarrow) {
+export function gridOf(board, width, isNarrow, cardLimit = isNarrow ? 204 : Math.min(236, width * 0.33)) {
   const margin = (width < NARROW ? 8 : 14) + (board.rows.some(({ group }) => group) ? 5 : 0);
-  const cards = cardsOf(board, isNarrow ? 204 : Math.min(236, width * 0.33));
+  const cards = cardsOf(board, cardLimit);
   const cardWidth = Math.max(0, ...[...cards.values()].map((card) => card.width));
   const labels = new Map(
     board.rows

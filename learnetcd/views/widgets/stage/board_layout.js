@@ -29,7 +29,7 @@ export function layOutBoard(board, width, height) {
 }
 
 /** @type {(board: Board, grid: Grid, air: number, top: number) => Omit<BoardLayout, "leastHeight" | "isRoomy">} */
-function arrange(board, grid, air, top) {
+export function arrange(board, grid, air, top) {
   const tiles = new Map(board.tiles.map((tile) => [tile.id, grid.tile(tile)]));
   const routes = routesOf(board, grid, tiles);
   /** @type {Sheet} */

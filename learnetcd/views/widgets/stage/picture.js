@@ -2,6 +2,7 @@
 
 import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
+import { project } from "./board_projection.js";
 import { FocusGroup } from "./focus.js";
 import { isStacked, layOut, NARROW } from "./layout.js";
 import { columnsOf, wholeWidth } from "./log_columns.js";
@@ -96,6 +97,10 @@ export class Picture {
   #fitted;
   /** @type {WeakMap<Board, {key: string, layout: BoardLayout}>} */
   #boardLayouts = new WeakMap();
+  /** @type {SceneBoard[]} */
+  #sceneBoards = [];
+  /** @type {{key: string, projection: ReturnType<typeof project>} | undefined} */
+  #projected;
   /** @type {{beat: Beat, time: number, schedule: Plan} | undefined} */
   #shown;
   /** @type {{key: string, layout: Layout} | undefined} */
@@ -130,6 +135,7 @@ export class Picture {
     }
     this.title = script.title;
     this.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
+    this.#sceneBoards = script.scene_boards ?? [];
     this.layers = script.layers;
     this.isInteractive = Boolean(script.interactive);
     this.selectedTile = script.selected?.kind === "stage" ? (script.selected.name ?? "") : "";
@@ -283,8 +289,11 @@ export class Picture {
 
   /** @type {(board: Board, beat: Beat, time: number) => void} */
   #drawBoard(board, beat, time) {
-    const zoom = this.#fit();
-    const [before, after] = [beat.board_before ?? board, board].map((shown) => this.#layOut(shown, zoom));
+    const projection = this.#project();
+    const zoom = projection ? 1 : this.#fit();
+    const [before, after] = [beat.board_before ?? board, board].map(
+      (shown) => projection?.layOut(shown) ?? this.#layOut(shown, zoom),
+    );
     const times = boardSchedule(beat);
     // A board that cannot fit is shrunk, because nothing may be cut off.
     const shown = time < times.stored ? [before, after] : [after];
@@ -297,9 +306,20 @@ export class Picture {
       preserveAspectRatio: "xMidYMin",
       role: "img",
       "aria-label": board.description || `A chart by ${board.axis}`,
+      ...projection?.frame(shown, this.#size),
     };
     patch(this.#canvas, [shape("svg", attributes, boardShapes(before, after, times, time))]);
     this.highlight();
+  }
+
+  /** On a projector, the scale and the position that the boards of the scene share. */
+  #project() {
+    if (!this.#steadyWidth || !this.#sceneBoards.length) return undefined;
+    const screen = { width: this.#steadyWidth / STEADY_SHARE, height: this.#size.height };
+    const key = JSON.stringify([this.title, screen]);
+    if (this.#projected?.key !== key)
+      this.#projected = { key, projection: project(this.#sceneBoards, screen) };
+    return this.#projected.projection;
   }
 
   /** Choose the zoom for the boards, and report the height that they need. Within a run, the zoom never

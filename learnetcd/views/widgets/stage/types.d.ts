@@ -268,6 +268,8 @@ interface Poster {
 
 /** What `learnetcd/views/widgets/stage_script.py` sends: a run, or the part of it around one beat. */
 interface Script {
+  /** On a projector, all boards of the lecture's scene. */
+  scene_boards?: SceneBoard[];
   title: string;
   /** Whose rules the members follow: `Raft paper`, `etcd 3.5`. */
   rules?: string;
@@ -634,3 +636,16 @@ interface SandboxState {
 }
 
 type SandboxLayout = ReturnType<typeof import("./sandbox_picture.js").layOutSandbox>;
+
+/** The boards of one scene of a lecture, for the scripts with this title and picture. */
+interface SceneBoards {
+  title: string;
+  picture: string;
+  boards: SceneBoard[];
+}
+
+interface SceneBoard {
+  board: Board;
+  /** A question is shown beside it. */
+  has_question: boolean;
+}

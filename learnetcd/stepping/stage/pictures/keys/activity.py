@@ -136,7 +136,8 @@ class ClientActivityDrawing:
         self._evidence += [version.id for version in failed_on(run, exchange)]
         reasons = {version.id for version in failed_on(run, run.exchanges[-1])}
         has_won = any(version.id in reasons for version in exchange.written)
-        if run.is_new(exchange) or has_won or not exchange.written:
+        is_current = run.exchanges[-1].revision == run.store.revision  # nothing has expired since
+        if run.is_new(exchange) or (has_won and is_current) or not exchange.written:
             self._notes += transaction_notes(run, exchange, txn)
 
     def _draw_write(self, write: Exchange) -> None:

@@ -32,6 +32,7 @@ from learnetcd.stepping.stage.pictures.kubernetes import texts
 from learnetcd.stepping.stage.pictures.kubernetes.calls import DIRECT, Access, ApiCall
 from learnetcd.stepping.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
 
+ETCD_ROW = "etcd"
 CACHE_ROW = "cache"
 SLOW_SYNC_MS = 1_000
 
@@ -250,7 +251,7 @@ def etcd_row(world: World) -> BoardRow | None:
     """A card for etcd itself, if it is in trouble or its size is being tracked."""
     members = world_queries.running_members(world)
     if not members:
-        return BoardRow("etcd", "etcd", card("all members are down", tone="bad"))
+        return BoardRow(ETCD_ROW, "etcd", card("all members are down", tone="bad"))
     newest = max(members, key=lambda member: member.applied_index)
     voters = newest.raft.configuration.voters
     down = [member_name(voter) for voter in voters if voter not in world.alive_ids]
@@ -261,9 +262,9 @@ def etcd_row(world: World) -> BoardRow | None:
         for record in world.clients.latest(1):
             if isinstance(record.request, MembershipRequest) and record.outcome != "done":
                 notes.append(Text("cannot commit the change", "bad"))
-        return BoardRow("etcd", "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
+        return BoardRow(ETCD_ROW, "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
     status = _slow_disk_card(world) or _database_card(newest, world)
-    return BoardRow("etcd", "etcd", status) if status else None
+    return BoardRow(ETCD_ROW, "etcd", status) if status else None
 
 
 def _slow_disk_card(world: World) -> Card | None:

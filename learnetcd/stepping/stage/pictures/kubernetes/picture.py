@@ -85,7 +85,7 @@ def draw(context: BeatContext) -> Board:
     parts += _event_arrows(context, caches)
     state = f"etcd is at revision {keys.revision}."
     board = build_board("resourceVersion", map(str, objects.revisions), parts, state)
-    causes = ["etcd"] if any(call.error for call in current) else []
+    causes = [cards.ETCD_ROW] if any(call.error for call in current) else []
     return replace(board, subjects=(*map(_row_id, current), *causes))
 
 

@@ -1,0 +1,40 @@
+"""The boards of a whole scene, from which the projector page chooses one scale for all of them.
+
+They show the answers, so they go only to the lecturer's pages.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from learnetcd.stepping.stage import Stage, to_json
+from learnetcd_lectures.parts import AnswerPart, QuestionPart
+from learnetcd_lectures.rehearsal import RehearsedLecture
+
+MAX_BEATS = 40
+"""A later board that needs more room is shrunk when it appears."""
+
+
+def scene_boards(rehearsed: RehearsedLecture, scene: int) -> dict[str, Any]:
+    """A scene as the `SceneBoards` of `types.d.ts`. Raft's picture has no boards."""
+    positions = rehearsed.scenes[scene]
+    stage = Stage(rehearsed.runs[scene])
+    view = stage.view()
+    beats = stage.beats(0, MAX_BEATS) if view.beat.board else ()
+    asking = _steps_with_question(rehearsed, positions)
+    boards = [{"board": to_json(beat.board), "has_question": beat.last in asking} for beat in beats]
+    title = rehearsed.spoilers(positions.start).title
+    return {"title": title, "picture": view.picture, "boards": boards}
+
+
+def _steps_with_question(rehearsed: RehearsedLecture, positions: slice) -> set[int]:
+    """The steps of a scene's run from each question to its answer."""
+    steps: set[int] = set()
+    asked_at = 0
+    for part, step in zip(rehearsed.parts[positions], rehearsed.steps[positions], strict=True):
+        if isinstance(part, QuestionPart):
+            asked_at = step
+            steps.add(step)
+        elif isinstance(part, AnswerPart):
+            steps.update(range(asked_at, step + 1))
+    return steps
