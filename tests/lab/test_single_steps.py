@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 
 from learnetcd import Cluster
 from tests.lab.stage_page import StagePage
+from tests.stepping.stage.test_single_steps import ELECTION, played
 
 RECORD_TERMS = """() => {
   window.terms = [];
@@ -54,3 +55,12 @@ def test_back_undoes_one_message(page):
     for start in reversed(starts):
         press(view, "Back")
         assert view.session.view().step == start
+
+
+def test_a_late_arrow_has_a_hollow_dot_and_its_whole_reason(page):
+    view = StagePage(page, played(ELECTION, "put S2 x=1", "crash S2", "→").session)
+    view.stage.focus()
+    view.type("?")
+    view.open_tab("Diagram")
+    expect(view.panel.locator(".is-entry .hollow")).to_have_count(2)
+    expect(view.panel.get_by_text("(sent before S2 crashed)")).to_be_visible()

@@ -188,7 +188,7 @@ function candidates({ sender, receiver, position }, { at, cluster }, endsAtCut) 
   const center = { x: cluster.width / 2 - from.x, y: cluster.height / 2 - from.y };
   const outward = Math.sign((to.y - from.y) * center.x - (to.x - from.x) * center.y) || 1;
   const length = distance(from, to) || 1;
-  const wanted = 0.5 + (position - 0.5) * 0.6;
+  const wanted = endsAtCut ? 0.3 : 0.5 + (position - 0.5) * 0.6;
   const spacing = endsAtCut ? 0.018 : 0.045; // a cut is in the middle of its link
   const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + spacing * index);
   parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));

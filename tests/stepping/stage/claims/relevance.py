@@ -72,7 +72,7 @@ CONCERNS = [
     Concern("decides the order", "appends"),
     Concern("only after syncing", "acknowledge", "EntriesAccepted"),
     Concern("An entry in memory", "receive", "EntriesAccepted"),
-    Concern("committed only when", "cannot commit|not committed|no majority yet"),
+    Concern("committed only when", "cannot commit|no majority yet|awaits ack|no leader has"),
     Concern(
         "committed once the leader knows|stopped S.'s commit", "majority has|makes a majority|again"
     ),
