@@ -91,7 +91,8 @@ def _add_beat(stepper: Stepper, step: Mapping[str, str], calls: list[code_view.C
     calls = [call for call in calls if call.has_run(line)]
     assert calls, f"{name} has not run `{line}`"
     clients = frames.clients(world.requests[-1:], earlier=())
-    frame = replace(frames.draw(animation, world, counts_copies=False), clients=clients, meters=())
+    frame = frames.draw(animation, world, counts_copies=False)
+    frame = replace(frame, clients=clients, meters=(), empty_meter=None)
     before = animation.beats[-1].after if animation.beats else frame
     delivered = [message for message in before.messages if message not in frame.messages]
     sent = [message for message in frame.messages if message not in before.messages]
