@@ -105,7 +105,7 @@ def test_an_assigned_exercise_has_a_file_and_is_not_optional_even_if_it_is_retir
     for words in ([], ["1", "--text"]):
         assert main(["lesson", *words]) == 0
         lines = capsys.readouterr().out.splitlines()
-        (heading,) = [line for line in lines if "1.c" in line and exercise.title in line]
+        (heading,) = [line for line in lines if exercise.title in line]
         assert "optional" not in heading.lower()
 
 

@@ -237,7 +237,7 @@ def test_an_answer_that_waits_behind_an_edit_says_what_to_do(raft, tmp_path):
     raft.with_name(".answers.json").write_text(json.dumps(state))
     my_etcd.build(tmp_path, {})
     for text in my_etcd.describe(tmp_path), my_etcd.summarize(tmp_path):
-        assert re.search(r"3\.6 is not in .* delete `handle_vote_request`", text)
+        assert re.search(r"voter” is not in .* delete `handle_vote_request`", text)
         assert not re.search("yours|Your methods", text)
     edit(raft, "print(); ", "")
     my_etcd.build(tmp_path, {})

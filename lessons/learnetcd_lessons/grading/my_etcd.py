@@ -19,7 +19,7 @@ from learnetcd.util.platforms import lock_folder
 from learnetcd.util.text import join_with_and, read_text
 from learnetcd_lessons.checks.exercise import Method, can_run_here
 from learnetcd_lessons.content.answer import Answer
-from learnetcd_lessons.content.chapter import label_of, tiny_edition_files
+from learnetcd_lessons.content.chapter import label_of, tiny_edition_files, title_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, fold_notes, method_exercises
 from learnetcd_lessons.content.source_file import SourceFile
 from learnetcd_lessons.grading import folder, own_module
@@ -274,7 +274,7 @@ def _warnings(directory: Path) -> list[str]:
                 warnings.append(f"{OWN_FOLDER}/{name} has edits that no exercise has tested.")
         _, reasons = _with_answers(text, _pending_in(path, state), path, state)
         warnings += [
-            f"Your answer to {label_of(id_)} is not in {OWN_FOLDER}/{name}. {reason} "
+            f"Your answer to “{title_of(id_)}” is not in {OWN_FOLDER}/{name}. {reason} "
             "Then check again."
             for id_, reason in reasons.items()
         ]
