@@ -41,7 +41,7 @@ export class Arrangement {
   /** Set the classes that say what the pane is for. @param {Script} script @param {Beat} beat */
   markPane(script, beat) {
     this.#stage.classList.toggle("has-stages", hasStages(script, beat));
-    this.#stage.classList.toggle("has-code", isFilm(script));
+    this.#stage.classList.toggle("has-code", isFilm(script) || Boolean(script.is_tiny));
   }
 
   /** Set the classes that say what the stage shows. @param {Script} script @param {Beat} beat */
