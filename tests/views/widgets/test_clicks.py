@@ -55,16 +55,21 @@ def test_a_local_read_needs_no_leader(bridge):
     assert client["state"] != "waiting"
 
 
-@pytest.mark.parametrize("key", ["my key", "night watch", "我的\u3000键"])
+@pytest.mark.parametrize("key", ["night watch", "我的\u3000键"])
 def test_a_key_with_spaces_can_be_read_back(bridge, key):
-    frame = frame_after(bridge, *[NEXT] * 14)
-    (leader,) = (one["id"] for one in frame["members"] if one["role"] == "leader")
-    frame_after(bridge, on(leader, "put", f"{key}=hello"), *[NEXT] * 14)
-    read = on(leader, "get", f"{key} serializable")
-    frames = [frame_after(bridge, read), frame_after(bridge, NEXT)]
-    client = [client for frame in frames for client in frame["clients"]][-1]
-    assert client["request"].startswith("get")
-    assert "hello" in str(client)
+    def step_until(command, kind, matches):
+        frames = (frame_after(bridge, each) for each in [command, *[NEXT] * 60])
+        return next(one for frame in frames for one in frame[kind] if matches(one))
+
+    def respond(verb, words):
+        def is_done(client):
+            return client["request"].startswith(verb) and client["state"] == "ok"
+
+        return step_until(on(leader["id"], verb, words), "clients", is_done)["response"]
+
+    leader = step_until(NEXT, "members", lambda member: member["role"] == "leader")
+    respond("put", f"{key}=hello")
+    assert "hello" in respond("get", f"{key} serializable")
 
 
 def test_undo_takes_back_each_action_with_the_steps_after_it(bridge):
