@@ -84,6 +84,11 @@ def test_a_mistake_fails_its_scenario(name, tmp_path):
     assert ("stopped" in verdict.reason) == (edits is KEPT_TAIL)
 
 
+def test_a_copy_that_takes_no_snapshot_does_not_pass_that_scenario(tmp_path):
+    folder = copy_with(tmp_path, "member.py", {"self.take_snapshot()": "pass"})
+    assert try_scenario(*find_scenarios("snapshot"), folder).outcome == "skipped"
+
+
 def test_the_printed_command_opens_the_failing_line(tmp_path, capsys):
     folder = copy_with(tmp_path / "my work", "wal.py", KEPT_TAIL)
     assert main(["check", "tiny", str(folder)]) == 1

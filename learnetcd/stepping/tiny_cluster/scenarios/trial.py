@@ -43,6 +43,7 @@ class Trial:
                 self.run.perform(command)
                 self._check()
                 yield self.run.number
+            self._check_snapshot_taken()
         except ScenarioFailedError as error:
             self.verdict = Verdict("failed", str(error))
         except ScenarioSkippedError as error:
@@ -53,6 +54,14 @@ class Trial:
         for _ in self.play():
             pass
         return self.verdict
+
+    def _check_snapshot_taken(self) -> None:
+        """A copy may have its own rule for when to take one, so this is not a failure."""
+        states = [state for moment in self.run.moments for state in moment.states.values()]
+        if self._scenario.snapshot_count and not any(state.log.snapshot.index for state in states):
+            raise ScenarioSkippedError(
+                "No member took a snapshot, although the scenario lowers `SNAPSHOT_COUNT`."
+            )
 
     def _check(self) -> None:
         moment = self.run.moment
