@@ -229,7 +229,7 @@ def test_a_server_with_renamed_handlers_is_filmed_with_ours(tmp_path, capsys):
 
 
 def test_a_store_may_rename_its_dictionary(tmp_path, monkeypatch):
-    monkeypatch.setattr(check_tiny, "SCENARIOS", [find_scenarios("snapshot")])  # it reloads stores
+    monkeypatch.setattr(check_tiny, "SCENARIOS", find_scenarios("snapshot"))  # it reloads stores
     folder = copy_with(tmp_path, "store.py", {})
     source = folder / "store.py"
     source.write_text(source.read_text("utf-8").replace("self.nodes", "self.data"), "utf-8")
