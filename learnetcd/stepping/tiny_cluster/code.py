@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from learnetcd.stepping.code_view import Call, CodeView, most_relevant, view_of
 from learnetcd.stepping.stage.code import NO_CODE
+from learnetcd.stepping.tiny_cluster.beats.step import Effect, Step
 from learnetcd.stepping.tiny_cluster.folds import Fold, apply_folds
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
-from learnetcd.stepping.tiny_cluster.step import Effect, Step
 
 NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
 

@@ -11,8 +11,8 @@ from learnetcd.errors import UserError
 from learnetcd.events import Event, Origin
 from learnetcd.stepping.cluster.entry import Entry
 from learnetcd.stepping.cluster.hooks import ALL_EVENTS, EventTypes, parse_event_types
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
-from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.tiny import raft
 
 RAFT = "learnetcd.tiny.raft:Raft"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.stepping.tiny_cluster.frames import QUORUM
+from learnetcd.stepping.tiny_cluster.beats.frames import QUORUM
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.sources import Sources

@@ -14,10 +14,10 @@ from trio.lowlevel import Task
 from learnetcd.stepping.code_view import Call, CodeView, call_of, most_relevant
 from learnetcd.stepping.code_view.task_outline import OutlineItem, TaskOutline
 from learnetcd.stepping.tiny_cluster.activity import TaskEvent
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.turns import describe_event
 from learnetcd.stepping.tiny_cluster.code import StepCode, view_at
 from learnetcd.stepping.tiny_cluster.machine import Machine
-from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.tasks import (
     WORKER,
     is_held,

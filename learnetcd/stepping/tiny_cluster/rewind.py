@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
 from learnetcd.stepping.tiny_cluster.host import Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Moment
-from learnetcd.stepping.tiny_cluster.recorder import Recorder
 from learnetcd.stepping.tiny_cluster.world import World
 from learnetcd.util.progress import checkpoint
 

@@ -9,13 +9,13 @@ from dataclasses import replace
 from functools import partial
 
 from learnetcd.stepping import code_view, stage
-from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.beats import frames
+from learnetcd.stepping.tiny_cluster.beats.step import Step
+from learnetcd.stepping.tiny_cluster.beats.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.host import Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.sources import read_sources
-from learnetcd.stepping.tiny_cluster.step import Step
-from learnetcd.stepping.tiny_cluster.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.world import World
 
 SNAPSHOT_COUNT = 5

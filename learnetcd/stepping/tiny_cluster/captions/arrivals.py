@@ -6,6 +6,7 @@ The code may be wrong, so each reason is given only if the member's state bears 
 from __future__ import annotations
 
 from learnetcd.stepping.stage.reasons.messages import RULES
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import (
     Words,
     entries_text,
@@ -17,7 +18,6 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     sends_text,
     short,
 )
-from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet
 
 VOTE_RULE = RULES["vote-request"].rule

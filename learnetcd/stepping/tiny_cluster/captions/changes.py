@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from learnetcd.stepping.labels import key_label
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.words import (
     entries_text,
     is_added_command,
@@ -19,7 +20,6 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     writes_among,
     writes_text,
 )
-from learnetcd.stepping.tiny_cluster.step import Step
 
 
 def clauses(step: Step) -> list[str]:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
 from learnetcd.stepping.tiny_cluster.captions.words import Words, first_that_fits, short
 from learnetcd.stepping.tiny_cluster.client import Request
-from learnetcd.stepping.tiny_cluster.step import Step
 
 
 def describe_request(step: Step, request: Request) -> Words:

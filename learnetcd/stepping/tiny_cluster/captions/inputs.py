@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from learnetcd.stepping.tiny_cluster.beats.frames import QUORUM
+from learnetcd.stepping.tiny_cluster.beats.step import Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.arrivals import (
     COMMIT_RULE,
     MAJORITY_RULE,
@@ -21,9 +23,7 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     noun,
     receives_text,
 )
-from learnetcd.stepping.tiny_cluster.frames import QUORUM
 from learnetcd.stepping.tiny_cluster.machine import NAMES
-from learnetcd.stepping.tiny_cluster.step import Effect, Step
 
 REASONS: dict[Effect, str] = {
     "elected": MAJORITY_RULE,

@@ -7,6 +7,7 @@ from textwrap import shorten
 
 from learnetcd.stepping.stage.reasons import NO_REASON
 from learnetcd.stepping.stage.reasons.messages import RULES
+from learnetcd.stepping.tiny_cluster.beats.step import Cause, Effect, Step
 from learnetcd.stepping.tiny_cluster.captions.changes import clauses, joined
 from learnetcd.stepping.tiny_cluster.captions.clients import describe_request, describe_response
 from learnetcd.stepping.tiny_cluster.captions.inputs import describe_input
@@ -22,7 +23,6 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
 )
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.state import State
-from learnetcd.stepping.tiny_cluster.step import Cause, Effect, Step
 
 MAX_PROBLEM_LENGTH = 80
 

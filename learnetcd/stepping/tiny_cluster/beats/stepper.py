@@ -8,13 +8,13 @@ from itertools import permutations
 
 from learnetcd.stepping.stage.animation.journal import Journal, Status
 from learnetcd.stepping.stage.drawing import Animation
-from learnetcd.stepping.tiny_cluster import frames
 from learnetcd.stepping.tiny_cluster.activity import Activity
+from learnetcd.stepping.tiny_cluster.beats import frames
+from learnetcd.stepping.tiny_cluster.beats.routine import classify
+from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.client import CONNECTION_LOST, Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES, Gate
-from learnetcd.stepping.tiny_cluster.routine import classify
 from learnetcd.stepping.tiny_cluster.state import State
-from learnetcd.stepping.tiny_cluster.step import Step
 from learnetcd.stepping.tiny_cluster.world import Packet, World
 
 CLIENT = "client"

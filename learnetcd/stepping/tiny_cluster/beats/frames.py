@@ -10,7 +10,7 @@ from learnetcd.stepping.stage.animation.journeys import client_message
 from learnetcd.stepping.stage.drawing import MIDWAY, Animation, arrival, departure
 from learnetcd.stepping.stage.frames.members import with_outdated_leaders
 from learnetcd.stepping.stage.meters import empty_meter
-from learnetcd.stepping.tiny_cluster.cards import draw_members
+from learnetcd.stepping.tiny_cluster.beats.cards import draw_members
 from learnetcd.stepping.tiny_cluster.client import Request
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.world import Packet, World

@@ -11,7 +11,9 @@ from learnetcd.stepping import stage
 from learnetcd.stepping.code_view import CodeView
 from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.memory import with_earlier_commits
-from learnetcd.stepping.tiny_cluster import frames
+from learnetcd.stepping.tiny_cluster.beats import frames
+from learnetcd.stepping.tiny_cluster.beats.step import Step
+from learnetcd.stepping.tiny_cluster.beats.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
 from learnetcd.stepping.tiny_cluster.code import StepCode, code_of
@@ -21,8 +23,6 @@ from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.outline import outline_of
 from learnetcd.stepping.tiny_cluster.outside.hiding import hidden
-from learnetcd.stepping.tiny_cluster.step import Step
-from learnetcd.stepping.tiny_cluster.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.world import TICK_MS, Packet, World, time_to_wakeup_ms
 
 HEALTHY_TICKS = 5
