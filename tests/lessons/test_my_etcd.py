@@ -158,7 +158,8 @@ def test_the_member_notebook_runs_the_students_five_methods_in_real_processes(le
         my_etcd.add(lesson_folder, id_, text)
     names = {}
     with chdir(lesson_folder):
-        *_, finale, _ = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
+        outputs = [run_cell(cell, names) for cell in code_cells(PAGES["member"].subfolder())]
+    (finale,) = (output for output in outputs if "m2 stores" in output.text)
     assert finale.text.count("yours") == 5
     assert finale.text.endswith("m3 returns red")
     assert all((lesson_folder / each.function).exists() for each in methods.values())
