@@ -39,6 +39,8 @@ class Response:
     """The HTTP status, or 0 after a timeout or without a complete response."""
     action: str = ""
     """What etcd calls the event, such as `compareAndSwap`. An error has none."""
+    error_code: int = 0
+    """etcd's `errorCode`, if the response has one."""
 
 
 CONNECTION_LOST = Response("unknown", "connection lost")
@@ -197,10 +199,14 @@ def _read_response(request: Request, http: h11.Connection) -> Response:
         elif request.verb == "watch":
             text = Label(f"{action} ", _operand(node["key"], value))
         return Response("ok", text, value, node["modifiedIndex"], status, action)
-    if body.get("errorCode") == KEY_NOT_FOUND:
-        return Response("failed" if request.verb == "put" else "ok", "not found", status=status)
-    if body.get("errorCode") == TIMED_OUT:
+    code = body.get("errorCode", 0)
+    if code == TIMED_OUT:
         return TIMEOUT
-    if status == HTTPStatus.PRECONDITION_FAILED:
-        return Response("failed", body["message"].lower(), status=status)
-    return Response("failed", str(body.get("cause") or body["message"]), status=status)
+    if code == KEY_NOT_FOUND:
+        text = "not found"
+    elif status == HTTPStatus.PRECONDITION_FAILED:
+        text = body["message"].lower()
+    else:
+        text = str(body.get("cause") or body["message"])
+    is_ok = code == KEY_NOT_FOUND and request.verb != "put"
+    return Response("ok" if is_ok else "failed", text, status=status, error_code=code)

@@ -51,6 +51,7 @@ MISTAKES = {
     "an unsynced snapshot": ("snapshot-crash", "wal.py", {WRITE_NEW: UNSYNCED_SNAPSHOT}),
     "an unsynced vote": ("vote", "wal.py", {THREAD: UNSYNCED_VOTE}),
     "a local read": ("deposed-leader", "member.py", {'request_id = f"': LOCAL_READ}),
+    "every key is rejected": ("power-failure", "server.py", {'key == "/"': 'key != "/"'}),
     "ignored conditions": ("store", "store.py", {"if mismatches:": "if False:"}),
     "a skipped event": ("store", "store.py", {"event.index >= since": "event.index > since"}),
     "a timer that is not reset": ("store", "raft.py", {FOLLOW: f"{FOLLOW}; return"}),

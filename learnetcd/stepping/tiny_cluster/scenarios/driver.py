@@ -240,6 +240,9 @@ class Driver:
                 return
         if response == TIMEOUT:
             raise ScenarioFailedError(f"Liveness: {ATTEMPTS} requests in a row timed out.")
+        # A server with another API, or with passwords, may be correct.
+        if response.error_code and response.status != HTTPStatus.UNAUTHORIZED:
+            raise ScenarioFailedError(f"The leader rejected a valid request: {response.text}.")
         raise ScenarioSkippedError(
             f"The simulator's client cannot use the server: {response.text}."
         )
