@@ -145,12 +145,6 @@ class Modules:
                     names["SNAPSHOT_COUNT"] = 1
             yield
 
-    @property
-    def tick_ms(self) -> int:
-        """The member's `TICK_SECONDS` in milliseconds, or 0 if it has no such constant."""
-        seconds = _global_of(getattr(self, "member_class", None), "TICK_SECONDS")
-        return round(1000 * seconds) if isinstance(seconds, int | float) else 0
-
     def new_tick(self) -> object:
         """Construct the input of a member's timer."""
         return (_global_of(self.member_class, "Tick") or self.member.Tick)()

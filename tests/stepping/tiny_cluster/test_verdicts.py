@@ -4,6 +4,7 @@ import pytest
 
 from learnetcd import TinyCluster, events
 from learnetcd.cli import check_tiny, main
+from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import find_scenarios
 from tests.checks.raft_lab.designs import edit
 from tests.stepping.tiny_cluster.copies import copy_with
@@ -135,7 +136,7 @@ def crash_all_while_they_save_a_snapshot(cluster):
     cluster.run_until(lambda: all(member.store for member in cluster))
     cluster.partition("S1", "S2", "S3")
     for member in cluster.followers:
-        member.campaign()  # a snapshot is saved after the next input
+        cluster._run.perform(Command("snapshot", member.name))  # this input starts the save
         member.crash()
     cluster.leader.crash()
     cluster.heal()

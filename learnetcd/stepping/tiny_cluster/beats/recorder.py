@@ -6,6 +6,8 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
+import trio
+
 from learnetcd.errors import UserError
 from learnetcd.stepping import stage
 from learnetcd.stepping.code_view import CodeView
@@ -257,7 +259,11 @@ def _server_note(world: World) -> str:
 
 def _tick_ms(world: World) -> int:
     """The interval of the members' timers. The first task to wake up may be another one."""
-    return world.machines[NAMES[0]].modules.tick_ms or time_to_wakeup_ms(MAX_TICKS * TICK_MS)
+    for task in world.machines[NAMES[0]].tasks:
+        for frame, _ in task.iter_await_frames():
+            if task.name.endswith(".run_timer") and frame.f_code is trio.sleep.__code__:
+                return max(1, round(1000 * float(frame.f_locals["seconds"])))
+    return time_to_wakeup_ms(MAX_TICKS * TICK_MS)
 
 
 def _patience_ms(world: World) -> int:
