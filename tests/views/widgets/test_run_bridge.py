@@ -24,7 +24,7 @@ def command(bridge, do, **fields):
 
 def test_each_tab_shows_the_write_or_the_tasks(cluster):
     bridge = RunBridge(cluster._run)
-    expected = {"why": "Inside", "diagram": "commits x=1", "disk": "x=1", "tasks": "await"}
+    expected = {"why": "Inside", "diagram": "commits x=1", "disk": "x=1", "tasks": "waits in run"}
     for name, text in expected.items():
         assert text in str(command(bridge, "tab", words=name)["pane"])
 

@@ -5,6 +5,6 @@ Nothing here imports Textual, so a screencast and the tests draw the same lines 
 Modules, in reading order: `state`, `timing`, `player`, `session_player`, `run_player`
 (what is shown when);
 `grid`, `picture`, `diagram`, `logs`, `meters`, `log_grid`, `board`, `board_layout`, `board_arrows`,
-`data_files` (the pictures); `title`, `caption`, `timeline`, `keys`, `hints`, `tour`
+`data_files` (the pictures); `title`, `caption`, `timeline`, `keys`, `hints`, `tour`, `tiny_tour`
 (the text around them).
 """
