@@ -290,7 +290,7 @@ def test_a_learning_path_decides_the_next_exercise(
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")
     progress.save()
     assert main(["lesson"]) == 0
-    assert "completed the interview route. Next: 1." in capsys.readouterr().out
+    assert "completed the interview route. Next: first_failover" in capsys.readouterr().out
 
 
 def test_a_learning_path_omits_unwritten_chapters():
