@@ -135,3 +135,20 @@ def test_a_restore_shows_the_outage_and_only_the_violation_that_its_board_explai
         banners.append(published_script(lecture)["beats"][-1]["after"]["violation"])
     assert banners[:3] == ["", "", ""]
     assert "revision 3" in banners[3]
+
+
+def test_an_unsafe_commit_shows_its_count_of_copies_and_not_the_earlier_election():
+    lecture = start_presentation("majority")
+    lecture.go_to(question_index(lecture, "S2 has the committed b") - 3)
+    meters = published_script(lecture)["beats"][-1]["after"]["meters"]
+    assert [(one["kind"], one["reached"]) for one in meters if one["owner"] == 1] == [
+        ("commit", True)
+    ]
+
+
+def test_old_transactions_do_not_contradict_an_expired_lock():
+    lecture = start_presentation("locks")
+    lecture.go_to(question_index(lecture, "Ann's program pauses") + 1)
+    board = json.dumps(published_script(lecture)["beats"][-1]["board"])
+    assert "then put lock=ann" not in board
+    assert "it existed" in board

@@ -20,7 +20,7 @@ from learnetcd.etcd.tracing.elections import (
     VoteCounted,
 )
 from learnetcd.etcd.tracing.membership import ReadIndexGiven
-from learnetcd.etcd.tracing.replication import EntriesRemoved, SnapshotAccepted
+from learnetcd.etcd.tracing.replication import EntriesRemoved, EntryCommitted, SnapshotAccepted
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Drop
@@ -59,6 +59,8 @@ class ElectionWin(NamedTuple):
     term: int
     step: int
     meters: tuple[Meter, ...]
+    has_committed: bool = False
+    """Whether the winner has since committed an entry."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -105,7 +107,8 @@ class Memory:
         """
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
-        # A leader that has compacted its log is long past its election.
+        # A leader that has committed an entry or compacted its log is past its election.
+        counting |= {victory.leader for victory in self.victories if victory.has_committed}
         counting |= {member.id for member in frame.members if member.snapshot_index}
 
         def is_visible(victory: ElectionWin) -> bool:
@@ -138,6 +141,8 @@ class Memory:
                         member, member_name(member), event.term, voters, event.voters, has_won=True
                     )
                     victories[member] = ElectionWin(member, event.term, step.number, tuple(meters))
+                elif isinstance(event, EntryCommitted) and member in victories:
+                    victories[member] = victories[member]._replace(has_committed=True)
         return tuple(victories.values())
 
     def _lost_after(self, span: Span) -> tuple[Message, ...]:

@@ -82,8 +82,8 @@ export class Projection {
 /** @type {(board: Board, width: number, air: number) => BoardLayout} */
 function layOutAt(board, width, air) {
   useForms(board.forms);
-  // Notes come and go, for example during a vote, so they must not move the columns.
-  const rows = board.rows.map((row) => ({ ...row, notes: [] }));
+  // A client's notes come and go, for example during a vote, so they must not move the columns.
+  const rows = board.rows.map((row) => (row.card ? { ...row, notes: [] } : row));
   const grid = gridOf({ ...board, rows }, width, false, CARD_WIDTH);
   const layout = arrange(board, grid, air, 0);
   const wraps = layout.blocks.some(({ look, spans, element }) => {

@@ -45,8 +45,8 @@ const WIDTH_BESIDE_PANE = 575;
 const STEADY_SHARE = 0.42;
 
 /** These never recede. A member's color shows its role and its health, whatever the caption is about.
- * On a projector, a pale meter, entry or response cannot be read from the back row. */
-const STEADY = ".member, .owner, .flying, .lost, .log-grid *, .steady :is(.meter, .tile, .client)";
+ * On a projector, a pale meter, entry, response or message cannot be read from the back row. */
+const STEADY = ".member, .owner, .flying, .lost, .log-grid *, .steady :is(.meter, .tile, .client, .message)";
 
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -222,6 +222,8 @@ export class Picture {
       layout,
       button: this.#button,
     };
+    const hasTally = this.layers.includes("votes") && after.members.some(({ term }) => term > 0);
+    const timers = this.#steadyWidth && !layout.hasLogs && !hasTally ? timerRace(moment) : [];
     const parts = [
       sides(moment),
       links(moment),
@@ -231,8 +233,8 @@ export class Picture {
       members(moment),
       layout.hasLogs ? logs(moment, columnsOf(beat, layout.logs)) : [],
       this.layers.includes("values") ? values(moment) : [],
-      layout.hasPanel ? meters(moment) : [],
-      this.#steadyWidth && !layout.hasLogs && !this.layers.includes("votes") ? timerRace(moment) : [],
+      layout.hasPanel && !timers.length ? meters(moment) : [],
+      timers,
     ];
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };
     const groups = parts.map((shapes) => shape("g", {}, shapes));
