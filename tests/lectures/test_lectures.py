@@ -39,6 +39,7 @@ def test_a_lecture_is_played_to_its_end_by_the_lecturers_own_keys(name: str):
         assert (lecture.position, lecture.is_on_script) == (index, True), next_part
         if isinstance(next_part, ActionPart) and next_part.caption:
             assert lecture.controller.stage.view().beat.caption == next_part.caption
+            assert lecture.controller.stage.view().beat.why, next_part.caption
             assert len(next_part.caption.split()) <= MAX_CAPTION_WORDS
     answered = [part for part in rehearsed_lecture(name).parts if isinstance(part, AnswerPart)]
     assert "".join("ABC"[part.right] for part in answered) == ANSWERS[name]
