@@ -71,7 +71,7 @@ SECTIONS = {
 OTHERS = {
     "split brain": ("glossary", "split brain"),
     "What is a term?": ("glossary", "term"),
-    "nextIndex vs matchIndex": ("glossary", "next index"),
+    "nextIndex": ("glossary", "next index"),
     "leaderCommit": ("glossary", "commit index"),
     "what does lastLogTerm mean": ("glossary", "up to date"),
     "Cold,new": ("glossary", "joint consensus"),

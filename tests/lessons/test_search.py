@@ -46,6 +46,11 @@ def test_terms_and_scenes_are_found_too(query: str):
     assert (first.kind, first.name[: len(name)]) == (kind, name)
 
 
+def test_a_comparison_of_the_papers_names_finds_both():
+    found = course_index().search("nextIndex vs matchIndex")[:2]
+    assert {entry.name for entry in found} == {"next index", "match index"}
+
+
 def test_most_reported_queries_have_a_right_chapter_among_the_first_three_results():
     queries = [(chapters, query) for group, chapters, query in REPORTED if group != "tuning"]
     missed = [

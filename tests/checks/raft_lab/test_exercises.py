@@ -68,7 +68,7 @@ def test_a_failure_has_a_film_and_a_success_removes_it(mine, tmp_path, capsys):
 
 def test_only_a_stage_has_a_film(mine, capsys):
     assert main(["lesson", "film", "3.2"]) == 2
-    assert "18.a, 18.b, 18.c, 18.d" in capsys.readouterr().err
+    assert "elections, replication, persistence, snapshots" in capsys.readouterr().err
 
 
 def test_a_folder_without_the_lab_is_told_how_to_add_it(mine, capsys):
