@@ -22,7 +22,7 @@ NAMES = {
     **{label: label.title() for label in ("space", "enter", "home", "end", "tab", "shift+tab")},
 }
 
-NOT_IN_TINY = {*"SsemurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh", "tab", "shift+tab"}
+NOT_IN_TINY = {*"SsmurLDVWlfM<>Z$cRQYAEg!J0OFBwxovbh", "tab", "shift+tab"}
 NOT_IN_BROWSER = set("jtq")
 BROWSER_SHORTCUTS = {"tab", "shift+tab", "Ctrl-P", "F1"}
 CAPITALIZED_IN_TERMINAL = set("pc")
@@ -163,6 +163,7 @@ def cases_for(edition, view):
     cases = dict(CASES)
     if edition == "tiny":
         cases |= {label: unavailable(label) for label in NOT_IN_TINY}
+        cases["e"] = Case(lambda old, new: new.tab == "code" and new.text != old.text)
     if view == "terminal":
         return cases | {label: cases[label.upper()] for label in CAPITALIZED_IN_TERMINAL}
     cases |= {label: unavailable(label) for label in NOT_IN_BROWSER}

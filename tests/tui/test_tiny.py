@@ -11,6 +11,7 @@ from learnetcd_tui.saved_state import Preferences
 from learnetcd_tui.stage import tiny_tour
 from learnetcd_tui.tabs.code import draw_code
 from tests.paths import ROOT
+from tests.stepping.tiny_cluster.copies import act
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 
@@ -72,3 +73,9 @@ def test_wrapped_code_fits_and_loses_nothing(width):
         rows = draw_code(code, width).lines
         assert max(row.width for row in rows) <= width
         assert "".join(row.text for row in rows).replace(" ", "") == text.replace(" ", "")
+
+
+def test_the_tour_elects_a_leader_before_it_follows_an_early_write():
+    run = open_run()
+    act(run, "Write to S1")
+    assert tiny_tour.next_tiny_hint(run.view().beat.after) == tiny_tour.NO_LEADER

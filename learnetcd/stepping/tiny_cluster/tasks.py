@@ -21,6 +21,17 @@ NAMES_BY_FUNCTION = {
     ".Member.run_timer": "timer",
 }
 
+AWAITED_BY_FUNCTION = {
+    "run_sync": "a worker thread",
+    "MemorySendStream.send_all": "its socket",
+    "MemoryReceiveStream.receive_some": "its socket",
+    "MemoryReceiveChannel.receive": "an item from a channel (a queue)",
+    "MemorySendChannel.send": "room in a channel (a queue)",
+    "Event.wait": "an event that another task sets",
+    "sleep": "time to pass",
+    "NurseryManager.__aexit__": "the tasks that it has started",
+}
+
 
 def task_name(machine: Machine, task: Task) -> str:
     """A task's role. One that a student's copy has added is named after its function."""
@@ -36,6 +47,15 @@ def waiting_frames(machine: Machine, task: Task) -> list[FrameType]:
     """The frames of the member's own code in which a task is suspended, outermost first."""
     texts = machine.world.sources.texts
     return [frame for frame, _ in task.iter_await_frames() if frame.f_code.co_filename in texts]
+
+
+def describe_awaited(machine: Machine, task: Task) -> str:
+    """What a task waits for, or "" if that is none of the usual things."""
+    for frame, _ in task.iter_await_frames():
+        is_own = frame.f_code.co_filename in machine.world.sources.texts
+        if not is_own and frame.f_code.co_qualname in AWAITED_BY_FUNCTION:
+            return AWAITED_BY_FUNCTION[frame.f_code.co_qualname]
+    return ""
 
 
 def waits_for_worker(task: Task) -> bool:

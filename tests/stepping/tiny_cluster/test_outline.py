@@ -78,6 +78,9 @@ def test_one_key_follows_a_write_from_its_handler_and_back():
     by_label = {item.label: item for item in items}
     assert marked(by_label["waits in submit()"]) == "result = await results.receive()"
     assert marked(by_label["execute() wakes 3"]) == "client.send_nowait(result)"
+    assert "an item from a channel" in by_label["waits in submit()"].sentence
+    assert "its socket" in by_label["waits in send()"].sentence
+    assert "queued its messages" in by_label["run()"].sentence
     # The write is over by now, but an earlier step must not show its future.
     assert not has_run(by_label["waits in submit()"], "return result")
     assert not has_run(by_label["run()"], "send_messages")

@@ -253,6 +253,7 @@ class Commands:
         options = ["--light"] if self.app.is_light else []
         try:
             with self.app.suspend():
+                print(f"Starting `{command}` ...", file=sys.__stderr__)
                 subprocess.run([sys.executable, "-m", *command.split(), *options], check=False)
         except SuspendNotSupported:
             self.controller.notice = f"Run `{command}` in a terminal."

@@ -9,8 +9,9 @@ from learnetcd.stepping.stage import Frame
 
 PREFERENCE = "has_seen_tiny_tour"
 
-START = "Tour 1/3: → takes a step. Press Shift-N to skip ahead, or Esc to end the tour."
+START = "Tour 1/3: elect a leader with →, or faster with Shift-N. Esc skips the tour."
 ELECT = "Tour 1/3: press Shift-N until there is a leader and the cluster is idle."
+NO_LEADER = "Tour 1/3: your request needs a leader first. Press Shift-N to elect one."
 WRITE = "Tour 2/3: press P, then Enter, to write a key."
 FOLLOW = "Tour 3/3: keep pressing e to follow the request through the tasks."
 FINISHED = "Tour complete. Press ← to go back, or i to see where each task waits."
@@ -20,7 +21,8 @@ def next_tiny_hint(frame: Frame) -> str:
     """What the user should do next."""
     states = [client.state for client in frame.clients]
     running = [member for member in frame.members if member.up]
-    if "waiting" in states:
+    has_leader = any(member.role == "leader" for member in running)
+    if "waiting" in states and has_leader:
         return FOLLOW
     if "ok" in states:
         return FINISHED
@@ -28,8 +30,9 @@ def next_tiny_hint(frame: Frame) -> str:
         return "Tour: press U to restart the member that is down."
     if frame.groups:
         return "Tour: press H to heal the partition."
+    if "waiting" in states:
+        return NO_LEADER
     if not any(member.term for member in running):
         return START
-    has_leader = any(member.role == "leader" for member in running)
     is_replicated = all(0 < member.commit_index == member.last_index for member in running)
     return WRITE if has_leader and is_replicated else ELECT

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
+from itertools import pairwise
 from typing import NamedTuple
 
 from rich.syntax import Syntax
@@ -39,6 +40,7 @@ class DrawnCode(NamedTuple):
     decisive: range
     """The rows of the lines that decided."""
     ran: list[int]
+    """The rows of the lines that ran, and of a comment on the decisive one."""
 
 
 def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> DrawnCode:
@@ -50,22 +52,29 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         lines += item("Called from ", callers, width, "comment")
     decisive: list[int] = []
     ran: list[int] = []
+    comments = [
+        line for line, below in pairwise(code.lines) if below.is_decisive and _is_comment(line)
+    ]
     for line in code.lines:
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
-        if line.ran or line.is_decisive:
+        if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
         if line.is_decisive:
             decisive += range(start, len(lines))
     return DrawnCode(lines, range(decisive[0], decisive[-1] + 1) if decisive else range(0), ran)
 
 
+def _is_comment(line: CodeLine) -> bool:
+    return line.text.lstrip().startswith("#")
+
+
 def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
     """A line of code with its value, which moves below it if it does not fit."""
     code = line.text.lstrip()
     indent = " " * min(GUTTER + len(line.text) - len(code), width // 2)
-    if code.startswith("#"):  # the lines of a comment have been joined
+    if _is_comment(line):  # the lines of a comment have been joined
         return item(f"{indent}# ", code.removeprefix("#"), width, "comment")
     pieces = [(code, "dim")] if is_dim else _highlight(code)
     if line.is_decisive:

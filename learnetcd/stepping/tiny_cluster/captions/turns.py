@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from inspect import getattr_static
 from typing import NamedTuple
 
 from trio.lowlevel import Task
@@ -10,7 +11,7 @@ from trio.lowlevel import Task
 from learnetcd.stepping.tiny_cluster.activity import TaskEvent
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
-from learnetcd.stepping.tiny_cluster.tasks import LOOP, task_name, waits_for_worker
+from learnetcd.stepping.tiny_cluster.tasks import LOOP, describe_awaited, task_name
 
 HANDOVERS = {
     "wakes": "The {task} wakes the {other}, which runs once the {task} waits.",
@@ -40,7 +41,10 @@ def describe_event(
         label = f"{function} {event.verb} {reference}"
         return ItemWords(label, sentence, f"{event.verb} the {other}")
     if event.is_in_worker:
-        return ItemWords(function, f"A worker thread runs {function}, while the {task} waits.")
+        sentence = f"A worker thread runs {function}, while the {task} waits."
+        if is_after_fsync and event.task in numbers:
+            sentence = f"The fsync ends first. The picture also shows what the {task} does next."
+        return ItemWords(function, sentence)
     match event.verb:
         case "resumes":
             sentence = f"The {task}'s wait is over, so it continues from this line."
@@ -49,14 +53,24 @@ def describe_event(
             return ItemWords(f"resumes in {function}", sentence, "resumes here")
         case "awaits":
             sentence = f"The {task} cannot pass this await until a worker thread has finished."
+            if task == "loop" and _has_unsent_messages(machine):
+                sentence = "Raft has only queued its messages. They wait until this await returns."
             return ItemWords(function, sentence, "waits here")
         case "waits":
-            subject = " for a worker thread" if waits_for_worker(event.task) else ""
-            sentence = f"The {task} waits here{subject}, and other tasks can run."
+            sentence = f"The {task} waits here, and other tasks can run."
+            if awaited := describe_awaited(machine, event.task):
+                sentence = f"The {task} waits for {awaited}. Others can run."
             return ItemWords(f"waits in {function}", sentence, "waits here")
         case _:
             file = file_name(event.call.path)
             return ItemWords(function, f"The {task} runs {function} in {file}.")
+
+
+def _has_unsent_messages(machine: Machine) -> bool:
+    """This must not run a student's code, such as a property."""
+    raft = getattr_static(machine.member, "raft", None)
+    outbox = getattr_static(raft, "outbox", None)
+    return isinstance(outbox, list) and bool(outbox)
 
 
 def _short_name(machine: Machine, task: Task) -> str:
