@@ -52,7 +52,8 @@ def run(args: Namespace) -> int:
 
 def check_named(folder: Path, name: str) -> int:
     """Run one scenario or project. Nothing else is checked, so a skip is not a success."""
-    outcomes = run_scenarios(folder, find_scenarios(name))
+    scenarios = find_scenarios(name)
+    outcomes = run_scenarios(folder, scenarios)
     if "failed" in outcomes:
         return 1
     if "skipped" in outcomes:
@@ -61,6 +62,7 @@ def check_named(folder: Path, name: str) -> int:
     if name in PROJECTS:
         print("\n" + fill(f"Not tested: {PROJECTS[name].untested}", width=79))
         print("To check that everything else still works, run this again without --scenario.")
+    print(f"\nTo watch it, run this.\n\n  {tui_command(folder, scenarios[0])}")
     return 0
 
 
@@ -81,10 +83,14 @@ def run_scenarios(folder: Path, scenarios: Sequence[Scenario]) -> set[str]:
         if verdict.outcome == "failed":
             if verdict.has_run:
                 print("To watch it, run this. Saving a fix plays the scenario again.\n")
-                path = shlex.quote(folder.as_posix())
-                print(f"  learnetcd tui --tiny {path} --scenario {scenario.name}")
+                print(f"  {tui_command(folder, scenario)}")
             break
     return outcomes
+
+
+def tui_command(folder: Path, scenario: Scenario) -> str:
+    """The command that opens a scenario at its last step."""
+    return f"learnetcd tui --tiny {shlex.quote(folder.as_posix())} --scenario {scenario.name}"
 
 
 def search(edition: editions.Edition, seeds: int) -> int:

@@ -50,7 +50,7 @@ TTL_PARTS = (
 )
 PRE_VOTE = Scenario("pre-vote", "cut off a follower, and let it return", pre_vote.rejoin)
 READ_INDEX = Scenario(
-    "read-index", "read at a follower, and at new and old leaders", read_index.read_everywhere
+    "read-index", "read despite failovers, late replies and fast clocks", read_index.read_everywhere
 )
 PROJECTS = {
     "ttl": Project(
@@ -58,8 +58,16 @@ PROJECTS = {
         "clocks that disagree. Each real process has its own `trio.current_time()`, so keep that "
         "time out of the log and the snapshot.",
     ),
-    "pre-vote": Project((PRE_VOTE,), "late replies to a poll, and polls between different terms."),
-    "read-index": Project((READ_INDEX,), "lost confirmations, and a leader that is elected twice."),
+    "pre-vote": Project(
+        (PRE_VOTE,),
+        "late replies, and members in different terms. Make sure that a late yes starts no "
+        "election, and that a member whose term is behind can catch up.",
+    ),
+    "read-index": Project(
+        (READ_INDEX,),
+        "a leader that is elected again. Make sure that a reply from its earlier term cannot "
+        "confirm a read. Nor is a read required to survive a lost message: it may time out.",
+    ),
 }
 
 
