@@ -441,7 +441,7 @@ def optional_note(id_: str, lessons_dir: Path | None) -> str:
 
 def _optional_note(exercise: Exercise) -> str:
     if exercise.required_on:
-        return f" ({exercise.required_on} route)"
+        return f" (required only for {exercise.required_on}s)"
     return " (optional)" if exercise.optional else ""
 
 

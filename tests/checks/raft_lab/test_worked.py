@@ -120,4 +120,4 @@ def test_a_reader_who_asks_gets_the_worked_version(capsys):
 @pytest.mark.parametrize("stage", [[], ["18.e"], ["3.2"]])
 def test_only_a_stage_with_code_has_a_worked_version(stage, capsys):
     assert main(["lesson", "solution", *stage, "--worked"]) == 2
-    assert "18.a, 18.b, 18.c, 18.d" in capsys.readouterr().err
+    assert "elections, replication, persistence, snapshots" in capsys.readouterr().err
