@@ -149,8 +149,10 @@ LONG = (
     "checks/raft_lab/test_stages.py::test_the_variations_that_some_mistakes_build_on",
     "lab/test_class_proxy.py::test_a_class_votes_through_a_proxy[root",
     "lab/test_stage.py::test_the_stage_is_small_readable_and_steady[1366",
+    "lessons/test_last_notebook.py::test_each_projects_cell",
     "oracle/test_truth.py",
     "stepping/tiny_cluster/test_projects.py::test_all_projects_together",
+    "stepping/tiny_cluster/test_projects.py::test_saving_replays",
     "stepping/tiny_cluster/test_scenarios.py::test_another_correct_raft",
 )
 """Only `make long` runs these."""
