@@ -34,3 +34,13 @@ def test_a_write_keeps_its_fsync_after_a_snapshot_and_a_crash():
     screen = screen_after(new_app(), *WRITE, "tab", "/take snapshot", "enter", "K", size=SMALL)
     assert "inside S2 (down)" in screen
     assert screen.count("[fsync") == 3
+
+
+def test_a_restarted_leader_is_marked_for_the_rest_of_its_term():
+    assert "was leader" in screen_after(new_app(), *PUT, "KU", "right", size=SMALL)
+
+
+def test_a_response_does_not_hide_that_another_request_waits():
+    screen = screen_after(new_app(), *ELECTION, "G", "enter", ".", "G", "enter", "right")
+    assert "You (+1 waiting)" in screen
+    assert "to the earlier get" in screen

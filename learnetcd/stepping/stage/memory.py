@@ -129,6 +129,9 @@ class Memory:
         return replace(frame, members=members, meters=(*meters, *frame.meters), lost=self.lost)
 
     def _annotate_member(self, member: Member) -> Member:
+        winners = ((victory.leader, victory.term) for victory in self.victories)
+        if member.role != "leader" and (member.id, member.term) in winners:
+            member = replace(member, has_led=True)
         return _with_own_losses(_mark_committed_entries(member, self.committed), self.discarded)
 
     def _victories_after(self, span: Span) -> tuple[ElectionWin, ...]:

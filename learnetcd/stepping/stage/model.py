@@ -181,6 +181,8 @@ class Member:
     """It has stepped down or crashed as the leader in this beat."""
     progress: tuple[Progress, ...] = ()
     """Empty unless it leads."""
+    has_led: bool = False
+    """It has won the election of its current term, but no longer leads."""
     outdated: bool = False
     """It believes that it leads, but a later term has a leader."""
     heartbeat_ms: int | None = None

@@ -110,3 +110,13 @@ def test_a_held_message_says_so_however_few_rows_are_shown():
 
 def test_a_lost_message_gives_no_reason():
     assert "2>1 x=1 lost" in told(played(ELECTION, "put S2 x=1", "crash S1", "→→"))
+
+
+def test_a_leader_stays_outdated_when_its_successor_crashes():
+    stage = played(ELECTION, "partition 2|13", "time out S3", "run 100 ms", "crash S3")
+    assert [member.id for member in stage.view().beat.after.members if member.outdated] == [2]
+
+
+def test_a_rejection_says_where_the_logs_differ():
+    stage = played(ELECTION, "put S2 x=1", "X", "put S2 x=2", "run 50 ms")
+    assert "1>2 ✗ mismatch at 2 arrives" in told(stage)

@@ -248,7 +248,7 @@ def test_the_tally_follows_the_caption_when_writes_overlap():
 
 def test_an_acknowledgment_leaves_before_its_sender_saves_the_next_entry():
     rows = told(played(ELECTION, "put S2 x=1", "put S2 x=2", "→→→"))
-    assert "1>2 ack 2 arrives, sent before saving entry 3" in rows
+    assert "1>2 ack 2 arrives, sent before S1 saved entry 3" in rows
 
 
 def test_going_back_undoes_one_step_of_a_programs_run():

@@ -74,6 +74,8 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
         return lines
     leader = max(frame.members, key=lambda member: (bool(member.progress), member.term))
     tracked = {peer.member: (peer.match_index, peer.next_index) for peer in leader.progress}
+    if leader.outdated:  # its indexes would contradict the logs beside them
+        tracked = {}
     rows: list[Sequence[object]] = [INDEX_NAMES if tracked else INDEX_NAMES[:1]]
     for member in frame.members:
         rows.append((_commit_text(member), *tracked.get(member.id, ())))

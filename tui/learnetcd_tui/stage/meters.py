@@ -39,6 +39,8 @@ def meters_of(beat: Beat, frame: Frame) -> list[Meter]:
             for meter in meters
             if meter.index in (0, beat.subject_index) or (meter.owner, meter.index) in counted
         ]
+    bystanders = {one.id for one in frame.members if one.outdated and one.id not in beat.focus}
+    meters = [one for one in meters if one.owner not in bystanders or one.id in beat.subjects]
     if not meters:
         return [frame.empty_meter] if frame.empty_meter else []
     return [meter for meter in meters if meter.id == max(meters, key=rank).id]

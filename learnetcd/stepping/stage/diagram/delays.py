@@ -85,7 +85,7 @@ def _reason_from(change: Change, sent: Transit, name: str) -> str:
             return f"sent before {name} {NEW_ROLES[kind]}"
         if sent.kind in ("ack", "reject"):  # or it would seem to describe the new log
             if kind == "saved":
-                return f"sent before saving entry {change.indexes[-1]}"
+                return f"sent before {name} saved entry {change.indexes[-1]}"
             if kind in ("discarded", "installed-snapshot"):
-                return "sent before its log changed"
+                return f"sent before {name}'s log changed"
     return ""

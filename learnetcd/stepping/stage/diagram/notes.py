@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from learnetcd.stepping.labels import abbreviation
 from learnetcd.stepping.stage.diagram.model import Note, Tone
 from learnetcd.stepping.stage.occurrences import Change, ChangeKind, Occurrence, Party
 
@@ -78,7 +79,7 @@ def build_note(change: Change, beat: Sequence[Occurrence] = ()) -> Note:
         if len(change.indexes) > 1:
             words += " from" if is_removal else " up to"
         if text == "no-op" and _has_other_entries(change, beat):  # every term has a no-op
-            text = f"entry {index}"
+            text = abbreviation(f"entry {index}", str(index))
     return Note(
         id=change.id,
         step=change.step,

@@ -59,9 +59,11 @@ def build_member(
 
 
 def with_outdated_leaders(members: Sequence[Member]) -> tuple[Member, ...]:
-    """Mark each leader whose term is below that of another leader."""
+    """Mark each leader whose term is below that of another leader, or of any entry."""
     leaders = [member for member in members if member.role == "leader"]
-    latest = max((leader.term for leader in leaders), default=0)
+    terms = [leader.term for leader in leaders]
+    terms += (member.log[-1].term for member in members if member.log)
+    latest = max(terms, default=0)
     outdated = {leader.id for leader in leaders if leader.term < latest}
     return tuple(
         replace(member, outdated=True) if member.id in outdated else member for member in members

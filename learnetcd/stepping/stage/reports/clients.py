@@ -73,7 +73,13 @@ def _which_request(report: Report, record: ClientRecord) -> str:
     world = report.span.after
     if record.request_id == world.clients.last_id and not world.clients.pending:
         return ""
-    return Label("to ", brief_label(request_summary(record, world)))
+    request = request_summary(record, world)
+    latest = world.clients.get(world.clients.last_id)
+    if latest and latest.request_id != record.request_id and latest.client == record.client:
+        is_overtaken = 0 < latest.answered_in <= report.step.number
+        if is_overtaken or request_summary(latest, world) == request:
+            return Label("to the earlier ", brief_label(request))
+    return Label("to ", brief_label(request))
 
 
 def _send(report: Report, id_: str, record: ClientRecord, client: str, label: str) -> None:

@@ -55,12 +55,13 @@ def report_departures(report: Report) -> None:
 
 
 def _transit(report: Report, packet: Packet, phase: Phase, *, is_routine: bool = False) -> Transit:
+    is_correction = _corrects_term(report.step, packet.message)
     return Transit(
         id=message_id(*packet.key),
         step=report.step.number,
         at_ms=report.step.at_ms,
         phase=phase,
-        kind=message_kind(packet.message),
+        kind="other" if is_correction else message_kind(packet.message),
         sender=packet.sender,
         receiver=packet.receiver,
         label=_label(report, packet),
@@ -74,12 +75,24 @@ def _label(report: Report, packet: Packet) -> str:
         return _purpose_of_empty_append(report.step, message)
     if isinstance(message, raft.Heartbeat) and message.read_round:
         return Label("♥", abbreviation(" leader?", "?"))
-    if isinstance(message, raft.AppendEntriesReply) and not message.rejected:
-        is_correction = not message.index and not report.step.has(replication.EntriesAccepted)
-        return f"term {message.term}" if is_correction else f"ack {message.index}"
+    if _corrects_term(report.step, message):
+        if report.step.has(elections.OldTermIgnored):
+            return Label("✗ ", abbreviation("rejects old term", "old term"))
+        return Label(abbreviation("reply: term ", "term "), str(message.term))
+    if isinstance(message, raft.AppendEntriesReply):
+        if message.rejected:
+            return Label("✗ ", abbreviation(f"mismatch at {message.index}", "mismatch"))
+        return f"ack {message.index}"
     if isinstance(message, raft.ForwardProposal):
         return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))
     return LABELS.get(type(message)) or message_label(message, report.span.after)
+
+
+def _corrects_term(step: Step, message: raft.Message) -> bool:
+    """Whether a reply only tells an outdated leader the current term."""
+    if not isinstance(message, raft.AppendEntriesReply) or message.index:
+        return False
+    return not step.has(replication.EntriesAccepted)
 
 
 def _purpose_of_empty_append(step: Step, append: raft.AppendEntries) -> str:

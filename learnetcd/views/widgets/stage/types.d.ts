@@ -35,6 +35,7 @@ interface Member {
   term: number;
   was_term?: number;
   was_leader?: boolean;
+  has_led?: boolean;
   outdated?: boolean;
   up: boolean;
   paused: boolean;

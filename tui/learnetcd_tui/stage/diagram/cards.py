@@ -53,7 +53,9 @@ def draw_cards(frame: Frame, clients: Sequence[Client], lanes: Lanes, selected: 
     for name in lanes.clients:
         box = Box(lanes.left(name), 0, lanes.client_width, CARD_ROWS)
         gap = 0 if name == lanes.clients[-1] else 1  # a member's card brings its own
-        _draw_client(grid, box, name, requests.get(name), frame.labels, box.width - gap)
+        room = box.width - gap
+        heading = _client_heading(name, frame, room)
+        _draw_client(grid, box, heading, requests.get(name), frame.labels, room)
     for member in frame.members:
         box = Box(lanes.left(member.id), 0, lanes.pitch - 1, CARD_ROWS)
         _draw_member(grid, box, member, frame, member.id == selected)
@@ -62,6 +64,16 @@ def draw_cards(frame: Frame, clients: Sequence[Client], lanes: Lanes, selected: 
     for y in range(grid.height):
         tint_cut_off_members(grid, y, lanes, Backdrop.of(frame))
     return grid.lines()
+
+
+def _client_heading(name: str, frame: Frame, room: int) -> str:
+    """Its name, and how many of its requests wait behind a response on its card."""
+    states = [client.state for client in frame.clients if client.name == name]
+    waiting = states.count("waiting")
+    if not waiting or states[-1] == "waiting":
+        return name
+    forms = (f"{name} (+{waiting} waiting)", f"{name}, {waiting} waiting", f"+{waiting} waiting")
+    return next((form for form in forms if width_of(form) <= room), name)
 
 
 def _draw_client(
@@ -134,7 +146,7 @@ def _term_text(member: Member, frame: Frame, room: int) -> str:
 
 def _vote_text(member: Member, frame: Frame) -> str:
     """A vote matters only until its term's election is over."""
-    if member.was_leader:
+    if member.was_leader or member.has_led:
         return "was leader"
     has_leader = any(
         other.role == "leader" and other.term >= member.term for other in frame.members

@@ -45,7 +45,7 @@ class Viewport:
         self._pending = self._fit_pending(diagram.pending)
         self._room = max(0, height - max(len(self._pending), RESERVED_ROWS))
         if height <= RESERVED_ROWS and not mark:  # only the newest rows fit
-            self._past = (*diagram.rows, *_sent_in(state, diagram.pending)[: height - 1])
+            self._past = [*diagram.rows, *_sent_in(state, diagram.pending)[: height - 1]]
             self._pending = []
             self._room = height
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled

@@ -124,7 +124,7 @@ def _note_text(note: Note, room: int, emphasis: Emphasis, neighbors: frozenset[s
     text: str = note.text
     if width_of(text) > room:
         spare = room - width_of(note.words) - 1
-        if spare >= MIN_OBJECT_WIDTH:
+        if spare >= min(MIN_OBJECT_WIDTH, width_of(Label(note.object).abbreviated)):
             text = Label(note.words, " ", clip_text(note.object, spare, neighbors))
         else:
             text = clip_text(note.short_text, room)
