@@ -233,7 +233,7 @@ def test_every_tab_shows_the_selection(target, name, function):
 def test_without_a_selection_every_tab_shows_the_member_that_restarted():
     app = new_app()
     screen_after(app, *ELECTION, "P", "enter", *["right"] * 5, "KU")
-    assert "entry 2 is committed, but S2 does not know that yet" in text_of("why", app.controller)
+    assert "entry 2 is committed, but S2 forgot that" in text_of("why", app.controller)
     for tab in ("code", "store", "disk"):
         assert text_of(tab, app.controller).startswith("S2"), tab
 

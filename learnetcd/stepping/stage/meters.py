@@ -116,7 +116,7 @@ def with_commit_meters(
     for member in frame.members:
         if member.copies is None:
             continue
-        index = (subjects or {}).get(member.id) or _next_to_commit(member)
+        index = (subjects or {}).get(member.id) or _next_to_commit(member, frame)
         tile = member.tile_at(index)
         if tile is None:
             continue
@@ -133,11 +133,12 @@ def counted_index(leader: Member, index: int) -> int:
     return index
 
 
-def _next_to_commit(leader: Member) -> int:
+def _next_to_commit(leader: Member, frame: Frame) -> int:
     """The index of the leader's first uncommitted entry of its own term, or else of its last."""
     for tile in leader.log:
         # Entries of earlier terms commit only with a later one.
-        if tile.index > leader.commit_index and tile.term == leader.term:
+        is_open = tile.index > leader.commit_index and tile.term == leader.term
+        if is_open and not _is_committed_anywhere(tile, frame):
             return tile.index
     return leader.last_index
 

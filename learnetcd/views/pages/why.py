@@ -109,7 +109,7 @@ def _parts(subject: Subject, page: Page) -> None:
 
 def _raft(member: Member) -> str:
     if (index := member.marked_index) > member.commit_index:
-        return f"entry {index} is committed, but {member.name} does not know that yet"
+        return f"entry {index} is committed, but {member.name} forgot that when it restarted"
     if member.commit_index:
         return f"committed up to entry {member.commit_index}"
     return f"{member.status}, no commits yet"

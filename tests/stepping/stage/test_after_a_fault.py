@@ -120,3 +120,9 @@ def test_a_leader_stays_outdated_when_its_successor_crashes():
 def test_a_rejection_says_where_the_logs_differ():
     stage = played(ELECTION, "put S2 x=1", "X", "put S2 x=2", "run 50 ms")
     assert "1>2 ✗ mismatch at 2 arrives" in told(stage)
+
+
+def test_an_outdated_leader_counts_the_entry_that_is_still_open():
+    stage = played(ELECTION, "put S2 x=1", "→", "partition 2|13", "put S2 x=2", "run 3000 ms")
+    (meter,) = (meter for meter in stage.view().beat.after.meters if meter.id == "meter-commit-2")
+    assert (meter.index, meter.text) == (3, "1 of 3: cannot commit")

@@ -133,6 +133,9 @@ class Arrival:
         if not index:
             return self._say("{message} brings nothing new, and {who} replies.", routine.REPEATED)
         template = "{message} brings nothing new: {who} already has {entry}, and says so."
+        is_commit_notice = not append.entries and append.commit_index >= index
+        if is_commit_notice and not self._step.has(replication.CommitLearned):
+            template = "{message} brings nothing new: an earlier message told {who} of the commit."
         if not self._step.sent:
             template = (
                 "{message} brings nothing new: {who} has {entry}, and replies after its fsync."

@@ -77,7 +77,8 @@ def _which_request(report: Report, record: ClientRecord) -> str:
     latest = world.clients.get(world.clients.last_id)
     if latest and latest.request_id != record.request_id and latest.client == record.client:
         is_overtaken = 0 < latest.answered_in <= report.step.number
-        if is_overtaken or request_summary(latest, world) == request:
+        is_ambiguous = is_overtaken or request_summary(latest, world) == request
+        if is_ambiguous and record.outcome != "unknown":  # a note has no room for more words
             return Label("to the earlier ", brief_label(request))
     return Label("to ", brief_label(request))
 
