@@ -88,6 +88,7 @@ function drawQuestion({ text, options }, result) {
     : screen.qr_code
       ? "Scan to vote"
       : "Raise your hand";
+  find("advice").hidden = isOpen && total > 0 && !screen.qr_code; // the hands have been counted
   find("hands").hidden = !isOpen || total > 0 || !screen.hands_example;
   find("hands").replaceChildren("Type the counts, as in ", element("kbd", "", screen.hands_example ?? ""));
   shrinkToFit(find("panel"));

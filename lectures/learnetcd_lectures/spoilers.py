@@ -127,14 +127,14 @@ def _recolor(item: _Colored, tone: Tone) -> _Colored:
 
 
 def _meters_without_conflicts(frame: Frame) -> tuple[Meter, ...]:
-    """The same meters, but none says that its entry cannot commit."""
+    """The meters, except those that say that their entry cannot commit."""
     members = (replace(_member_without_conflicts(one), outdated=False) for one in frame.members)
     indexes = {meter.owner: meter.index for meter in frame.meters if meter.kind == "commit"}
     recounted = with_commit_meters(
         replace(frame, members=tuple(members)), indexes, committers=indexes
     )
-    shown = {meter.id for meter in frame.meters}
-    return tuple(meter for meter in recounted.meters if meter.id in shown)
+    shown = {(meter.id, meter.text) for meter in frame.meters}
+    return tuple(meter for meter in recounted.meters if (meter.id, meter.text) in shown)
 
 
 def _member_without_conflicts(member: Member) -> Member:
