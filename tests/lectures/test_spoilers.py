@@ -146,9 +146,9 @@ def test_an_unsafe_commit_shows_its_count_of_copies_and_not_the_earlier_election
     ]
 
 
-def test_old_transactions_do_not_contradict_an_expired_lock():
+def test_the_transaction_that_took_a_lock_is_not_shown_once_it_expires():
     lecture = start_presentation("locks")
     lecture.go_to(question_index(lecture, "Ann's program pauses") + 1)
     board = json.dumps(published_script(lecture)["beats"][-1]["board"])
     assert "then put lock=ann" not in board
-    assert "it existed" in board
+    assert "expired" in board

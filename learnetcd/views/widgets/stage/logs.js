@@ -180,7 +180,7 @@ function wideFace(entry, { width, height }, beat) {
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
       const y = lineHeight * (row - (rows.length - Number(!isBandBelow)) / 2);
-      const isShort = hasTwoLines && widthOf(words, "code bold") < 0.55 * room; // a projector enlarges it
+      const isShort = hasTwoLines && widthOf(words, "code bold") < 0.5 * room; // a projector enlarges it
       return text(x, y, words, isShort && !isLong ? `${look} short` : look);
     }),
     hasBand && termBand(entry, band, isBandBelow ? `term ${entry.term}` : String(entry.term)),

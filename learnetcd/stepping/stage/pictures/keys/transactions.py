@@ -114,13 +114,11 @@ def _failure_reason(run: StoreRun, compares: Sequence[Compare], revision: int) -
     if not oldest <= revision <= keys.revision:
         return None
     actual = keys.get(compare.key, revision)
-    has_changed = actual != keys.get(compare.key, keys.revision)
     if actual is None:
-        return "was missing" if has_changed else "no such key"
+        return "no such key"
     if tests_absence(compare):
-        return "it existed" if has_changed else "it exists"
-    verb = "was" if has_changed else "is"
-    return Label(f"it {verb} ", _field_text(actual, _compared_field(compare)))
+        return "it exists"
+    return Label("it is ", _field_text(actual, _compared_field(compare)))
 
 
 def _compared_field(compare: Compare) -> str:
