@@ -253,6 +253,7 @@ def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_pat
             assert (path.parent / target).is_file()
     mine = here / notebooks[0] / notebook.file_name(chapters()[0])
     assert notebook.file_name(chapters()[1]) in mine.read_text()
+    assert "Finding your way" in mine.read_text()
     mine.write_text("mine")
     lab.prepare_folder(str(here))
     assert mine.read_text() == "mine"

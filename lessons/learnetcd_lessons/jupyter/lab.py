@@ -63,6 +63,8 @@ def run(args: Namespace) -> int:
     command = server_command(lessons_dir, url, port=args.port, browser=not args.no_browser)
     provide_dot()
     variables = environment()
+    if not all(file.path.exists() for file in notebook_files(lessons_dir)):
+        print("The later chapters will appear in their folders over the next few minutes.")
     print(f"Starting JupyterLab in {lessons_dir}. To stop it, press Ctrl+C twice.")
     with chdir(lessons_dir):  # JupyterLab's terminals open here
         # The other chapters take a minute, which the learner spends on the first.

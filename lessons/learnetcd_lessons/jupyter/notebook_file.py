@@ -45,6 +45,11 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.jupyter.layout import CONTENTS_FILE, notebook_path, resolve_links
 
 EDITION_KEY = "learnetcd_edition"
+FOLDER_GUIDE = """\
+**Finding your way.** The folder icon above the file list leads to all chapters, in reading order.
+In each folder, open the notebook (`.ipynb`). The files beside it store your answers, so you need
+not open them. On the first start, the later notebooks take a few minutes to appear.
+"""
 EXERCISE_CALL = re.compile(r'lesson\.(?:check|open|predict)\("(\w+)"')
 
 
@@ -119,6 +124,9 @@ class NotebookFile:
         """Return the contents of a new notebook, marked with its edition."""
         contents: dict[str, Any] = json.loads(self._render())
         contents["metadata"][EDITION_KEY] = self._current_edition()
+        if self.chapter is chapters()[0]:
+            guide = notebook.markdown_cell(FOLDER_GUIDE) | {"id": "folder-guide"}
+            contents["cells"].append(guide)
         if self.chapter is FAULT_TEST:  # our runs would pass for the learner's, and spoil them
             for cell in contents["cells"]:
                 cell.get("outputs", []).clear()
