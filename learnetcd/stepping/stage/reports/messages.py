@@ -77,11 +77,11 @@ def _label(report: Report, packet: Packet) -> str:
         return Label("♥", abbreviation(" leader?", "?"))
     if _corrects_term(report.step, message):
         if report.step.has(elections.OldTermIgnored):
-            return abbreviation("✗ rejects old term", "old term")
+            return abbreviation("✗ rejects old term", "✗ reject")
         return Label(abbreviation("reply: term ", "term "), str(message.term))
     if isinstance(message, raft.AppendEntriesReply):
         if message.rejected:
-            return abbreviation(f"✗ mismatch at {message.index}", "mismatch")
+            return abbreviation(f"✗ mismatch at {message.index}", "✗ reject")
         return f"ack {message.index}"
     if isinstance(message, raft.ForwardProposal):
         return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))
