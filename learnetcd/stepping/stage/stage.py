@@ -237,11 +237,13 @@ class Stage:
 
     def decisive_beat(self) -> int | None:
         """The number of the beat that makes the scene's point, if its author wrote captions."""
-        stops = self.view().stops
-        step = self._outline.storyboard.decisive_step if self._outline else None
-        if step is None:
-            return None
-        return min(bisect_left([stop.step for stop in stops], step), len(stops) - 1)
+        return max(self.marked_beats(), default=None)
+
+    def marked_beats(self) -> list[int]:
+        """The numbers of the beats that the author has marked, ending with the decisive one."""
+        ends = [stop.step for stop in self.view().stops]
+        steps = self._outline.storyboard.marked_steps if self._outline else []
+        return [min(bisect_left(ends, step), len(ends) - 1) for step in steps]
 
     def nearest_mark(self, direction: int) -> int | None:
         """The number of the next (1) or previous (-1) beat with a label, or else of the start."""

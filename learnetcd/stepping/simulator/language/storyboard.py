@@ -112,9 +112,14 @@ class Storyboard:
 
     @property
     def decisive_step(self) -> int | None:
-        """The step that makes the scene's point: the marked caption's, or else the last one's."""
-        marked = [caption for caption in self.captions if caption.is_decisive] or self.captions
-        return marked[-1].last if marked else None
+        """The step that makes the scene's point."""
+        return max(self.marked_steps, default=None)
+
+    @property
+    def marked_steps(self) -> list[int]:
+        """The steps of the captions that are marked with `"!`, or else that of the last one."""
+        marked = [caption for caption in self.captions if caption.is_decisive]
+        return [caption.last for caption in marked or self.captions[-1:]]
 
 
 def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:

@@ -45,6 +45,8 @@ SLOT_GAP = 6
 
 SMALL_RADIUS = 30
 """A member up to this size has room for only one line below its name."""
+EVIDENT_STATUSES = ("follower", "candidate", "leader", "crashed")
+"""A member's colors show these, so that line is free for its term."""
 FULL_CROWN_RADIUS = 40
 """A member below this size gets a smaller crown."""
 TIMER_OFFSET = 6
@@ -191,19 +193,25 @@ def _draw_member_text(
     member: Member, radius: float, ink: str, *, shows_term: bool
 ) -> Iterator[Markup]:
     """Its name, above its status and its term. A small disc has room for only one of those."""
+    is_small = radius <= SMALL_RADIUS
     rows = [member.status]
     if shows_term and member.has_started:
-        old_term = f"{struck(str(member.was_term))} " if member.was_term else ""
+        old_term = f"{struck(str(member.was_term))} " if member.was_term and not is_small else ""
         rows.append(Markup(f"term {old_term}{member.term}"))
-    if radius <= SMALL_RADIUS:
-        rows = [member.membership or rows[-1]]
+    if is_small:
+        rows = [rows[-1] if member.status in EVIDENT_STATUSES else member.status]
     name = fit_label(member.name, cells_in(radius * 1.1))
     top = 3 if len(rows) > 1 else radius * 0.3
     name_y = top - 3 - radius * 0.38
     yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
     pitch = radius * 0.4
     for number, row in enumerate(rows):
-        yield text(0, top + pitch * number, row, ink)
+        y = top + pitch * number
+        if is_small and prose_width(row) > 1.7 * radius:
+            size = FONT_SIZE * 1.7 * radius / prose_width(row)
+            yield fitted_text(-prose_width(row, size) / 2, y, row, ink, size)
+        else:
+            yield text(0, y, row, ink)
 
 
 def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:

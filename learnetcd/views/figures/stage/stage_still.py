@@ -78,7 +78,7 @@ def still_image(frame: Frame, sentence: str) -> Markup:
 
 
 def film_strip(stage: Stage) -> Markup:
-    """The three most telling frames from the current one on, in order."""
+    """The beginning, the decisive step and the outcome of the run that lies ahead."""
     beats = select_key_beats(stage, 3)
     if beats[0].board:
         return board_strip(beats)
@@ -129,25 +129,22 @@ def log_strip(beats: Sequence[Beat]) -> Markup:
 def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     """Choose up to `count` beats from the current one on, and return them in order.
 
-    The decisive beat, which makes the scene's point, is preferred to all others.
+    The decisive beat is preferred, then the outcome, any other marked beats, and the beginning.
     """
     view = stage.view()
-    decisive = stage.decisive_beat()
-    kinds = [stop.kind for stop in view.stops[view.number : view.number + MAX_BEATS]]
-
-    def rank(index: int) -> tuple[bool, int]:
-        kind = kinds[index]
-        is_dull = kind not in KIND_PRIORITY or kind in kinds[:index]
-        return is_dull, kind_rank(kind)
-
-    numbers = [view.number + index for index in sorted(range(len(kinds)), key=rank)]
-    if view.beat.board:  # the kinds are Raft's, so these are evenly spaced instead
-        last = max(numbers) if decisive is None or decisive < view.number else decisive
-        spaced = (last - (last - view.number) * part // count for part in range(count))
-        numbers = [*spaced, *sorted(numbers)]
-    elif decisive is not None and decisive >= view.number:
-        numbers.insert(0, decisive)
-    numbers = list(dict.fromkeys(numbers))[:count]
+    last = len(view.stops) - 1
+    beginning = min(view.number + 1, last)
+    marked = [number for number in stage.marked_beats() if number >= view.number]
+    if marked:
+        decisive = marked.pop()
+    else:
+        last = min(last, view.number + MAX_BEATS)
+        ahead = range(beginning, last + 1)
+        decisive = min(ahead, key=lambda number: kind_rank(view.stops[number].kind))
+        if view.beat.board:  # the kinds describe only Raft's picture
+            decisive = last
+    preferred = [decisive, last, *reversed(marked), beginning, *reversed(range(view.number, last))]
+    numbers = list(dict.fromkeys(preferred))[:count]
     return [stage.beats(number, number)[0] for number in sorted(numbers)]
 
 
