@@ -23,7 +23,9 @@ from learnetcd.etcd.tracing.membership import ReadIndexGiven
 from learnetcd.etcd.tracing.replication import EntriesRemoved, EntryCommitted, SnapshotAccepted
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
-from learnetcd.stepping.simulator.decisions import Drop
+from learnetcd.stepping.simulator.decisions import Crash, Drop
+from learnetcd.stepping.simulator.timeline import Timeline
+from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.captions.endings import is_uneventful
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet
 from learnetcd.stepping.stage.meters import read_meter, vote_meters, voters_in
@@ -90,7 +92,7 @@ class Memory:
         return Memory(
             victories=self._victories_after(span),
             defeats=tuple(_defeats(span)),
-            committed=self.committed | _forgotten_commits(span),
+            committed=self.committed | _forgotten_commits(span.before, span.after),
             discarded=self.discarded.union(_discards(span)),
             lost=self._lost_after(span),
             read=_confirmed_read(span),
@@ -128,6 +130,11 @@ class Memory:
             meters += victory.meters
         members = tuple(map(self._annotate_member, frame.members))
         return replace(frame, members=members, meters=(*meters, *frame.meters), lost=self.lost)
+
+    def mark_commits(self, frame: Frame) -> Frame:
+        """Add only the remembered commits to a frame."""
+        members = (_mark_committed_entries(member, self.committed) for member in frame.members)
+        return replace(frame, members=tuple(members))
 
     def _annotate_member(self, member: Member) -> Member:
         winners = ((victory.leader, victory.term) for victory in self.victories)
@@ -179,6 +186,19 @@ class Memory:
         return self.idle_rounds
 
 
+def opening_memory(timeline: Timeline, world: World) -> Memory:
+    """What the members that are down when a scene opens knew to be committed."""
+    crashed_after = {
+        decision.member: step
+        for step, decision in enumerate(timeline.decisions_between(0, world.step))
+        if isinstance(decision, Crash) and not world.alive(decision.member)
+    }
+    committed: set[_EntryCopy] = set()
+    for step in crashed_after.values():
+        committed |= _forgotten_commits(timeline.world_at(step), timeline.world_at(step + 1))
+    return Memory(committed=frozenset(committed))
+
+
 class BeatPart:
     """One cause and its effect in Raft: a span, with the memory of the parts before it."""
 
@@ -218,13 +238,13 @@ def _confirmed_read(span: Span) -> Meter | None:
     return meter
 
 
-def _forgotten_commits(span: Span) -> set[_EntryCopy]:
-    """The last committed entries of each member whose commit index fell during a span."""
+def _forgotten_commits(before: World, after: World) -> set[_EntryCopy]:
+    """The last committed entries of each member whose commit index has fallen."""
     forgotten = set()
-    for member in span.before.member_ids:
-        commit_index = world_queries.commit_index(span.before, member)
-        if commit_index > world_queries.commit_index(span.after, member):
-            log = span.before.member(member).raft.log
+    for member in before.member_ids:
+        commit_index = world_queries.commit_index(before, member)
+        if commit_index > world_queries.commit_index(after, member):
+            log = before.member(member).raft.log
             first = max(log.first_index, commit_index - MAX_ENTRIES + 1)
             for index in range(first, commit_index + 1):
                 forgotten.add(_EntryCopy(member, index, log.entry(index).term))

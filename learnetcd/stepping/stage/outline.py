@@ -26,7 +26,7 @@ from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.foreground import only_closes_connections
-from learnetcd.stepping.stage.memory import BeatPart, Memory
+from learnetcd.stepping.stage.memory import BeatPart, Memory, opening_memory
 from learnetcd.stepping.stage.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.passage import FAULTS, HEADLINES, LONG_WAIT_MS, NEWS, Passage
 from learnetcd.stepping.stage.pictures.catalog import (
@@ -93,6 +93,7 @@ class Outline:
         self._typed_lines: list[range] = []
         """The steps that each line typed at the prompt has caused. No beat spans two commands."""
         self._origin: World | None = None
+        self._origin_memory = Memory()
         self._branch = history.timeline.branch
         self._length = -1  # unlike any real length, so that the first update reads the branch
         self._passages: dict[tuple[object, ...], Passage] = {}
@@ -115,6 +116,9 @@ class Outline:
         if self._is_outside_window(step, first):
             start = first if step - first <= WINDOW else step - WINDOW // 5
             self._origin = timeline.world_at(start)
+            self._origin_memory = Memory()
+            if start == self.opening:
+                self._origin_memory = opening_memory(timeline, self._origin)
             self.parts = []
         elif len(self.parts) > WINDOW and self.parts[WINDOW // 2].last < step:
             self.parts = self.parts[WINDOW // 2 :]
@@ -132,7 +136,7 @@ class Outline:
         timeline = self.history.timeline
         while (world := self.end).step < min(timeline.played_to, step + WINDOW):
             checkpoint("Building the timeline", world.step)
-            memory = self.parts[-1].memory_after if self.parts else Memory()
+            memory = self.parts[-1].memory_after if self.parts else self._origin_memory
             part = self._build_part(world, timeline.played_to, memory)
             if self._continues_last_part(part.span):
                 previous = self.parts.pop()
@@ -424,7 +428,7 @@ class Outline:
         is_single_step: bool = False,
     ) -> Passage:
         before = world = self.origin
-        memory = memory_after = Memory()
+        memory = memory_after = self._origin_memory
         if parts:
             before = parts[0].span.before
             world = parts[-1].span.after
@@ -466,6 +470,7 @@ class Outline:
             is_single_step=is_single_step,
             gives_advice=self.history.check_goal is None,  # an exercise may forbid what it suggests
             shows_terms=self.storyboard.shows_terms,
+            opening_memory=self._origin_memory,
         )
 
     def _scripted_names(self) -> Mapping[int, str]:

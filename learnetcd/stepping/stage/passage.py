@@ -26,7 +26,7 @@ from learnetcd.stepping.stage.captions.single_step import step_text
 from learnetcd.stepping.stage.captions.text import build_text
 from learnetcd.stepping.stage.captions.written import named_event, names_topic
 from learnetcd.stepping.stage.frames import frame_from_world
-from learnetcd.stepping.stage.memory import BeatPart
+from learnetcd.stepping.stage.memory import BeatPart, Memory
 from learnetcd.stepping.stage.model import Beat, Client, Frame, map_frames
 from learnetcd.stepping.stage.nouns import link_words, names_on_board
 from learnetcd.stepping.stage.pictures.author_notes import label_members, label_rows
@@ -86,6 +86,7 @@ class Passage:
         is_single_step: bool = False,
         gives_advice: bool = True,
         shows_terms: bool = True,
+        opening_memory: Memory | None = None,
     ) -> None:
         """`picture` is None for Raft, and `caption` is None unless the author wrote one.
 
@@ -101,6 +102,7 @@ class Passage:
         self._gives_advice = gives_advice
         self._previous = previous if picture else None
         self._shows_terms = shows_terms
+        self._opening_memory = opening_memory or Memory()
         self._beat: Beat | None = None
         self._labels: Labels = ()
         self._written_subjects: Sequence[str] = ()
@@ -219,7 +221,8 @@ class Passage:
     def _build_beat(self, text: BeatText) -> Beat:
         context = self.context
         if not self.parts:
-            return build_still_beat(frame_from_world(context.world), self.text)
+            frame = self._opening_memory.mark_commits(frame_from_world(context.world))
+            return build_still_beat(frame, self.text)
         beat = build_beat(self.parts, text, has_board=self.board is not None)
         reports = (occurrences_in(part.span, context.client_names) for part in self.parts)
         beat = replace(beat, occurrences=tuple(chain.from_iterable(reports)))

@@ -11,7 +11,6 @@ from dataclasses import replace
 from typing import Any
 
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.views.figures.stage import stage_still
 from learnetcd.views.widgets.stage_script import build_recorded_script
 from learnetcd_lessons.checks.exercise import Predict
@@ -55,5 +54,4 @@ def question_picture(exercise: Predict, number: int) -> str:
     commands = summarize_commands(scene)
     if beat.board:  # the question is about another picture than Raft's, such as the store
         return stage_still.board_strip([replace(beat, caption=commands)])
-    world = answer_sheet.run_to_question(round_).world
-    return stage_still.still_image(frame_from_world(world), commands)
+    return stage_still.still_image(beat.after, commands)

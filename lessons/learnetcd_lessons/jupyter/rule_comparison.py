@@ -25,7 +25,10 @@ ROW = 30
 """The height of one member's row."""
 LEFT = 12
 """The left margin."""
-LEGEND = "◆ leader · green frame: committed · b@1: entry b of term 1"
+LEGEND = "◆ leader · ✗ crashed · green frame: committed · b@1: entry b of term 1"
+LEGEND_PANELS = 5
+"""The width of the legend, in panels."""
+ROLE_SYMBOLS = {"leader": "◆", "down": "✗"}
 RULE_COMMAND = "rule "
 """The prefix of the command that disables a rule."""
 
@@ -34,7 +37,7 @@ class _MemberRow(NamedTuple):
     """One member in a panel."""
 
     name: str
-    """Followed by ◆ for a leader."""
+    """Followed by ◆ for a leader, or ✗ if it has crashed."""
     log: str
     is_committed: bool
     """Whether the member knows that its whole log is committed."""
@@ -72,7 +75,7 @@ def row_of(member: MemberView) -> _MemberRow:
     """Return a member's row in a panel."""
     entries = member.entries(member.first_index, member.last_index)
     log = " ".join(f"{entry.text}@{entry.term}" for entry in entries)
-    symbol = "◆" if member.role == "leader" else " "
+    symbol = ROLE_SYMBOLS.get(member.role, " ")
     is_committed = member.last_index > 0 and member.commit_index == member.last_index
     return _MemberRow(f"{member.name} {symbol}", log, is_committed)
 
@@ -87,7 +90,9 @@ def log_frames(scene: Scene, with_rule: bool) -> list[LogFrame]:
         now = LogFrame.from_view(session.view())
         if now.logs != frames[-1].logs:
             frames.append(now)
-    return [*frames[1:], now]  # the initial frame served only for comparison
+    if now != frames[-1]:
+        frames.append(now)
+    return frames[1:]  # the initial frame served only for comparison
 
 
 def strip(scene: Scene) -> Figure:
@@ -112,7 +117,7 @@ def strip(scene: Scene) -> Figure:
     parts.append(draw_text(LEFT, top, LEGEND, "dim"))
     height = top + 16
     text = "\n".join([*lines, LEGEND])
-    width = LEFT + PANEL * max(map(len, runs.values()))
+    width = LEFT + PANEL * max(LEGEND_PANELS, *map(len, runs.values()))
     return Figure(picture(width, height, scene.claim, text, *parts), text)
 
 

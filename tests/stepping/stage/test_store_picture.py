@@ -404,3 +404,8 @@ def test_long_v2_events_get_fewer_columns():
 
     assert columns("/x")[-6:] == ("1", "2", "3", "4", "5", "6")
     assert columns("/testdir/testkey") == ("…", "4", "5", "6")
+
+
+def test_a_recursive_v2_delete_also_deletes_the_keys_in_the_directory(play):
+    board = last_board(play("put S1 team/lead=ann; delete S1 team recursive:on"))
+    assert [text for _, text, _ in tiles(board, "team/lead")] == ["deleted"]

@@ -87,8 +87,9 @@ def test_still_image_shows_the_decisive_frame_in_the_scenes_picture(stage: Stage
     assert "a+d" not in svg
 
 
-def test_a_strip_leads_up_to_the_decisive_frame(stage: Stage):
-    captions = ["Bob reads the list.", "Ann adds b.", "Bob overwrites b."]
+def test_a_strip_shows_the_beginning_the_decisive_step_and_the_outcome(stage: Stage):
+    _, first, *_, last = stage.beats()
+    captions = [first.caption, "Bob overwrites b.", last.caption]
     assert [beat.caption for beat in select_key_beats(stage, 3)] == captions
     assert texts_in(film_strip(stage)).count("revision") == 3
 

@@ -131,9 +131,9 @@ def test_a_run_that_is_too_long_for_an_animation_is_not_cut_short_silently():
 def test_a_strip_shows_three_different_moments_in_order():
     stage = Stage.open("cut-leader", api="scene")
     beats = stage_still.select_key_beats(stage, 3)
-    assert [beat.kind for beat in beats] == ["request", "step-down", "overwrite"]
-    assert "stale" in beats[0].caption  # the decisive beat
-    assert texts_of(stage_still.film_strip(stage)).count("leader") == 2 + 1 + 1
+    assert [beat.kind for beat in beats] == ["elected", "request", stage.beats()[-1].kind]
+    assert "stale" in beats[1].caption  # the decisive beat
+    assert texts_of(stage_still.film_strip(stage)).count("leader") == 2 + 2 + 1
 
 
 @pytest.mark.parametrize("form", ["html", "animation"])

@@ -11,8 +11,8 @@ The stage shows a run as a sequence of *beats*, each with one picture and one ca
 
 A `"` line ends a beat, which covers all commands since the previous `"` line, and gives it its
 caption. The `#` notes among those commands explain the beat. A bare `"` leaves the commands before
-it as computed beats, and `"!` marks the beat that makes the scene's point. To divide one command
-into several beats, `" until S2 leads: S2 wins.` ends a beat as soon as a condition holds.
+it as computed beats, and `"!` marks the key beats, of which the last makes the scene's point. To
+divide one command, `" until S2 leads: S2 wins.` ends a beat as soon as a condition holds.
 Below a caption, `@ Ann: has an old list` labels a member or a row for that beat, and
 `* S2, x=1` replaces the subjects that the stage has computed for it.
 

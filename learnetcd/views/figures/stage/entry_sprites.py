@@ -264,7 +264,7 @@ def _draw_term_band(entry: Tile, box: PixelBox) -> tuple[Markup, PixelBox]:
 def _draw_badge(entry: Tile, box: PixelBox) -> Markup:
     """Draw a check mark, or a cross for a conflict, on the top right corner of a tile."""
     color = colors.FAULT if entry.conflicts else colors.COMMITTED
-    inset = 4
+    inset = 4 if box.height >= TRACE_HEIGHT else 0  # a low tile's text reaches into its corner
     radius = 7
     x = box.width / 2 - inset
     y = inset - box.height / 2

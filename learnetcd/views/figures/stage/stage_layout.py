@@ -25,6 +25,8 @@ CHARACTER_WIDTH = 7.9
 LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW": 0.83}
 """The letters of Arial that are not of the usual width, in em."""
 METER_HEIGHT = 62
+METER_PITCH = 54
+MAX_NARROW_METERS = 3
 NOTE_HEIGHT = 15
 INDEX_HEIGHT = 20
 NAME_WIDTH = 34
@@ -61,6 +63,10 @@ class PixelBox(NamedTuple):
         x = self.x + (other.x - self.x) * part
         y = self.y + (other.y - self.y) * part
         return self._replace(x=x, y=y)
+
+    def padded(self, margin: float) -> PixelBox:
+        """This box, with a margin on each side."""
+        return self._replace(width=self.width + 2 * margin, height=self.height + 2 * margin)
 
     def overlaps(self, other: PixelBox) -> bool:
         """Whether two boxes share any area."""
@@ -124,21 +130,44 @@ class RingLayout:
     def resting_positions(self, frame: Frame) -> dict[str, PixelBox]:
         """Where each message rests on its link. One for which there is no room is left out."""
         taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
+        crowded = self._crosses(frame)
         placed: dict[str, PixelBox] = {}
-        for message in sorted(frame.drawn_messages, key=lambda message: not message.label):
-            if not {message.sender, message.receiver} <= self.positions.keys():
-                continue
+        for message in self._in_placement_order(frame):
             start = self.position_on_link(message, 0)
             goal = self.positions[message.receiver]
             # Try percentages of the way that are clear of both ends, nearest to the true one first.
             stop = 50 if frame.is_blocked(message) else 79  # a cut is in the middle of its link
             parts = sorted(range(22, stop, 2), key=lambda part: abs(part - 100 * message.position))
-            for box in (start.toward(goal, part / 100) for part in parts):
-                if not any(box.overlaps(other) for other in taken):
-                    placed[message.id] = box
-                    taken.append(box._replace(width=box.width + 50, height=box.height + 50))
-                    break
+            boxes = (start.toward(goal, part / 100) for part in parts)
+            free = [box for box in boxes if not any(map(box.overlaps, taken))]
+            choices = [box for box in free if not any(map(box.overlaps, crowded))]
+            if message.label:  # unlike a dot, it is worth a tight place
+                choices += sorted(free, key=lambda box: math.dist(box.center, start.center))
+            if choices:
+                box = placed[message.id] = choices[0]
+                taken.append(box.padded(10))
+                crowded.append(box.padded(25))
         return placed
+
+    def _in_placement_order(self, frame: Frame) -> list[Message]:
+        """Labeled messages come first, starting with those on short links, which have less room."""
+
+        def rank(message: Message) -> tuple[bool, int]:
+            start = self.positions[message.sender].center
+            goal = self.positions[message.receiver].center
+            return not message.label, round(math.dist(start, goal))
+
+        known = self.positions.keys()
+        messages = (one for one in frame.drawn_messages if {one.sender, one.receiver} <= known)
+        return sorted(messages, key=rank)
+
+    def _crosses(self, frame: Frame) -> list[PixelBox]:
+        """The middle of each link that is cut in both directions."""
+        return [
+            PixelBox(*self.positions[link.a].center).toward(self.positions[link.b], 0.5).padded(9)
+            for link in frame.links
+            if not (link.a_to_b or link.b_to_a)
+        ]
 
     def message_text(self, message: Message) -> str:
         """The text on a message; empty for a dot."""
@@ -190,6 +219,8 @@ def lay_out(frames: Sequence[Frame], width: float) -> RingLayout:
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
         cluster, panel = _narrow_areas(width, len(ids), has_logs=length > 0)
+        meter_count = min(MAX_NARROW_METERS, max(1, *(len(frame.meters) for frame in frames)))
+        panel = panel._replace(bottom=panel.bottom + METER_PITCH * (meter_count - 1))
     else:
         radius = 44 if len(ids) <= 5 else 36
         has_long_entries = any(width_in_cells(text) > LONG_ENTRY_CELLS for text in texts)

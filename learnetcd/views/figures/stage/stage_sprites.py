@@ -48,7 +48,7 @@ SMALL_RADIUS = 30
 EVIDENT_STATUSES = ("follower", "candidate", "leader", "crashed")
 """A member's colors show these, so that line is free for its term."""
 FULL_CROWN_RADIUS = 40
-"""A member below this size gets a smaller crown."""
+"""A member below this size gets a smaller crown, and has no room for its previous term."""
 TIMER_OFFSET = 6
 """From the edge of a member to the middle of its timer's ring."""
 TIMER_WIDTH = 5
@@ -114,16 +114,16 @@ def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -
 
 
 def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
-    """Stack as many meters (counts toward a majority) as fit, preferring the latest term."""
+    """Stack as many meters (counts toward a majority) as fit: subjects, then the latest term."""
     terms = {member.id: member.term for member in frame.members}
 
-    def rank(count: Meter) -> tuple[int, bool]:
+    def rank(count: Meter) -> tuple[bool, int, bool]:
         # If only one meter of a joint configuration fits, it is the one that lacks a majority.
         is_complete_half = bool(count.group) and len(count.yes) >= count.needed
-        return -terms[count.owner], is_complete_half
+        return count.id not in subjects, -terms[count.owner], is_complete_half
 
     ranked = sorted(frame.meters, key=rank)
-    pitch = stage_layout.METER_HEIGHT - 8
+    pitch = stage_layout.METER_PITCH
     fitting = ranked[: max(1, int(layout.meters.height // pitch))]
     meters = sorted(fitting, key=lambda count: count.group == "new")
     for row, count in enumerate(meters):
@@ -196,7 +196,8 @@ def _draw_member_text(
     is_small = radius <= SMALL_RADIUS
     rows = [member.status]
     if shows_term and member.has_started:
-        old_term = f"{struck(str(member.was_term))} " if member.was_term and not is_small else ""
+        has_old_term = member.was_term and radius >= FULL_CROWN_RADIUS
+        old_term = f"{struck(str(member.was_term))} " if has_old_term else ""
         rows.append(Markup(f"term {old_term}{member.term}"))
     if is_small:
         rows = [rows[-1] if member.status in EVIDENT_STATUSES else member.status]
@@ -205,10 +206,11 @@ def _draw_member_text(
     name_y = top - 3 - radius * 0.38
     yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
     pitch = radius * 0.4
+    room = radius * 1.7
     for number, row in enumerate(rows):
         y = top + pitch * number
-        if is_small and prose_width(row) > 1.7 * radius:
-            size = FONT_SIZE * 1.7 * radius / prose_width(row)
+        if is_small and prose_width(row) > room:
+            size = FONT_SIZE * room / prose_width(row)
             yield fitted_text(-prose_width(row, size) / 2, y, row, ink, size)
         else:
             yield text(0, y, row, ink)

@@ -129,7 +129,7 @@ def log_strip(beats: Sequence[Beat]) -> Markup:
 def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     """Choose up to `count` beats from the current one on, and return them in order.
 
-    The decisive beat is preferred, then the outcome, any other marked beats, and the beginning.
+    The decisive beat is preferred, then any other marked beats, the outcome, and the beginning.
     """
     view = stage.view()
     last = len(view.stops) - 1
@@ -143,7 +143,7 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
         decisive = min(ahead, key=lambda number: kind_rank(view.stops[number].kind))
         if view.beat.board:  # the kinds describe only Raft's picture
             decisive = last
-    preferred = [decisive, last, *reversed(marked), beginning, *reversed(range(view.number, last))]
+    preferred = [decisive, *reversed(marked), last, beginning, *reversed(range(view.number, last))]
     numbers = list(dict.fromkeys(preferred))[:count]
     return [stage.beats(number, number)[0] for number in sorted(numbers)]
 

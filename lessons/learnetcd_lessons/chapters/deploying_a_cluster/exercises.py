@@ -32,7 +32,8 @@ DOES_IT_WORK = Predict(
     title="Does it accept writes?",
     task="""
 Each cluster is configured correctly, but some hosts or links are missing. It has three members
-unless the question says otherwise. Ten seconds later, can it commit a write?
+unless the question says otherwise, and one that has not started is drawn as crashed. Ten seconds
+later, can it commit a write?
 """,
     hints=Hints(
         question="How many members are configured, and how many of them can one leader reach?",

@@ -83,7 +83,7 @@ gets. Does the client have its response at that point?
             why="S1 and S2 are a majority, so S1 commits, applies and responds",
         ),
         Round(
-            "This time, the client wrote to S3, a follower. S1 has just committed the entry.",
+            "This time, the client wrote to S3, a follower. The run stops as soon as S1 commits.",
             RESPONSE_OPTIONS,
             start="elect S1; settle; put S3 x=1",
             then="run until S1 committed 1",

@@ -59,16 +59,16 @@ Predict what becomes of that entry.
             why="S3 needs S2's vote, and S2 rejects a log that is less up to date",
         ),
         Round(
-            "S1 leads term 3. S1 and S2 have x=1 from term 1, and S3 has an entry from term 2. S1 "
-            "is now partitioned, and S3 times out.",
+            "S1 leads term 3. S1 and S2 have x=1 from term 1, and S3 has an entry from term 2. "
+            "Next, S1 is partitioned, and S3 times out.",
             ENTRY_OUTCOMES,
             start=FIGURE_8,
             then="cut 1|23; run until S3 term 3; time out S3; settle",
             why="S3's last term, 2, beats S2's last term, 1, so S3 wins",
         ),
         Round(
-            "The same, except that S1 has also replicated z=3 to S2 in term 3. S1 is partitioned, "
-            "and S3 times out, followed by S2.",
+            "The same, except that S1 has also replicated z=3 to S2 in term 3. Next, S1 is "
+            "partitioned, and S3 times out, followed by S2.",
             ENTRY_OUTCOMES,
             start=FIGURE_8 + "put S1 z=3; settle",
             then="cut 1|23; run until S3 term 3; time out S3; settle; time out S2; settle",
@@ -83,8 +83,8 @@ Predict what becomes of that entry.
             why="S1 wins, and its next write commits the earlier entry along with it",
         ),
         Round(
-            "Again, only S1 has x=1, and it has crashed. This time S2 times out first, and accepts "
-            "a write before S1 restarts.",
+            "Again, only S1 has x=1, and it has crashed. This time we make S2 time out first. "
+            "It accepts a write before S1 restarts.",
             ENTRY_OUTCOMES,
             start="elect S1; cut 1|23; put S1 x=1; run 20 ms; crash S1; heal",
             then="time out S2; run until S2 leads; put S2 z=3; settle; restart S1; run 1 s",

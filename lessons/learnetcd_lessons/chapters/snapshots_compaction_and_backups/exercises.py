@@ -84,7 +84,7 @@ reconnects?
             why="S3 needs entry 4, which is in the tail that the leader kept",
         ),
         Round(
-            "The cluster has 5 entries, and S3 has none of them. S1 has crashed. The new leader, "
+            "The cluster has 5 entries, and S3 has none of them. S1 has crashed. The next leader, "
             "S2, is configured to take snapshots less often, and has not taken one.",
             catch_up_options("S3"),
             setup=FIVE_THEN_KEEP_TWO + "knob snapshot_entries 100 S2",
@@ -96,7 +96,7 @@ reconnects?
         Round(
             "The cluster has 7 entries. A new member, S4, joins with an empty disk.",
             catch_up_options("S4"),
-            setup=FIVE_THEN_KEEP_TWO + "knob snapshot_entries 100 S4",
+            setup="knob snapshot_entries 4; knob keep_entries 2; knob snapshot_entries 100 S4",
             start="elect S1; put S1 a; put S1 b; put S1 c; put S1 d; put S1 e; settle; put S1 f; "
             "put S1 g; settle",
             then="start S4; change S1 +S4; run 2 s",
@@ -143,12 +143,12 @@ Each run ends with a serializable read at that member, which shows what the file
             "The backup is taken from S2 again, but a second later.",
             backup_options("S2"),
             start="elect S1",
-            then="v3 put S1 msg=hello; settle; v3 get S2 msg serializable; settle",
+            then="v3 put S1 msg=hello; run 1 s; v3 get S2 msg serializable; settle",
             why="a follower that is up to date has the same store as the leader",
         ),
         Round(
-            "The write is acknowledged. The backup is taken from S3, which has been partitioned "
-            "from the others for an hour.",
+            "The write is acknowledged. The backup is taken from S3, which was partitioned "
+            "from the others before the write.",
             backup_options("S3"),
             start="elect S1; cut 12|3",
             then="v3 put S1 msg=hello; settle; v3 get S3 msg serializable; settle",

@@ -232,8 +232,8 @@ outcome. Three of the six definitions are wrong.
             why="a follower becomes a candidate when its election timeout expires",
         ),
         Round(
-            '"A term begins when a member becomes the leader." All three members become candidates '
-            "at once, and each votes for itself. Which term are they in?",
+            '"A term begins when a member becomes the leader." Next, all three members become '
+            "candidates at once, and each votes for itself. Which term are they in?",
             (
                 Option("none yet, because a term needs a leader", "not term 1"),
                 Option("term 1, which has no leader", "term 1 and not leader"),

@@ -41,7 +41,8 @@ def transaction_notes(run: StoreRun, exchange: Exchange, txn: TxnRequest) -> lis
     response = exchange.response
     has_succeeded = isinstance(response, TxnResponse) and response.succeeded
     has_failed = isinstance(response, TxnResponse) and not response.succeeded
-    branches = [_branch_note("then", txn.success, is_skipped=has_failed)]
+    keyword = "then" if txn.compare else "txn:"
+    branches = [_branch_note(keyword, txn.success, is_skipped=has_failed)]
     if txn.failure or (has_failed and len(txn.compare) == 1):  # or no room is left
         branches.append(_branch_note("else", txn.failure, is_skipped=has_succeeded))
     if not txn.compare:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import islice
 from unicodedata import category
 
@@ -203,8 +204,16 @@ class V2Versions:
             version = version_of_node(to_client_node(node_of(item)))
             newest = version.revision - 1
             yield version
+        parent_removal = None
         for index in range(newest, max(0, self.revision - SCAN_LIMIT), -1):
-            yield from (version for version in self.changes_at(index) if version.key == key)
+            for version in self.changes_at(index):
+                if version.value is None and key.startswith(version.key + b"/"):
+                    parent_removal = version  # a directory's keys get no events of their own
+                elif version.key == key:
+                    if parent_removal and version.value is not None:
+                        yield replace(parent_removal, key=key)
+                    parent_removal = None
+                    yield version
 
     def current(self, keys: KeyRange) -> Iterator[Version]:
         """Those of the store's first keys that are in a range."""
