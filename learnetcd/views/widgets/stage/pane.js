@@ -98,7 +98,9 @@ export class Pane {
     this.#drawTabs(state);
     this.#header.replaceChildren(...this.#heading(state), ...this.#memberButtons(state, script, beat));
     this.#footer.replaceChildren(
-      ...state.offers.map(({ label, command }) => Object.assign(button(label, () => send(command)), { value: label })),
+      ...state.offers.map(({ label, command }) =>
+        html("button", { type: "button", value: label, onclick: () => send(command) }, label),
+      ),
     );
     this.#drawOutline(page?.outline);
     if (shareLink && name === "more") this.#footer.append(shareLink);
