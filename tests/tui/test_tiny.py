@@ -23,8 +23,8 @@ def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
         for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
             assert text in user.screen
         await user.type("NNNP", "enter", "N")
-        await user.click("execute() wakes 3")
-        for text in ("★ leader", "x=1 ✓", "[execute() wakes 3]", "← wakes the client handler"):
+        await user.click("execute() wakes #3")
+        for text in ("★ leader", "x=1 ✓", "[execute() wakes #3]", "← wakes the client handler"):
             assert text in user.screen
         await user.type("k", "e")
         assert "[waits in run()]" in user.screen

@@ -1,7 +1,7 @@
 """The outline of a step: a line for each task that ran, with the calls that are worth reading.
 
-    1 peer handler    handle_peer() wakes 2
-    2 member's loop   advance_commit(), put(), execute() wakes 3, waits in run()
+    1 peer handler    handle_peer() wakes #2
+    2 member's loop   advance_commit(), put(), execute() wakes #3, waits in run()
     3 client handler  resumes in submit(), waits in send()
 
 Only the tiny edition runs its tasks in the simulator, so other runs have no outlines.

@@ -14,6 +14,9 @@ from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
 
 NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
+SKIPPED = replace(NO_CODE, summary="This step skips routine work. Press . to step through it.")
+
+STORE_WRITE = "self.nodes[key] ="
 
 ASSIGNMENTS: dict[Effect, tuple[str, ...]] = {
     "elected": ('= "leader"', "= 'leader'"),
@@ -34,8 +37,12 @@ class StepCode(NamedTuple):
     call: Call | None = None
 
 
-def code_of(step: Step, machine: Machine) -> StepCode:
+def code_of(step: Step, machine: Machine | None) -> StepCode:
     """Show a call of the member that a step is about."""
+    if step.cause in ("idle", "wait"):
+        return StepCode(SKIPPED)
+    if machine is None:
+        return StepCode(NO_CODE)
     view, call = _choose_call(step, machine)
     if machine.name not in step.failures:
         view = apply_folds(view, machine.world.sources.folds)
@@ -44,7 +51,7 @@ def code_of(step: Step, machine: Machine) -> StepCode:
 
 def view_at(call: Call, member: str, folds: Sequence[Fold], line: int, note: str) -> CodeView:
     """Show any call. If a line is given, it is the decisive one, and has a note for its value."""
-    view = view_of(call, member, line=line)
+    view = view_of(call, member, STORE_WRITE, line=line)
     lines = list(view.lines)
     decisive = [index for index, each in enumerate(lines) if each.is_decisive]
     if line and decisive:
@@ -73,7 +80,7 @@ def _choose_call(step: Step, machine: Machine) -> StepCode:
     for candidates, text in _landmarks(step, machine):
         if found := [call for call in candidates if call.has_run(text)]:
             return StepCode(view_of(found[-1], name, text), found[-1])
-    if step.cause in ("crash", "drop", "idle", "wait"):
+    if step.cause in ("crash", "drop"):
         return StepCode(NO_CODE)
     calls = [call for call in ran if _is_in_raft(call)]
     # A subclass's own methods matter most to its author.
@@ -111,7 +118,7 @@ def _landmarks(step: Step, machine: Machine) -> list[tuple[Sequence[Call], str]]
     if step.sends_before_saving:
         return [(calls, "self.send_messages()")]
     if step.effect == "commit" and step.new.role != "leader":
-        return [(calls, "self.nodes[key] =")]
+        return [(calls, STORE_WRITE)]
     return []
 
 

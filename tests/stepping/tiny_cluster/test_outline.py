@@ -62,28 +62,28 @@ def test_one_key_follows_a_write_from_its_handler_and_back():
         "1 client handler: submit() wakes the loop",
         "1 client handler: waits in submit()",
         "1 member's loop: propose()",
-        "1 member's loop: run()",
+        "1 member's loop: awaits in run()",
         "1 member's loop: waits in save()",
         "1 worker thread: write_and_sync()",
         "2 member's loop: resumes in run()",
         "2 member's loop: waits in run()",
-        "1 peer handler: handle_peer() wakes 2",
+        "1 peer handler: handle_peer() wakes #2",
         "2 member's loop: advance_commit()",
         "2 member's loop: put()",
-        "2 member's loop: execute() wakes 3",
+        "2 member's loop: execute() wakes #3",
         "2 member's loop: waits in run()",
         "3 client handler: resumes in submit()",
         "3 client handler: waits in send()",
     ]
     by_label = {item.label: item for item in items}
     assert marked(by_label["waits in submit()"]) == "result = await results.receive()"
-    assert marked(by_label["execute() wakes 3"]) == "client.send_nowait(result)"
+    assert marked(by_label["execute() wakes #3"]) == "client.send_nowait(result)"
     assert "an item from a channel" in by_label["waits in submit()"].sentence
     assert "its socket" in by_label["waits in send()"].sentence
-    assert "queued its messages" in by_label["run()"].sentence
+    assert "queued its messages" in by_label["awaits in run()"].sentence
     # The write is over by now, but an earlier step must not show its future.
     assert not has_run(by_label["waits in submit()"], "return result")
-    assert not has_run(by_label["run()"], "send_messages")
+    assert not has_run(by_label["awaits in run()"], "send_messages")
     assert has_run(by_label["resumes in run()"], "send_messages")
 
 
@@ -102,7 +102,7 @@ def test_a_loop_that_takes_a_queued_message_neither_wakes_its_sender_nor_waits()
     play_until(run, "the loop is busy")
     run.next()
     assert labels(run.task_outline().items)[2:] == [
-        "2 member's loop: run() unblocks 3",
+        "2 member's loop: run() unblocks #3",
         "3 peer handler: resumes in handle_peer()",
     ]
 
@@ -117,8 +117,8 @@ def test_a_task_that_a_copy_adds_has_its_own_line_even_after_a_rewind(tmp_path):
     run = run_with_a_write(copy_with(tmp_path, "member.py", WITH_AN_APPLIER))
     start = run.number
     first = labels(follow(run))
-    assert "2 member's loop: run() wakes 3" in first
-    assert "3 run_applier task: execute() wakes 4" in first
+    assert "2 member's loop: run() wakes #3" in first
+    assert "3 run_applier task: execute() wakes #4" in first
     run.seek(start)
     run.forget_future()
     assert labels(follow(run)) == first
@@ -148,7 +148,7 @@ def test_each_item_of_a_random_run_marks_a_line_that_does_what_it_says(seed):
             outline.selected.view().function if outline else ""
         ) == run.moment.beat.code.function
         for item in outline.items if outline else ():
-            if item.label.startswith(("waits", "resumes")):
+            if item.label.startswith(("waits", "awaits", "resumes")):
                 assert "await " in marked(item) or marked(item).startswith("async ")
             elif " wakes " in item.label:
                 assert ".send" in marked(item) or ".set()" in marked(item)

@@ -30,7 +30,7 @@ ESSENTIAL_KEYS = (
     ("z y", "undo or redo"),
     ("Tab", "show another picture of the same step"),
     ("I", "open the pane of details; k shows the store, d the disk"),
-    ("s", "open a scene or a lesson; for the trio code, type /tiny"),
+    ("s", "open a scene or a lesson; /tiny steps the HTTP and WAL code"),
     ("q", "quit"),
 )
 

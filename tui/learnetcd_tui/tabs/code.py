@@ -41,6 +41,8 @@ class DrawnCode(NamedTuple):
     """The rows of the lines that decided."""
     ran: list[int]
     """The rows of the lines that ran, and of a comment on the decisive one."""
+    continued: list[int]
+    """The rows that continue a line."""
 
 
 def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> DrawnCode:
@@ -52,6 +54,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         lines += item("Called from ", callers, width, "comment")
     decisive: list[int] = []
     ran: list[int] = []
+    continued: list[int] = []
     comments = [
         line for line, below in pairwise(code.lines) if below.is_decisive and _is_comment(line)
     ]
@@ -59,11 +62,13 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
         is_dim = has_run and not (line.ran or line.is_decisive)
         start = len(lines)
         lines += _draw_line(line, width, is_dim=is_dim)
+        continued += range(start + 1, len(lines))
         if line.ran or line.is_decisive or line in comments:
             ran += range(start, len(lines))
         if line.is_decisive:
             decisive += range(start, len(lines))
-    return DrawnCode(lines, range(decisive[0], decisive[-1] + 1) if decisive else range(0), ran)
+    span = range(decisive[0], decisive[-1] + 1) if decisive else range(0)
+    return DrawnCode(lines, span, ran, continued)
 
 
 def _is_comment(line: CodeLine) -> bool:

@@ -45,6 +45,7 @@ class PageLayout:
     decisive: range = range(0)
     """In code, the rows that must be in sight."""
     ran: set[int] = field(default_factory=set)
+    continued: set[int] = field(default_factory=set)
 
     def first_visible_row(self, height: int) -> int:
         """Where to scroll to: the anchor goes near the top, or else three quarters down."""
@@ -63,7 +64,8 @@ class PageLayout:
 
         if self.decisive:
             tops = range(max(0, self.decisive.stop + 1 - height), self.decisive.start + 1)
-            return max(tops, key=count_ran, default=self.decisive.start)
+            starts = [top for top in tops if top not in self.continued]
+            return max(starts, key=count_ran, default=self.decisive.start)
         if 3 * count_ran(0) >= 2 * len(self.ran):
             return 0  # the summary is worth more than the last few lines
         return max(range(len(self.lines)), key=count_ran)
@@ -113,6 +115,7 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
             top = len(lines)
             layout.decisive = range(top + code.decisive.start, top + code.decisive.stop)
             layout.ran = {top + row for row in code.ran}
+            layout.continued = {top + row for row in code.continued}
             lines += code.lines
         case Table():
             _add_table(block, layout)

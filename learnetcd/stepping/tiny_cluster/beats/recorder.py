@@ -11,14 +11,13 @@ import trio
 from learnetcd.errors import UserError
 from learnetcd.stepping import stage
 from learnetcd.stepping.code_view import CodeView
-from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.memory import with_earlier_commits
 from learnetcd.stepping.tiny_cluster.beats import frames
 from learnetcd.stepping.tiny_cluster.beats.step import Step
 from learnetcd.stepping.tiny_cluster.beats.stepper import Stepper
 from learnetcd.stepping.tiny_cluster.captions.steps import cite, describe
 from learnetcd.stepping.tiny_cluster.captions.words import kind_of
-from learnetcd.stepping.tiny_cluster.code import StepCode, code_of
+from learnetcd.stepping.tiny_cluster.code import code_of
 from learnetcd.stepping.tiny_cluster.details import details_of
 from learnetcd.stepping.tiny_cluster.events import events_of
 from learnetcd.stepping.tiny_cluster.machine import NAMES
@@ -44,7 +43,7 @@ class Recorder(Stepper):
         step = await self._dispatch(command)
         self.report(step)
         machines = world.machines
-        code = code_of(step, machines[step.name]) if step.name else StepCode(NO_CODE)
+        code = code_of(step, machines.get(step.name))
         return Moment(
             command,
             self._add_beat(step, code.view),

@@ -36,14 +36,14 @@ def describe_event(
     function = f"{event.call.function}()"
     if event.other:
         other = _short_name(machine, event.other)
-        reference = numbers.get(event.other, f"the {other}")
+        reference = f"#{numbers[event.other]}" if event.other in numbers else f"the {other}"
         sentence = HANDOVERS[event.verb].format(task=task, other=other)
         label = f"{function} {event.verb} {reference}"
         return ItemWords(label, sentence, f"{event.verb} the {other}")
     if event.is_in_worker:
         sentence = f"A worker thread runs {function}, while the {task} waits."
         if is_after_fsync and event.task in numbers:
-            sentence = f"The fsync ends first. The picture also shows what the {task} does next."
+            sentence = "The fsync ends first. The rest of this step happens only after it."
         return ItemWords(function, sentence)
     match event.verb:
         case "resumes":
@@ -55,7 +55,7 @@ def describe_event(
             sentence = f"The {task} cannot pass this await until a worker thread has finished."
             if task == "loop" and _has_unsent_messages(machine):
                 sentence = "Raft has only queued its messages. They wait until this await returns."
-            return ItemWords(function, sentence, "waits here")
+            return ItemWords(f"awaits in {function}", sentence, "waits here")
         case "waits":
             sentence = f"The {task} waits here, and other tasks can run."
             if awaited := describe_awaited(machine, event.task):
