@@ -54,6 +54,8 @@ def test_the_still_image_of_a_question_shows_its_board():
             if round_ in BOARD_ROUNDS:
                 still, _ = static_questions(replace(exercise, rounds=(round_,)))
                 label = {"store": ">revision<", "kubernetes": ">resourceVersion<"}[round_.picture]
+                if "api v2" in round_.setup:
+                    label = ">v2 etcd index<"
                 assert label in "".join(still["image/svg+xml"]), round_.question
 
 

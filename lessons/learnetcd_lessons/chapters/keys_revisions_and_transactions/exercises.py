@@ -219,7 +219,7 @@ def etcd_index_question(position: int) -> Round:
             for index in (before, before + 1, before + 3)
         ),
         setup="api v2; members S1",
-        picture="store" if position else "",  # an empty store is drawn with v3's revision
+        picture="store" if position else "raft",  # an empty store is drawn with v3's revision
         start=_commands_after_election(V2_STEPS[:position]),
         then=f"{command}; settle",
         why=why,

@@ -166,11 +166,10 @@ A client now watches `x`, and nothing else is written. What does the client rece
         ),
         Round(
             "The client watches from revision 3 at S3, which has been partitioned from the others "
-            "since revision 2.",
+            "since revision 2, which is entry 1 of the log.",
             v3_watch_options("c5"),
             start=f"{FIRST_PUT}; cut 12|3; {LATER_CHANGES}",
             then="v3 watch S3 x revision:3; run 1 s",
-            picture="store",
             why="revision 3 is still in the future for S3, so the watch waits for it",
         ),
     ),
