@@ -2,7 +2,7 @@
 
 Many scenes leave out the no-op that a new leader appends, to keep their logs short. After a crash
 during a write, that write would then never commit, which is not what etcd does. The stage
-shows the no-op as a single beat (`stage/no_op.py`).
+shows the no-op as a single beat (`stage/captions/no_op.py`).
 """
 
 from __future__ import annotations

@@ -25,9 +25,9 @@ from learnetcd.stepping.simulator.decisions import ChangeSettings, PassTime, Sub
 from learnetcd.stepping.simulator.language.storyboard import Caption
 from learnetcd.stepping.simulator.setup import V3
 from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.stage.captions.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.foreground import only_closes_connections
 from learnetcd.stepping.stage.memory import BeatPart, Memory, opening_memory
-from learnetcd.stepping.stage.no_op import belongs_to_no_op, no_op_caption
 from learnetcd.stepping.stage.passage import FAULTS, HEADLINES, LONG_WAIT_MS, NEWS, Passage
 from learnetcd.stepping.stage.pictures.catalog import (
     LOGS,

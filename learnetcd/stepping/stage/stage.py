@@ -34,6 +34,7 @@ from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage import scripts
 from learnetcd.stepping.stage.beats import build_still_beat
 from learnetcd.stepping.stage.captions import BeatText, opening_text, shorten
+from learnetcd.stepping.stage.captions.no_op import plan_no_op
 from learnetcd.stepping.stage.code import NO_CODE, code_of_beat
 from learnetcd.stepping.stage.foreground import BackgroundFilter
 from learnetcd.stepping.stage.frames import (
@@ -56,7 +57,6 @@ from learnetcd.stepping.stage.model import (
     Stop,
     map_frames,
 )
-from learnetcd.stepping.stage.no_op import plan_no_op
 from learnetcd.stepping.stage.outline import Outline
 from learnetcd.stepping.stage.pictures.catalog import (
     LABELS,
