@@ -111,9 +111,9 @@ whatIf.onclose = () => {
 };
 
 /** @type {(member: Member) => HTMLElement} */
-const crashOrRestart = ({ id, name, up }) =>
+const crashOrRestart = ({ id, name, up, role }) =>
   up
-    ? choice(`Crash ${name}`, "crash", `member ${id}`)
+    ? choice(`Crash ${name}${role === "leader" ? " (leader)" : ""}`, "crash", `member ${id}`)
     : choice(`Restart ${name}`, "restart", `member ${id}`);
 
 export function askWhatIf() {

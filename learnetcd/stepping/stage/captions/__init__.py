@@ -7,8 +7,7 @@ Where a member is wrong about the cluster, the caption also says what is true
 
 Modules, in reading order: `phrases`, `elections`, `replication`, `requests`, `store`, `actions`,
 `machines`, `clients`, `details`, `arrivals`, `messages`, `text`, `chains`, `fsyncs`, `single_step`,
-`written`,
-`no_op`, `advice`, `endings`, `deferred_endings`.
+`written`, `no_op`, `advice`, `endings`, `deferred_endings`.
 """
 
 from learnetcd.stepping.stage.captions.text import BeatText, beat_text, opening_text, shorten
