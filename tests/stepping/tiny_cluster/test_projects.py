@@ -30,6 +30,11 @@ UNCONDITIONAL = ("member", ", previous_index=node.modified_index", "")
 OWN_CLOCK = ("member", EXPIRE, "del self.store.nodes[node.key]")
 SHORT_SNAPSHOT = ("store", "astuple(node)", "...[:4]")
 EARLY = ("member", "age >= node.ttl", "... - 1")
+ONE_CHANCE = ("member", "age >= node.ttl", "node.ttl + 0.4 > ...")
+FORGET_TTL = """...
+            if node := self.nodes.get(request.key):
+                self.nodes[node.key] = Node(*astuple(node)[:4])"""
+READ_AS_WRITE = ("store", 'if request.method == "GET":', FORGET_TTL)
 DISLOYAL = ("raft", "not has_leader and ", "")
 ANY_LOG = ("raft", " and not is_behind", "")
 LOYAL_FOREVER = ("raft", 'self.leader, self.supporters = "",', "self.supporters =")
@@ -41,7 +46,7 @@ WRONG = {
     "without a log entry": ("ttl-expiry", [*TTL, OWN_CLOCK]),
     "has not ended": ("ttl-expiry", [*TTL, EARLY]),
     "ended over a second ago": ("ttl-expiry", [*TTL, ("member", START_SWEEPER, "")]),
-    "waiting to commit": ("ttl-renewal", [*TTL, UNCONDITIONAL]),
+    "committed just after": ("ttl-renewal", [*TTL, UNCONDITIONAL]),
     "from a snapshot": ("ttl-snapshot", [*TTL, SHORT_SNAPSHOT]),
     "held no election": ("pre-vote", [*PRE_VOTE, LOYAL_FOREVER]),
     "a majority has a leader": ("pre-vote", [*PRE_VOTE, DISLOYAL]),
@@ -50,6 +55,8 @@ WRONG = {
     "last confirmed its term": ("read-index", [*READ_INDEX, ANY_REPLY]),
     "is a new leader": ("read-index", [*READ_INDEX, UNCOMMITTED]),
     "is a follower": ("read-index", [*READ_INDEX, ANY_ROLE]),
+    "neither a quorum read": ("ttl-renewal", [*TTL, READ_AS_WRITE]),
+    "there was no leader": ("ttl-failover", [*TTL, ONE_CHANCE]),
 }
 """By a part of the verdict."""
 

@@ -56,7 +56,8 @@ PROJECTS = {
     "ttl": Project(
         TTL_PARTS,
         "clocks that disagree. Each real process has its own `trio.current_time()`, so keep that "
-        "time out of the log and the snapshot.",
+        "time out of the log and the snapshot. An expiry that is up to 0.3 s early or 1.5 s late "
+        "also passes.",
     ),
     "pre-vote": Project(
         (PRE_VOTE,),

@@ -19,58 +19,65 @@ DELAY_MS = 800
 def expiry(driver: Driver) -> Script:
     """A key expires on time and on every member, and its watcher is notified."""
     yield from driver.put("x", "1")
-    end_ms = yield from _create(driver, "a", ttl_s=2)
-    yield from _create(driver, "b", ttl_s=2)
-    delete = yield from driver.send("delete", "b")
-    yield from driver.expect(delete, HTTPStatus.OK, "b's TTL has not ended")
-    yield from _expect_kept(driver, "a", end_ms - MARGIN_MS, "a's TTL of 2 s has not ended")
-    watch = yield from driver.send("watch", "a", at=driver.followers[0])
-    yield from _expect_gone(driver, "a", end_ms, "a's TTL ended over a second ago")
-    yield from driver.expect(watch, HTTPStatus.OK, "a's expiry is a change")
+    end_ms = yield from _create(driver, "web", ttl_s=2)
+    yield from _create(driver, "db", ttl_s=2)
+    delete = yield from driver.send("delete", "db")
+    yield from driver.expect(delete, HTTPStatus.OK, "db's TTL has not ended")
+    yield from _expect_kept(driver, "web", end_ms - MARGIN_MS, "web's TTL of 2 s has not ended")
+    watch = yield from driver.send("watch", "web", at=driver.followers[0])
+    yield from _expect_gone(driver, "web", end_ms, "web's TTL ended over a second ago")
+    yield from driver.expect(watch, HTTPStatus.OK, "web's expiry is a change")
     event = driver.response(watch)
-    require(event.value is None, f"a has expired, but its watcher got `{event.text}`.")
+    require(event.value is None, f"web has expired, but its watcher got `{event.text}`.")
     yield from _read_everywhere(driver, "x", HTTPStatus.OK, "x has no TTL")
-    invalid = yield from driver.send("put", "a", "1", ttl="soon")
+    invalid = yield from driver.send("put", "web", "1", ttl="soon")
     yield from driver.expect(invalid, HTTPStatus.BAD_REQUEST, "A TTL must be a number")
 
 
 def renewal(driver: Driver) -> Script:
-    """A write replaces the TTL, even if it commits late. A failed write does not."""
-    end_ms = yield from _create(driver, "a", ttl_s=2)
+    """A write replaces the TTL, even if it commits late. A read or a failed write does not."""
+    end_ms = yield from _create(driver, "web", ttl_s=2)
     yield from driver.run(end_ms - MARGIN_MS - driver.now_ms)
     end_ms = driver.now_ms + 2000
-    renew = yield from driver.send("put", "a", "1", ttl="2")
-    yield from driver.expect(renew, HTTPStatus.OK, "a's TTL has not ended")
-    yield from _expect_kept(driver, "a", end_ms - MARGIN_MS, "A second write renewed a's TTL")
-    swap = yield from driver.send("put", "a", "2", ttl="60", prevValue="0")
+    renew = yield from driver.send("put", "web", "1", ttl="2")
+    yield from driver.expect(renew, HTTPStatus.OK, "web's TTL has not ended")
+    yield from _expect_kept(driver, "web", end_ms - MARGIN_MS, "A second write renewed web's TTL")
+    yield from driver.get("web", "1")
+    swap = yield from driver.send("put", "web", "2", ttl="60", prevValue="0")
     yield from driver.expect(swap, HTTPStatus.PRECONDITION_FAILED, "The condition is false")
-    fact = "a's second TTL has ended, and a failed swap renews nothing"
-    yield from _expect_gone(driver, "a", end_ms, fact)
+    fact = "web's second TTL has ended, and neither a quorum read nor a failed swap changes it"
+    yield from _expect_gone(driver, "web", end_ms, fact)
 
-    end_ms = yield from _create(driver, "b", ttl_s=1)
+    end_ms = yield from _create(driver, "db", ttl_s=1)
     yield from driver.run(end_ms - 100 - driver.now_ms)
-    rewrite = yield from driver.send("put", "b", "2")
+    rewrite = yield from driver.send("put", "db", "2")
     yield from driver.run(DELAY_MS, drops_entries=True)
     yield from driver.wait_for(rewrite)
     if driver.response(rewrite).state == "ok":  # with shorter timeouts, an election may lose it
-        fact = "b=2 has no TTL, and was waiting to commit when the TTL of b=1 ended"
-        yield from _expect_kept(driver, "b", driver.now_ms + GRACE_MS, fact)
+        fact = "db=2 has no TTL, and was committed just after the TTL of db=1 ended"
+        yield from _expect_kept(driver, "db", driver.now_ms + GRACE_MS, fact)
 
 
 def failover(driver: Driver) -> Script:
     """A new leader expires the keys that the old one has written."""
-    end_ms = yield from _create(driver, "a", ttl_s=3)
+    yield from _create(driver, "db", ttl_s=1)
+    yield from driver.run(1000 - MARGIN_MS)
+    end_ms = yield from _create(driver, "web", ttl_s=3)
     old = driver.moment.leader
     yield from driver.crash(old)
     yield from _expect_expiry_after(driver, "a change of leader", end_ms)
+    fact = "db's TTL ended while there was no leader, so the new one must delete it"
+    yield from _read_everywhere(driver, "db", HTTPStatus.NOT_FOUND, fact)
     yield from driver.restart(old)
     yield from driver.run(500)
-    yield from _read_everywhere(driver, "a", HTTPStatus.NOT_FOUND, "a expired before the restart")
+    yield from _read_everywhere(
+        driver, "web", HTTPStatus.NOT_FOUND, "web expired before the restart"
+    )
 
 
 def snapshot(driver: Driver) -> Script:
     """A TTL survives in a snapshot."""
-    end_ms = yield from _create(driver, "a", ttl_s=3)
+    end_ms = yield from _create(driver, "web", ttl_s=3)
     yield from driver.put("x", "1")
     yield from driver.run(200)
     yield from driver.power_cycle()
@@ -92,10 +99,10 @@ def _expect_expiry_after(driver: Driver, fault: str, end_ms: int) -> Script:
     yield from driver.run(200)
     if driver.now_ms < end_ms - MARGIN_MS:
         yield from _expect_kept(
-            driver, "a", end_ms - MARGIN_MS, f"{fault.capitalize()} must not shorten a TTL"
+            driver, "web", end_ms - MARGIN_MS, f"{fault.capitalize()} must not shorten a TTL"
         )
     yield from _expect_gone(
-        driver, "a", restarted_end_ms, f"a's whole TTL has passed since {fault}"
+        driver, "web", restarted_end_ms, f"web's whole TTL has passed since {fault}"
     )
 
 
