@@ -47,8 +47,8 @@ from learnetcd_lessons.jupyter.layout import CONTENTS_FILE, notebook_path, resol
 EDITION_KEY = "learnetcd_edition"
 FOLDER_GUIDE = """\
 **Finding your way.** The folder icon above the file list leads to all chapters, in reading order.
-In each folder, open the notebook (`.ipynb`). The files beside it store your answers, so you need
-not open them. On the first start, the later notebooks take a few minutes to appear.
+In each folder, open the notebook, which has an orange icon. The other files store answers to
+exercises, so you need not open them. At first, the later notebooks take a few minutes to appear.
 """
 EXERCISE_CALL = re.compile(r'lesson\.(?:check|open|predict)\("(\w+)"')
 
