@@ -46,12 +46,14 @@ SLOT_GAP = 6
 SMALL_RADIUS = 30
 """A member up to this size has room for only one line below its name."""
 EVIDENT_STATUSES = ("follower", "candidate", "leader", "crashed")
-"""A member's colors show these, so that line is free for its term."""
+"""A member's colors show these, so a small one needs no tag for them."""
 FULL_CROWN_RADIUS = 40
 """A member below this size gets a smaller crown, and has no room for its previous term."""
 TIMER_OFFSET = 6
 """From the edge of a member to the middle of its timer's ring."""
 TIMER_WIDTH = 5
+STATUS_TAG_OFFSET = 14
+"""Moves a tag clear of the timer's ring."""
 SUBJECT_RING_WIDTH = 4.5
 LINK_CLEARANCE = 13
 """From the edge of a member to the end of a link."""
@@ -183,37 +185,36 @@ def draw_member(member: Member, radius: float, *, shows_term: bool, is_subject: 
     elif role == "leader":
         parts.append(_draw_crown(radius, fill))
     if member.outdated:
-        parts.append(_draw_outdated_tag(radius))
+        parts.append(_draw_tag("outdated", radius, FAULT))
+    elif _has_status_tag(member, radius):
+        parts.append(_draw_tag(member.status, radius + STATUS_TAG_OFFSET, INK))
     if is_crashed:
         parts.append(cross(PixelBox(radius * 0.8, -radius * 0.8), size=7))
     return Markup("".join(parts))
+
+
+def _has_status_tag(member: Member, radius: float) -> bool:
+    return radius <= SMALL_RADIUS and member.status not in EVIDENT_STATUSES
 
 
 def _draw_member_text(
     member: Member, radius: float, ink: str, *, shows_term: bool
 ) -> Iterator[Markup]:
     """Its name, above its status and its term. A small disc has room for only one of those."""
-    is_small = radius <= SMALL_RADIUS
-    rows = [member.status]
+    rows = [] if _has_status_tag(member, radius) else [member.status]
     if shows_term and member.has_started:
         has_old_term = member.was_term and radius >= FULL_CROWN_RADIUS
         old_term = f"{struck(str(member.was_term))} " if has_old_term else ""
         rows.append(Markup(f"term {old_term}{member.term}"))
-    if is_small:
-        rows = [rows[-1] if member.status in EVIDENT_STATUSES else member.status]
+    if radius <= SMALL_RADIUS:
+        rows = rows[-1:]
     name = fit_label(member.name, cells_in(radius * 1.1))
     top = 3 if len(rows) > 1 else radius * 0.3
     name_y = top - 3 - radius * 0.38
     yield text(0, name_y, name, ink, font_size=radius / 4 + 11, font_weight=BOLD)
     pitch = radius * 0.4
-    room = radius * 1.7
     for number, row in enumerate(rows):
-        y = top + pitch * number
-        if is_small and prose_width(row) > room:
-            size = FONT_SIZE * room / prose_width(row)
-            yield fitted_text(-prose_width(row, size) / 2, y, row, ink, size)
-        else:
-            yield text(0, y, row, ink)
+        yield text(0, top + pitch * number, row, ink)
 
 
 def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
@@ -223,10 +224,10 @@ def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
     return element("path", d=CROWN, transform=above, stroke=INK, fill=fill, stroke_dasharray=dashes)
 
 
-def _draw_outdated_tag(radius: float) -> Markup:
-    tag = PixelBox(0, radius + 3, width=66, height=ROW_HEIGHT)
-    border = draw_rectangle(tag, ROW_HEIGHT / 2, WHITE, FAULT, at=tag)
-    return Markup(border + text(tag.x, tag.y, "outdated", FAULT, font_weight=BOLD))
+def _draw_tag(words: str, radius: float, color: str) -> Markup:
+    tag = PixelBox(0, radius + 3, width=prose_width(words, is_bold=True) + 12, height=ROW_HEIGHT)
+    border = draw_rectangle(tag, ROW_HEIGHT / 2, WHITE, color, at=tag)
+    return Markup(border + text(tag.x, tag.y, words, color, font_weight=BOLD))
 
 
 def draw_notes(rows: list[str], box: PixelBox) -> Markup:

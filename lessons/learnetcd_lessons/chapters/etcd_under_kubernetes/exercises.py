@@ -78,7 +78,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             why="the apiserver applies a patch to the current version of the object",
         ),
         Round(
-            "An autoscaler has raised the replicas to 5, and the script's update was rejected. The "
+            "An autoscaler has raised the replicas to 5. To avoid a conflict, the "
             "script looks up the new resourceVersion and sends its old copy with that number.",
             AFTER_SCALING,
             setup=SINGLE_MEMBER,

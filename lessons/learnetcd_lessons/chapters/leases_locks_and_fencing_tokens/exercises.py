@@ -150,7 +150,9 @@ later, one thing happens. What is the state of the key after 7 seconds in all?
     ),
 )
 
-REGISTERED = "elect S1; v3 lease S1 grant 5 id:7; v3 put S1 web/oak=10.0.0.1 lease:7; settle"
+REGISTERED = (
+    "elect S1; Oak: v3 lease S1 grant 5 id:7; Oak: v3 put S1 web/oak=10.0.0.1 lease:7; settle"
+)
 
 SEVEN_STATEMENTS = Predict(
     name="seven_statements",
@@ -202,7 +204,8 @@ Each question shows an application that relies on etcd for one of the seven patt
             ),
             setup="members S1; profile etcd-3.5",
             start=REGISTERED,
-            then="run 4 s; v3 lease S1 keep-alive 7; run 4 s; v3 lease S1 keep-alive 7; run 2 s; "
+            then="run 4 s; Oak: v3 lease S1 keep-alive 7; "
+            "run 4 s; Oak: v3 lease S1 keep-alive 7; run 2 s; "
             "v3 get S1 web/oak; settle",
             picture="store",
             why="etcd sees the renewals, and never checks whether the service works",
@@ -212,7 +215,7 @@ Each question shows an application that relies on etcd for one of the seven patt
             "has the monitor learned two seconds later?",
             (Option("that the key is gone", "told c3"), Option("nothing yet", "not told c3")),
             setup="profile etcd-3.5",
-            start=f"{REGISTERED}; v3 watch S1 web/oak",
+            start=f"{REGISTERED}; Monitor: v3 watch S1 web/oak",
             then="run 2 s",
             picture="store",
             why="there is no event until the key expires",
@@ -224,7 +227,7 @@ Each question shows an application that relies on etcd for one of the seven patt
                 Option("Elm gets the lock", "S1 applied v3 lock=elm"),
                 Option("it fails", "answered c2 and S1 applied v3 lock=oak"),
             ),
-            start="elect S1; v3 put S1 lock=oak; settle",
+            start="elect S1; Oak: v3 put S1 lock=oak; settle",
             then="run 10 s; v3 txn S1 if version(lock)=0 then put lock=elm; settle",
             picture="store",
             why="a key is not tied to its client's connection, so without a lease it stays forever",
