@@ -225,7 +225,7 @@ def _draw_crown(radius: float, fill: str, dashes: str | None = None) -> Markup:
 
 
 def _draw_tag(words: str, radius: float, color: str) -> Markup:
-    tag = PixelBox(0, radius + 3, width=prose_width(words, is_bold=True) + 12, height=ROW_HEIGHT)
+    tag = PixelBox(0, radius + 3, width=prose_width(words, is_bold=True) + 8, height=ROW_HEIGHT)
     border = draw_rectangle(tag, ROW_HEIGHT / 2, WHITE, color, at=tag)
     return Markup(border + text(tag.x, tag.y, words, color, font_weight=BOLD))
 
