@@ -52,7 +52,7 @@ def test_every_name_and_label_leads_back_to_its_exercise():
         ("two_leaders", "3.two_leaders .* or 14.two_leaders"),
         ("recover", "6.recover .* or 19.recover"),
         ("repair", "7.repair .* or 13.repair"),
-        ("apend", "Did you mean 'append'"),
+        ("append_", "Did you mean 'append'"),
         ("quiz", "3.quiz"),
     ],
 )

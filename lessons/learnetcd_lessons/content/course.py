@@ -168,7 +168,9 @@ PATHS = {
 }
 
 
-def estimate_minutes(chapter: Chapter | UnnumberedPage, with_exercises: bool = True, route: str = "") -> int:
+def estimate_minutes(
+    chapter: Chapter | UnnumberedPage, with_exercises: bool = True, route: str = ""
+) -> int:
     """Estimate how long a chapter or a tutorial takes."""
     if isinstance(chapter, UnnumberedPage):
         return chapter.minutes
