@@ -110,8 +110,7 @@ class Memory:
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
         # A leader that has committed an entry or compacted its log is past its election.
-        if len(leaders) == 1:  # with two, the votes explain how that came about
-            counting |= {victory.leader for victory in self.victories if victory.has_committed}
+        counting |= {victory.leader for victory in self.victories if victory.has_committed}
         counting |= {member.id for member in frame.members if member.snapshot_index}
 
         def is_visible(victory: ElectionWin) -> bool:
