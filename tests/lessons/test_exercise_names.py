@@ -19,6 +19,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.grading import folder, folder_merge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import format_overview
+from tests.paths import ROOT
 
 FIRST = chapter_by_number(1)
 SOLUTION = FIRST.attempt(FIRST.exercise("first_failover"), "solution.txt")
@@ -70,6 +71,15 @@ def test_an_assignment_accepts_names(tmp_path: Path):
 def test_the_overview_lists_labels_and_names_in_reading_order():
     rows = re.findall(r"^    \. (7\.\d) +(\S+)", format_overview(None), re.M)
     assert rows[:3] == [("7.3", "longer_log"), ("7.5", "append"), ("7.1", "how_many_probes")]
+
+
+def test_a_released_sheet_that_was_since_reworded_is_untouched_until_it_is_edited(tmp_path: Path):
+    released = (ROOT / "tests/released/49b7719b/1_when_answered.txt").read_text("utf-8")
+    assert released != folder.initial_text("5.1")
+    folder.write(folder.path_of(tmp_path, "5.1"), released)
+    assert folder.is_untouched(tmp_path, "5.1")
+    folder.write(folder.path_of(tmp_path, "5.1"), released + "# my note\n")
+    assert not folder.is_untouched(tmp_path, "5.1")
 
 
 def test_a_released_stub_whose_commands_have_a_label_is_untouched(tmp_path: Path):

@@ -46,10 +46,9 @@ from learnetcd_lessons.content.chapter import (
     chapters,
     exercise_by_id,
     exercise_or_none,
-    find_id,
-    label_of,
     tiny_edition_files,
 )
+from learnetcd_lessons.content.released_stubs import was_released
 from learnetcd_lessons.content.shipped_scenes import was_shipped
 from learnetcd_lessons.grading import answer_sheet
 
@@ -66,7 +65,6 @@ SCENE_INSTRUCTIONS = """\
 Write one command per line below, such as: etcdctl put x 1, crash S1, partition 1|23, sleep 2.
 `learnetcd lesson commands` lists the commands. To work in the TUI instead: learnetcd lesson {place}
 """
-HINT_COMMAND = re.compile(r"learnetcd lesson hint (\S+)")
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)
 """A function's docstring with several paragraphs. The group is its first line."""
 
@@ -239,17 +237,14 @@ def reset(folder: Path, id_: str) -> Path | None:
 def is_untouched(folder: Path, id_: str) -> bool:
     """Whether an exercise's file is missing or still has its initial contents."""
     path = path_of(folder, id_)
-    if not path.is_file():
+    if not path.is_file() or was_released(id_, path.read_bytes()):
         return True
     return any(path.read_bytes() == text.encode() for text in stub_versions(initial_text(id_)))
 
 
-def stub_versions(text: str) -> tuple[str, ...]:
+def stub_versions(text: str) -> tuple[str, str]:
     """Return a stub as it is now, and as it is in the folders of earlier versions."""
-    labeled = text
-    if (command := HINT_COMMAND.search(text)) and (id_ := find_id(command[1])):
-        labeled = text.replace(_commands(command[1]), _commands(label_of(id_)))
-    return text, labeled, labeled.replace("; corrections on", "")
+    return text, text.replace("; corrections on", "")
 
 
 def back_up(path: Path, extension: str = "") -> Path:
@@ -326,12 +321,9 @@ def heading(chapter: Chapter, exercise: Exercise) -> str:
     lines.append(f"Read the chapter: learnetcd lesson {chapter.location_of(exercise)}")
     if isinstance(exercise, MakeIt | BreakIt):
         lines += SCENE_INSTRUCTIONS.format(place=chapter.location_of(exercise)).split("\n")
-    lines.append(_commands(chapter.full_name_of(exercise)))
+    name = chapter.full_name_of(exercise)
+    lines.append(f"learnetcd lesson check {name}     learnetcd lesson hint {name}")
     return "\n".join(f"# {line}".rstrip() for line in lines)
-
-
-def _commands(name: str) -> str:
-    return f"learnetcd lesson check {name}     learnetcd lesson hint {name}"
 
 
 def strip_task_comment(text: str) -> str:

@@ -1,0 +1,22 @@
+"""Before a release, add the exercises' initial files to `content/released_stubs.txt`."""
+
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.released_stubs import (
+    FINGERPRINTS_FILE,
+    fingerprint,
+    known_fingerprints,
+)
+from learnetcd_lessons.grading.folder import initial_text
+
+
+def main() -> None:
+    """Keep the lines of earlier releases, and add today's."""
+    lines = set(known_fingerprints())
+    for chapter in chapters():
+        for id_ in map(chapter.id_of, chapter.exercises):
+            lines.add(fingerprint(id_, initial_text(id_).encode()))
+    FINGERPRINTS_FILE.write_text("\n".join(sorted(lines)) + "\n", encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
