@@ -12,8 +12,9 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 
-from learnetcd.stepping.code_view.tracer import Call, comparison, own_lines
+from learnetcd.stepping.code_view.tracer import Call, Function, TracedSource, comparison, own_lines
 from learnetcd.stepping.code_view.values import ValueNote
 
 MAX_VALUES = 4
@@ -136,14 +137,20 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
 
 
 def _unused_teaching_branches(call: Call) -> list[ast.If]:
-    """The branches for exercises and lessons that did not run. None of them has an `else`."""
+    branches = _teaching_branches(call.source, call.definition)
+    return [branch for branch in branches if branch.body[0] not in call.ran]
+
+
+@lru_cache(maxsize=256)
+def _teaching_branches(source: TracedSource, definition: Function) -> tuple[ast.If, ...]:
+    """A function's branches for exercises and lessons. None of them has an `else`."""
     branches = []
-    for node in ast.walk(call.definition):
-        if isinstance(node, ast.If) and not node.orelse and node.body[0] not in call.ran:
-            condition = call.source.lines[node.lineno - 1]
+    for node in ast.walk(definition):
+        if isinstance(node, ast.If) and not node.orelse:
+            condition = source.lines[node.lineno - 1]
             if any(marker in condition for marker in TEACHING_BRANCHES):
                 branches.append(node)
-    return branches
+    return tuple(branches)
 
 
 def _last_line(statement: ast.AST) -> int:

@@ -81,6 +81,7 @@ def read_sources(
     return Sources(paths, texts, raft, member, snapshot_count, folds)
 
 
+@lru_cache(maxsize=64)
 def file_name(path: str) -> str:
     """How to refer to a file. IPython names a cell by a number, or as `<ipython-input-1>`."""
     stem = Path(path).stem
