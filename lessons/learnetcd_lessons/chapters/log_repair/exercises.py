@@ -53,8 +53,8 @@ HOW_MANY_PROBES = Predict(
     optional=True,
     title="Count the rejections",
     task="""
-S2 is about to be elected, just as S3 restarts. S2's first AppendEntries names its own last entry as
-the previous entry. How many of S2's guesses does S3 reject before it accepts one?
+We make S2 time out, so that it is elected just as S3 restarts. Its first AppendEntries names its
+own last entry as the previous entry. How many of S2's guesses does S3 reject before it accepts one?
 """,
     hints=Hints(
         question="What is the last entry that the two logs share, and where does S2 start?",

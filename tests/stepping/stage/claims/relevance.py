@@ -146,7 +146,7 @@ CONCERNS = [
     # Requests
     Concern("followers forward writes", SENDS),
     Concern("cannot accept the write", "drop", "ProposalDropped"),
-    Concern("responds to a write only after", SUCCEEDS, ANSWERED),
+    Concern("responds to a write only after", f"{SUCCEEDS}|creates the directory", ANSWERED),
     Concern("tombstone|No key matches", "delete|OK", ANSWERED),
     Concern("A plain put overwrites", "update is lost", ANSWERED),
     Concern("runs one branch", f"transaction|resourceVersion|409|{SUCCEEDS}", ANSWERED),
