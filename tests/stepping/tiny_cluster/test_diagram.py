@@ -1,0 +1,16 @@
+"""The sequence diagram of the tiny edition, whose fsyncs may hold no entry."""
+
+from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.stepping.tiny_cluster.moment import Command
+from learnetcd.stepping.tiny_cluster.run import open_run
+from tests.stepping.tiny_cluster.copies import act, play_until
+
+
+def test_a_member_can_sync_a_snapshot_while_its_acknowledgment_is_in_flight():
+    run = open_run(snapshot_count=1)
+    play_until(run, "Only heartbeats")
+    act(run, "Write to S1")
+    for _ in range(11):
+        run.perform(Command("step"))
+    run.perform(Command("time_out", "S3"))
+    assert History(run, run.view()).diagram(20).rows
