@@ -59,6 +59,7 @@ def test_a_line_has_the_editing_keys_of_a_shell(opener: str):
         ("P S2 y=5", "Leave out 'S2'"),
         ("P x=1 ttl:99999999999", "must be from"),
         ("G x quorum now", "Unexpected 'now'"),
+        ("G x --prefix quorum", "Unexpected '--prefix'"),
         ("Z pause 2", "Did you mean 'pause S2'?"),
         ("Z timer -5", "must be from"),
         ("Z skew 99999999", "must be from"),

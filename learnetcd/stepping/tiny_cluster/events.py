@@ -85,6 +85,9 @@ def decode_entry(entry: raft.Entry) -> Entry:
         case [_, "PUT", str(key), str(value), *_]:
             key = key.removeprefix("/")
             return Entry(entry.index, entry.term, f"put {key}={value}", key, value)
+        case [_, "DELETE", str(key), *_]:
+            key = key.removeprefix("/")
+            return Entry(entry.index, entry.term, f"delete {key}", key)
         case [_, "GET", str(key), *_]:
             return Entry(entry.index, entry.term, f"get {key.removeprefix('/')}")
     return Entry(entry.index, entry.term, entry.command or "no-op")

@@ -137,6 +137,8 @@ def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
     if looks_like_etcdctl and options[0] not in _READ_MODES:
         raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
     if last in modes:
+        if key != last_key and (flag := re.search(r"\s(--\w\S*)", key)):
+            raise UserError(f"Unexpected {flag[1]!r} before {last!r}. $ takes etcdctl commands.")
         return key, CONSISTENCIES.get(last, last)
     option, *extra = options
     if option in modes:

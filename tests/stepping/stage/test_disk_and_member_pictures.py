@@ -15,7 +15,7 @@ from tests.shipped import drawn_scenes
 
 
 def decisive_board(stage: Stage) -> Board:
-    step = stage.session.history.storyboard.decisive_step
+    step = stage.session.history.storyboard.marked_steps[-1]
     return next(beat.board for beat in stage.beats() if beat.last == step)
 
 

@@ -23,7 +23,7 @@ from learnetcd_lessons.terminal.pages import played
 def decisive(scene: str) -> tuple[Beat, Beat]:
     """The decisive beat of a scene of chapter 20, and the beat after it."""
     session = played(chapter_by_number(20).scene(scene))
-    step, beats = session.history.storyboard.decisive_step, Stage(session).beats()
+    step, beats = session.history.storyboard.marked_steps[-1], Stage(session).beats()
     number = [beat.last for beat in beats].index(step)
     return beats[number], beats[min(number + 1, len(beats) - 1)]
 

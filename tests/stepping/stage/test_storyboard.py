@@ -96,9 +96,9 @@ def test_clients_are_named_in_the_body_and_in_the_start_commands():
 
 def test_the_decisive_beat_is_the_marked_one_or_else_the_last():
     marked, unmarked = storyboard(LOST_UPDATE), storyboard(LOST_UPDATE.replace('"!', '"'))
-    assert marked.decisive_step == marked.captions[1].last
-    assert unmarked.decisive_step == unmarked.captions[2].last
-    assert storyboard(f"{HEADER}crash S1").decisive_step is None
+    assert marked.marked_steps[-1] == marked.captions[1].last
+    assert unmarked.marked_steps[-1] == unmarked.captions[2].last
+    assert storyboard(f"{HEADER}crash S1").marked_steps == []
 
 
 def test_captions_and_names_do_not_change_the_run():

@@ -43,3 +43,10 @@ def test_reading_a_deleted_key_is_a_violation(tmp_path):
     cluster.delete("x")
     assert cluster.get("x") == "1"
     assert "acknowledged delete of x" in cluster.violations[0].reason
+
+
+def test_a_delete_is_named_in_the_log():
+    cluster = TinyCluster()
+    cluster.delete("x")
+    entry = cluster.leader.log[-1]
+    assert (entry.command, entry.key) == ("delete x", "x")

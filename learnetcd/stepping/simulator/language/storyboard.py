@@ -111,11 +111,6 @@ class Storyboard:
         )
 
     @property
-    def decisive_step(self) -> int | None:
-        """The step that makes the scene's point."""
-        return max(self.marked_steps, default=None)
-
-    @property
     def marked_steps(self) -> list[int]:
         """The steps of the captions that are marked with `"!`, or else that of the last one."""
         marked = [caption for caption in self.captions if caption.is_decisive]

@@ -242,7 +242,10 @@ class TinyCluster:
 
     @explains_options
     def compare_and_swap(self, key: str, expected: str | None, value: str) -> bool:
-        """Write a key only if `get` would return `expected`, and return whether it did."""
+        """Write a key only if `get` would return `expected`, and return whether it did.
+
+        As in etcd's v2 API, `expected` cannot be an empty string.
+        """
         if expected is None:
             condition = {"prevExist": "false"}
         else:

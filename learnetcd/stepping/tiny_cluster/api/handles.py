@@ -32,7 +32,7 @@ class TinyMember:
 
     @property
     def role(self) -> str:
-        """`leader`, `follower`, `candidate` or `down`."""
+        """`leader`, `follower`, `candidate`, `down`, or a role that your copy has added."""
         return self._state.role
 
     @property
