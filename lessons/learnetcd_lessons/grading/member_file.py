@@ -1,8 +1,8 @@
 """Gather the learner's solutions for all parts into the module `raft.py`.
 
       grant_vote      yours
-      append_entries  yours; 7.2 extends it
-      wal             reference, until you solve 6.3: 06_the_write_ahead_log/3_wal.py
+      append_entries  yours; 7.repair extends it
+      wal             reference, until you solve wal: 06_the_write_ahead_log/3_wal.py
       start_change    reference: yours does not pass `learnetcd lesson check start_change`
 
 If a part fails its check, learnetcd's implementation is used instead. A `raft.py` that the learner

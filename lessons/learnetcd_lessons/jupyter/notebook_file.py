@@ -4,7 +4,8 @@
     03_leader_election.before.ipynb     the learner's earlier notebook, unchanged
 
 A notebook's metadata records its *edition*: learnetcd's version, and a checksum of the text from
-which it was made. A new edition makes it outdated. The learner's own edits do not.
+which it was made. A new edition makes it outdated, and so does a link that misses one of the
+course's notebooks. The learner's other edits do not.
 
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """

@@ -227,6 +227,7 @@ cluster on your function, and stops at the first result that differs from the re
         "also voters. They must be more than half of all voters.",
     ),
     part="serve_read",
+    reference_symbols=("learnetcd.etcd.raft.feature_rules:SERVE_READ",),
 )
 
 # --- client programs ------------------------------------------------------------------------------
