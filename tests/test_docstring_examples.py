@@ -25,6 +25,9 @@ NOT_OURS = {
     "raw",  # Typst
 }
 
+QUOTED_PACKAGES = {"learnetcd.stepping.code_view.task_outline": "learnetcd.tiny"}
+"""Modules whose examples show the functions of another package."""
+
 NAME = re.compile(r"(?<![\w/\\-])([A-Za-z_]\w*)(?=(\(|=\S|\.\w|`)?)")
 """A name, and what follows it if it is code."""
 
@@ -84,7 +87,8 @@ class Source:
         """A method or a class may come from anywhere, but a plain function must be close by."""
         if receiver or name[0].isupper():
             return name in self.functions[""] or name in self.called
-        return name in self.names[module] or name in self.functions[module.rpartition(".")[0]]
+        package = QUOTED_PACKAGES.get(module, module.rpartition(".")[0])
+        return name in self.names[module] or name in self.functions[package]
 
     def new_name(self, module: str, receiver: str, name: str, mark: str) -> str:
         """The current name for an old one. Many old names still mean something else elsewhere."""

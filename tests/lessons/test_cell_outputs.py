@@ -98,8 +98,9 @@ def test_without_unix_a_notebook_shows_what_real_members_did(monkeypatch):
     monkeypatch.setattr(platforms, "IS_UNIX", False)
     tutorial = tutorial_after(8).subfolder()
     parts = [part for part in tutorial.body() if isinstance(part, Cell)]
-    *simulated, real, _ = [cell for part in parts for cell in notebook.part_cells(tutorial, part)]
-    assert {cell["cell_type"] for cell in simulated} == {"code"}
+    cells = [cell for part in parts for cell in notebook.part_cells(tutorial, part)]
+    *simulated, real, _, stepped = cells
+    assert {cell["cell_type"] for cell in [*simulated, stepped]} == {"code"}
     assert real["cell_type"] == "markdown"
     assert "m3 returns red" in "".join(real["source"])
 

@@ -274,7 +274,7 @@ import sys
 from learnetcd.checks.mutation.mutant import Mutant
 from learnetcd.checks.mutation.patching import patch
 
-edit = "server.v3.lock_waiters", "while ahead := predecessor(driver, waiter):", "while False:"
+edit = "etcd.server.v3.lock_waiters", "while ahead := predecessor(driver, waiter):", "while False:"
 patch(Mutant("", "", "", "", *edit))
 
 from learnetcd.cli import main
