@@ -120,6 +120,8 @@ def test_the_pane_neither_moves_next_nor_breaks_a_word(page):
     before = view.button("Next").bounding_box()
     view.press("Code")
     page.evaluate(LAID_OUT)
+    expect(view.button("Next")).to_be_in_viewport(ratio=1)
+    page.evaluate("scrollTo(0, 0)")  # the page has scrolled to show the pane's text
     assert view.button("Next").bounding_box() == before
     assert {"receive", "append"} <= set(view.stage.locator(".board text").all_text_contents())
 
