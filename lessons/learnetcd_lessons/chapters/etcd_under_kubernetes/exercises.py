@@ -376,7 +376,7 @@ CHAPTER = read_chapter(
     summary="Trace a Kubernetes request down to etcd, write a controller and an informer, and "
     "recognize the ways in which etcd takes a control plane down.",
     exercises=(WHICH_WRITE, RECONCILE, INFORM),
-    quizzes=(WHAT_CREATED_MEANS, AFTER_A_RESTORE, SECOND_NODE),
+    quizzes=(WHAT_CREATED_MEANS, SECOND_NODE, AFTER_A_RESTORE),
     statements=(
         Statement(
             "A resourceVersion is an etcd revision, and makes an update a compare-and-swap.",

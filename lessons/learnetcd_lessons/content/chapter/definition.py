@@ -20,7 +20,7 @@ from learnetcd_lessons.checks.exercise import (
     with_course_defaults,
 )
 from learnetcd_lessons.content.chapter.chapter import Chapter, position_in_text
-from learnetcd_lessons.content.first_edition import first_edition_chapter
+from learnetcd_lessons.content.first_edition import first_edition_chapter, is_builtin_chapter
 
 HEADING = re.compile(r"^# (\d+) (.+)$", re.M)
 
@@ -48,9 +48,10 @@ def read_chapter(
         return number, position_in_text(package, exercise)
 
     def quiz_order(quiz: Quiz) -> float:
-        if released := first_edition.quizzes:  # new quizzes follow these, in the order given
-            return released.index(quiz.name) if quiz.name in released else inf
-        return position_in_text(package, quiz)
+        if not is_builtin_chapter(package):  # other authors' sheets follow their text
+            return position_in_text(package, quiz)
+        released = first_edition.quizzes  # the others follow these, in the order given
+        return released.index(quiz.name) if quiz.name in released else inf
 
     if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning
         exercises = tuple(map(_with_course_defaults, exercises))

@@ -64,7 +64,9 @@ def predecessor_of(id_: str) -> str:
 
 
 def is_optional(id_: str, route: str = "") -> bool:
-    """Whether a chapter is complete without this exercise, for a learner on this route."""
+    """Whether a chapter is complete without this exercise or quiz, for a learner on this route."""
+    if id_.endswith(f".{QUIZ}"):
+        return all(quiz.optional for quiz in chapter_by_id(id_).quizzes)
     exercise = exercise_or_none(id_)
     return exercise is not None and exercise.is_optional_on(route)
 
