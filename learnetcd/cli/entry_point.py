@@ -155,7 +155,7 @@ def installation_advice(error: Exception) -> str:
     """
     if not isinstance(error, ModuleNotFoundError) or (error.name or "").startswith("learnetcd."):
         return ""
-    return (
-        f"the required Python module {error.name!r} is not installed. In your learnetcd checkout, "
-        "run `pip install -e .` or `make tui`."
-    )
+    from learnetcd.util.extras import extra_of, install_command  # other commands start without it
+
+    command = install_command(extra_of(error.name or ""))
+    return f"the Python module {error.name!r} is not installed. To install it, run: {command}"

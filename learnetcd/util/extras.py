@@ -20,10 +20,26 @@ REPOSITORY_ROOT = Path(__file__).parents[2]
 """The root of the repository, if learnetcd runs from a clone."""
 CONDITION = re.compile(r"""(\w+) == ['"]([^'"]*)['"]""")
 """One comparison in a requirement's marker. Those of our extras are joined only by `and`."""
+OPTIONAL_MODULES = {
+    "widgets": ("IPython", "anywidget", "graphviz", "ipywidgets", "matplotlib", "traitlets"),
+    "lab": ("ipykernel", "jupyter_client", "jupyter_core", "nbformat"),
+    "book": ("docutils", "griffe", "sphinx"),
+    "pdf": ("typst",),
+    "dask": ("distributed",),
+    "test": ("pytest",),
+    "dev": ("playwright", "pysyncobj"),
+}
+"""The modules that learnetcd imports and the base install lacks, by the extra that has them."""
+
+
+def extra_of(module: str) -> str:
+    """Return the extra that installs a module, or "" if it belongs to the base install."""
+    package, _, _ = module.partition(".")
+    return next((extra for extra, names in OPTIONAL_MODULES.items() if package in names), "")
 
 
 def install_command(extra: str) -> str:
-    """Return the shell command that installs an extra into the running environment.
+    """Return the shell command that installs an extra, or for "" the base, in this environment.
 
     The environment of `uvx` or `pipx run` is temporary, so there it runs learnetcd again.
     """
@@ -45,8 +61,8 @@ def detect_install_command() -> list[str]:
 def install_arguments(extra: str) -> list[str]:
     """Name the clone if there is one, and otherwise the packages that the extra consists of."""
     if (REPOSITORY_ROOT / "packaging/build_hook.py").is_file():
-        return ["-e", f"{REPOSITORY_ROOT}[{extra}]"]
-    return requirements(extra) or [f".[{extra}]"]
+        return ["-e", _with_extra(str(REPOSITORY_ROOT), extra)]
+    return requirements(extra) or [_with_extra(".", extra)]
 
 
 def requirements(extra: str) -> list[str]:
@@ -57,6 +73,8 @@ def requirements(extra: str) -> list[str]:
         declared = metadata.requires("learnetcd") or []
     except metadata.PackageNotFoundError:
         return []
+    if not extra:  # the installer evaluates their markers
+        return [line for line in declared if "extra ==" not in line]
     facts = {"extra": extra, "sys_platform": sys.platform, "platform_machine": platform.machine()}
     found = []
     for line in declared:
@@ -65,6 +83,10 @@ def requirements(extra: str) -> list[str]:
         if "extra" in conditions and conditions.items() <= facts.items():
             found.append(requirement.strip())
     return found
+
+
+def _with_extra(name: str, extra: str) -> str:
+    return f"{name}[{extra}]" if extra else name
 
 
 def _is_from_pipx() -> bool:
@@ -85,4 +107,4 @@ def _source_with(extra: str) -> str:
     url = origin["url"]
     if repository := origin.get("vcs_info"):
         url = f"{repository['vcs']}+{url}@{repository['commit_id']}"
-    return f"learnetcd[{extra}] @ {url}"
+    return f"{_with_extra('learnetcd', extra)} @ {url}"

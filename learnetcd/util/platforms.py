@@ -21,7 +21,7 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from types import FrameType
@@ -138,19 +138,33 @@ def _quote_for_cmd(word: str) -> str:
 
 
 def hand_over(
-    command: Sequence[str], environment: Mapping[str, str], background: Callable[[], None]
+    command: Sequence[str],
+    environment: Mapping[str, str],
+    background: Iterable[Callable[[], object]],
 ) -> int:
-    """Run a program that receives Ctrl+C in place of this one, and call `background` beside it."""
+    """Run a program in place of this one, and the `background` tasks for as long as it runs.
+
+    Only the program receives Ctrl+C, after which it may decide to go on.
+    """
+    program = os.getpid()
+
+    def run_tasks() -> None:
+        for task in background:
+            if program not in (os.getpid(), os.getppid()):  # it has ended, and left an orphan
+                return
+            task()
+
     sys.stdout.flush()  # before a child inherits the buffer, and `execve` discards it
     if IS_WINDOWS:  # its `execve` would return to the shell while the program still runs
         import subprocess
 
-        threading.Thread(target=background, daemon=True).start()
+        threading.Thread(target=run_tasks, daemon=True).start()
         with _handling(signal.SIGINT, lambda *_: None):
             return subprocess.call(command, env=environment)
     if os.fork() == 0:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)
         os.nice(10)
-        background()
+        run_tasks()
         return 0
     os.execve(command[0], list(command), environment)
 

@@ -14,6 +14,7 @@ from learnetcd import cli
 from learnetcd.cli import entry_point
 from learnetcd.cli.commands import COMMANDS, Command
 from learnetcd.errors import UserError, unknown_name_error
+from tests.paths import ROOT
 
 
 def run_learnetcd(*args: str) -> subprocess.CompletedProcess[str]:
@@ -133,16 +134,18 @@ def test_missing_file_prints_one_sentence(
     assert capsys.readouterr().err == "learnetcd: some.recording: No such file or directory.\n"
 
 
-@pytest.mark.parametrize("name", ["segno", "learnetcd_lectures"])
+@pytest.mark.parametrize(
+    ("name", "extra"), [("segno", ""), ("learnetcd_lectures", ""), ("nbformat.sign", "[lab]")]
+)
 def test_missing_package_prints_the_install_command(
-    name: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    name: str, extra: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):
     assert (
         run_fake_replay(monkeypatch, ModuleNotFoundError(f"No module named {name!r}", name=name))
         == 2
     )
     assert f"{name!r} is not installed" in (stderr := capsys.readouterr().err)
-    assert "`pip install -e .` or `make tui`" in stderr
+    assert shlex.split(stderr)[-2:] == ["-e", f"{ROOT}{extra}"]
 
 
 def test_control_c_exits_silently(

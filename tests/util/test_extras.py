@@ -119,3 +119,10 @@ def test_a_widget_without_its_packages_shows_how_to_install_them(monkeypatch: py
     monkeypatch.setitem(sys.modules, "anywidget", None)  # as if it were not installed
     with pytest.raises(ImportError, match=r"needs a few more packages: .*\[widgets\]"):
         _ = widgets.Cluster
+
+
+@pytest.mark.usefixtures("from_a_wheel")
+def test_a_wheel_repairs_the_base_install_with_its_own_requirements():
+    arguments = extras.install_arguments(extras.extra_of("segno"))
+    assert "segno>=1.6" in arguments
+    assert not any("anywidget" in argument for argument in arguments)

@@ -233,9 +233,6 @@ def key_event(label: str) -> events.Key:
 class FirstFrameDriver(TimingDriver):
     """A fake terminal that prints the process's CPU time at the first frame, and then ends it."""
 
-    def _get_terminal_size(self) -> tuple[int, int]:
-        return SIZE
-
     def write(self, data: str) -> None:
         """Wait for a frame that shows the last member."""
         if "S3" in data:
@@ -246,7 +243,11 @@ class FirstFrameDriver(TimingDriver):
 def time_first_frame() -> float:
     """Start `learnetcd tui` twice, and return the second start's CPU time up to its first frame."""
     command = [sys.executable, "-m", "learnetcd", "tui"]
-    variables = os.environ | {"TEXTUAL_DRIVER": f"{__name__}:{FirstFrameDriver.__name__}"}
+    variables = os.environ | {
+        "TEXTUAL_DRIVER": f"{__name__}:{FirstFrameDriver.__name__}",
+        "COLUMNS": str(SIZE[0]),
+        "LINES": str(SIZE[1]),
+    }
     output_of(command, variables)  # warms the caches
     return float(output_of(command, variables))
 

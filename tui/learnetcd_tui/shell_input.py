@@ -9,6 +9,7 @@ from rich.text import Text
 from textual import events
 from textual.binding import Binding
 from textual.widgets import Input
+from textual.widgets.input import Selection
 
 from learnetcd.util.graphemes import graphemes
 from learnetcd.util.text import is_displayable
@@ -33,7 +34,6 @@ class ShellInput(Input):
         Binding("alt+backspace,ctrl+backspace", "delete_left_word", show=False),
         Binding("alt+d,ctrl+delete", "delete_next_word", show=False),
     ]
-    _WORD_START = re.compile(r"(?<= )[^ ]")  # `Input` would also stop within `x=1`
 
     def __init__(self, *, placeholder: str = "", classes: str | None = None) -> None:
         super().__init__(
@@ -66,6 +66,18 @@ class ShellInput(Input):
     def _position_to_cell(self, position: int) -> int:
         return cell_len(self._value.plain[:position])
 
+    def action_cursor_left_word(self, select: bool = False) -> None:
+        """Move to the start of the word. `Input` would also stop within `x=1`."""
+        start = self._word_start()
+        self.selection = Selection(self.selection.start if select else start, start)
+
+    def action_delete_left_word(self) -> None:
+        """Delete the selection, or else back to the start of the word."""
+        if self.selection.is_empty:
+            self.delete(self._word_start(), self.cursor_position)
+        else:
+            self.delete_selection()
+
     def action_next_word(self) -> None:
         """Move to the end of the word."""
         self.cursor_position = self._word_end()
@@ -73,6 +85,9 @@ class ShellInput(Input):
     def action_delete_next_word(self) -> None:
         """Delete up to the end of the word."""
         self.delete(self.cursor_position, self._word_end())
+
+    def _word_start(self) -> int:
+        return self.value[: self.cursor_position].rstrip(" ").rfind(" ") + 1
 
     def _word_end(self) -> int:
         rest = re.sub(r"^ *[^ ]*", "", self.value[self.cursor_position :])

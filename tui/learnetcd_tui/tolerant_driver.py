@@ -9,8 +9,10 @@ from __future__ import annotations
 import os
 from codecs import getincrementaldecoder
 from select import select
+from typing import Any
 
 from textual._xterm_parser import XTermParser
+from textual.app import App
 from textual.drivers.linux_driver import LinuxDriver
 from textual.events import Key
 from textual.message import Message
@@ -21,7 +23,10 @@ from learnetcd_tui.composed_text import TextSplitter
 class TolerantDriver(LinuxDriver):
     """Replaces invalid bytes with U+FFFD, and drops malformed escape sequences."""
 
-    _is_suspended = False
+    def __init__(self, app: App[Any], **options: Any) -> None:  # noqa: ANN401  # those of Textual
+        super().__init__(app, **options)
+        self._application = app
+        self._is_suspended = False
 
     def suspend_application_mode(self) -> None:
         """Give the terminal back to the shell, as after Ctrl+Z."""
@@ -36,7 +41,7 @@ class TolerantDriver(LinuxDriver):
 
     def process_message(self, message: Message) -> None:
         """Let Esc or Ctrl+C cancel long work, during which the event loop takes no keys."""
-        long_work = getattr(self._app, "long_work", None)
+        long_work = getattr(self._application, "long_work", None)
         is_cancel = isinstance(message, Key) and message.key in ("escape", "ctrl+c")
         if not (is_cancel and long_work and long_work.cancel()):
             super().process_message(message)

@@ -37,6 +37,8 @@ from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
+from learnetcd.util.extras import detect_install_command
+from learnetcd.util.platforms import shell_command
 
 MEMBERS = (1, 2, 3)
 
@@ -285,7 +287,8 @@ def compare_with_pysyncobj() -> Iterator[Figure]:
     """
     is_installed = find_spec("pysyncobj") is not None
     if not is_installed:
-        print("To compare with PySyncObj, install it: `pip install pysyncobj`.\n")
+        command = shell_command(*detect_install_command(), "pysyncobj")
+        print(f"To compare with PySyncObj, install it: {command}\n")
     for batch_size, label in ((1, "one at a time"), (500, "500 at a time")):
         details = f"three members in one process, CPU time of {WRITES:,} writes, {label}"
         ours = WRITES / median(time_learnetcd_writes(batch_size) for _ in range(3))

@@ -17,7 +17,9 @@ from __future__ import annotations
 import os
 import sys
 from argparse import Namespace
+from collections.abc import Callable, Iterator
 from contextlib import chdir, suppress
+from functools import partial
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -68,7 +70,7 @@ def run(args: Namespace) -> int:
     print(f"Starting JupyterLab in {lessons_dir}. To stop it, press Ctrl+C twice.")
     with chdir(lessons_dir):  # JupyterLab's terminals open here
         # The other chapters take a minute, which the learner spends on the first.
-        return hand_over(command, variables, background=lambda: write_missing_files(lessons_dir))
+        return hand_over(command, variables, background=writing_tasks(lessons_dir))
 
 
 def skip_iri_validator() -> None:
@@ -94,7 +96,8 @@ def prepare_folder(name: str | None) -> Path:
     folder.start(lessons_dir, only=[])
     write_contents(lessons_dir)
     provide_program(lessons_dir)
-    write_missing_files(lessons_dir)
+    for task in writing_tasks(lessons_dir):
+        task()
     return lessons_dir
 
 
@@ -112,11 +115,12 @@ def choose_folder(name: str | None) -> Path:
         return Path(DEFAULT_FOLDER).resolve()
 
 
-def write_missing_files(lessons_dir: Path) -> None:
-    """Write the exercises and the notebooks that the folder lacks."""
-    folder.start(lessons_dir)
+def writing_tasks(lessons_dir: Path) -> Iterator[Callable[[], object]]:
+    """Yield the short tasks that write the exercises and the notebooks that the folder lacks."""
+    for chapter in chapters():
+        yield partial(folder.start, lessons_dir, only=[chapter])
     for file in notebook_files(lessons_dir):
-        file.create()
+        yield file.create
 
 
 def handle_outdated(lessons_dir: Path, *, update: bool) -> None:

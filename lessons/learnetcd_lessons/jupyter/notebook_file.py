@@ -15,7 +15,7 @@ from __future__ import annotations
 import json
 import re
 import sqlite3
-from contextlib import closing, suppress
+from contextlib import AbstractContextManager, closing, suppress
 from dataclasses import dataclass
 from importlib import import_module
 from itertools import pairwise
@@ -221,7 +221,8 @@ def _string_literal(text: str) -> str:
 def serialize_and_sign(contents: dict[str, Any]) -> str:
     """Return a notebook's JSON text, after telling Jupyter to trust it."""
     text = json.dumps(contents, indent=1, ensure_ascii=False, sort_keys=True) + "\n"
-    with suppress(OSError, sqlite3.Error):  # the notebook still works once its cells have run
+    # Editors need no signature, and lack nbformat. In Jupyter, running the cells trusts them too.
+    with suppress(ModuleNotFoundError, OSError, sqlite3.Error):
         _sign(text)
     return text
 
@@ -232,6 +233,7 @@ def _sign(text: str) -> None:
     Jupyter hides the stored pictures of an unsigned notebook.
     """
     notary = import_module("nbformat.sign").NotebookNotary()
-    with closing(notary.store):
+    # Before nbformat 5.11, a notary is not a context manager.
+    with notary if isinstance(notary, AbstractContextManager) else closing(notary.store):
         parsed = import_module("nbformat").reads(text, as_version=4)
         notary.sign(parsed)
