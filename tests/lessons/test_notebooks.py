@@ -12,11 +12,15 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.util.extras import install_command
 from learnetcd.views.figures.figure import Figure
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.lesson import ScenePart
+from learnetcd_lessons.content.transcripts import terminal_blocks
 from learnetcd_lessons.content.unnumbered import with_tutorials
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.jupyter import lab, notebook, prose
 from learnetcd_lessons.jupyter.cells import Lesson
+from learnetcd_lessons.terminal.messages import part_text
+from learnetcd_lessons.terminal.recorded_blocks import recorded_output
 from tests.paths import ROOT
 
 NOTEBOOKS = ROOT / "notebooks"
@@ -257,6 +261,24 @@ def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_pat
     mine.write_text("mine")
     lab.prepare_folder(str(here))
     assert mine.read_text() == "mine"
+
+
+def test_an_unrun_notebook_and_the_text_hide_the_outcome_of_a_scene_that_answers_a_quiz():
+    chapter = Lesson(10).chapter
+    part = ScenePart("one-transaction-wins")
+    (cell,) = notebook.part_cells(chapter, part)
+    (output,) = cell["outputs"]
+    assert output["data"].keys() == {"text/html", "text/plain"}
+    assert re.fullmatch("<details><summary>.*<img .*</details>", output["data"]["text/html"][0])
+    text = " ".join(part_text(chapter, part, None).split())
+    assert chapter.scene(part.scene).claim not in text
+
+
+def test_a_recorded_block_prints_the_ids_that_later_blocks_use():
+    chapter = Lesson(14).chapter
+    add, promote = terminal_blocks(chapter)
+    (member_id,) = set(re.findall(r"promote (\w{16})", promote.text))
+    assert f"Member {member_id} added" in recorded_output(chapter, add)
 
 
 def test_a_scene_opens_on_its_point_unless_it_answers_a_quiz():

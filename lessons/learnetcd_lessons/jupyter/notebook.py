@@ -295,7 +295,10 @@ def _stored_cell(cell: lesson.Cell, output: Output) -> dict[str, Any]:
 
 
 def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str, Any]]:
-    """Yield a scene's claim and the cell that opens it. An incident shows only its summary."""
+    """Yield a scene's claim and the cell that opens it.
+
+    An incident shows only its summary, and a scene that answers a quiz folds its picture.
+    """
     scene = chapter.scene(part.scene)
     call = f'lesson.scene("{part.scene}")'
     if scene.incident:
@@ -305,6 +308,11 @@ def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str,
         figure = cells.picture_of_scene(chapter, part)
     else:
         figure = drawing.preview(pages.played(scene))
+    if part.scene in lesson.scenes_that_answer_a_quiz(chapter.body()):
+        label = "Show the run, once you have answered"
+        folded = f"<details><summary>{label}</summary>{Plot(figure).html}</details>"
+        yield code_cell(call, {"text/html": folded, "text/plain": scene.title})
+        return
     yield markdown_cell(f"*{scene.claim}*")
     yield code_cell(call, {"image/svg+xml": figure.svg, "text/plain": figure.text})
 

@@ -372,6 +372,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return f"{symbol}\n\n{indent(lesson.source_text(symbol))}"
         case lesson.ScenePart(scene):
             command = open_scene_command(chapter, scene, lessons_dir)
+            if scene in lesson.scenes_that_answer_a_quiz(chapter.body()):
+                return scene_text("Check your answer against this run.", command)
             return scene_text(chapter.scene(scene).summary, command)
         case lesson.StatementPart(text, scene):
             item = wrap_prose(f"- {text}")

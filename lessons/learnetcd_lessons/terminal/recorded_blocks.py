@@ -35,7 +35,8 @@ def record_blocks(chapter: Chapter) -> None:
     with closing(Sessions(blocks)) as sessions:
         for number, block in enumerate(blocks, 1):
             if WILDCARD in block.text:
-                lines = "\n".join(sessions.run_block(number, typed_lines(block))).splitlines()
+                printed = "\n".join(sessions.run_block(number, typed_lines(block)))
+                lines = sessions.with_documented_ids(printed).splitlines()  # later blocks use them
                 runs[typed_lines(block)] = [line for line in lines if not line.startswith(NOTES)]
     if runs:
         path = Path(str(chapter.directory), FILE)

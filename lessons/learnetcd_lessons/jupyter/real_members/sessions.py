@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from learnetcd.util.transcript_format import with_real_ids
 from learnetcd_lessons.content.lesson import TerminalPart
 from learnetcd_lessons.content.transcripts import MEMBERS, typed_lines
 from learnetcd_lessons.jupyter.real_members.members import Members
@@ -43,6 +44,11 @@ class Sessions:
         self._finished = []  # if the cell is interrupted, the next one starts over
         yield from self._run(commands, block.text)
         self._finished = [*earlier, block]
+
+    def with_documented_ids(self, text: str) -> str:
+        """Replace the IDs that the current members have printed by those in the chapter."""
+        assert self._shell is not None, "the members have been started"
+        return with_real_ids(text, {real: shown for shown, real in self._shell.ids.items()})
 
     def close(self) -> None:
         """Kill the members."""

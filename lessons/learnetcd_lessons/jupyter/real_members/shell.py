@@ -58,7 +58,7 @@ class Shell:
 
     def __init__(self, members: Members) -> None:
         self.members = members
-        self._ids: dict[str, str] = {}
+        self.ids: dict[str, str] = {}
         """The real ID for each one in the chapter's text."""
         self._state_file = members.folder / ".shell"
         self._state_file.touch()
@@ -75,7 +75,7 @@ class Shell:
                 continue
             self.members.keep_alive()
             inputs = list(takewhile(lambda later: later.kind == "input", steps[index + 1 :]))
-            command = with_real_ids(step.text, self._ids)
+            command = with_real_ids(step.text, self.ids)
             prompt = "$" if step.terminal == OWN_TERMINAL else f"{step.terminal}$"
             yield f"{prompt} {command}"
             yield from (line.line for line in inputs)
@@ -120,7 +120,7 @@ class Shell:
         for documented in parse_steps(transcript):
             if documented.text == step.text:
                 expected = documented.output.get(documented.terminal, [])
-                self._ids |= match_output(expected, output, self._ids, step.text) or {}
+                self.ids |= match_output(expected, output, self.ids, step.text) or {}
 
 
 def _parse(commands: str) -> list[Step]:
