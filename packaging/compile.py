@@ -48,7 +48,7 @@ COMPILED = """
 etcd/api_v2/*  etcd/api_v3/frames  etcd/api_v3/header_blocks  etcd/api_v3/headers
 etcd/api_v3/http2*  etcd/api_v3/outcomes  etcd/api_v3/pieces  etcd/api_v3/state  etcd/member/*
 etcd/member/api_v3/*  etcd/peer/*  etcd/raft/*  etcd/storage/*  etcd/storage/bolt/*  etcd/store_v2/*
-etcd/store_v3/*  etcd/tracing/*  etcd/wire/*
+etcd/store_v3/*  etcd/tracing/*  etcd/wire/*  etcd/raft/verdicts/*
 etcd/server/applier  etcd/server/gates  etcd/server/http/buffered_socket  etcd/server/http/capture
 etcd/server/http/connection  etcd/server/http/pending_request  etcd/server/http/poller
 etcd/server/http/reader  etcd/server/http/responder  etcd/server/http/task_pool

@@ -309,7 +309,7 @@ def misplaced_library_imports(root: Path) -> list[str]:
 def reading_order(root: Path) -> list[str]:
     """The modules of `docs/tour.md`, in the order in which it first links to them."""
     tour = (root / "docs/tour.md").read_text(encoding="utf-8")
-    return list(dict.fromkeys(re.findall(r"\]\(\.\./(learnetcd/[\w/]+\.py)", tour)))
+    return list(dict.fromkeys(re.findall(r"\]\(\.\./(learnetcd/etcd/[\w/]+\.py)", tour)))
 
 
 def next_module(root: Path, path: str) -> str | None:

@@ -155,7 +155,8 @@ RENAMED: dict[str, dict[str, str]] = {
         "ProposalRefused": "ProposalDroppedError",
         "accept_entries": "handle_append",
         "accept_heartbeat": "handle_heartbeat",
-        "first_to_write": "find_first_new_entry",
+        "find_first_new_entry": "truncate_on_conflict",
+        "first_to_write": "truncate_on_conflict",
         "learn_commit": "update_commit_index",
         "look_further_back": "handle_append_rejection",
         "take_append_reply": "handle_append_response",
@@ -163,7 +164,9 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.etcd.raft.rules": {
         "Rules.restored": "with_restored",
         "SOUND": "DEFAULT_RULES",
-        "_is_free_to_vote": "_can_vote",
+        "_can_vote": "can_vote",
+        "_candidate_is_up_to_date": "up_to_date",
+        "_is_free_to_vote": "can_vote",
     },
     "learnetcd.etcd.raft.send_after_sync": {"saved": "handle_saved"},
     "learnetcd.etcd.store_v2.event_json": {

@@ -28,20 +28,14 @@ from functools import lru_cache, partial
 from typing import Any
 
 from learnetcd.etcd.raft import replication, roles
-from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
+from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.raft.messages import AppendEntries, AppendEntriesReply
 from learnetcd.etcd.raft.overrides import Overrides, State, Wal
 from learnetcd.etcd.raft.quorum import committed_index
 from learnetcd.etcd.raft.raft import Raft
-from learnetcd.etcd.raft.rules import (
-    ACCEPT_APPEND,
-    COMMIT,
-    GRANT_VOTE,
-    TRUNCATE,
-    TruncateFacts,
-    VoteFacts,
-)
+from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE, TRUNCATE
+from learnetcd.etcd.raft.verdicts.facts import ChangeFacts, ReadFacts, TruncateFacts, VoteFacts
 from learnetcd.etcd.tracing import Clause, Rule
 from learnetcd.etcd.tracing.replication import (
     CommitHeldBack,
@@ -248,7 +242,7 @@ def build_commit_advancer(invoke: Invoker) -> Callable[[Raft], bool]:
             verdict = rule.verdict(replication.collect_commit_facts(raft, index))
             raft.trace(EntryCommitted(committed + 1, index, verdict))
             return True
-        quorum_index = replication.quorum_index(raft)
+        quorum_index = replication.quorum_index(raft, replication.match_indexes(raft))
         if quorum_index > committed:
             verdict = rule.verdict(replication.collect_commit_facts(raft, quorum_index))
             raft.trace(CommitHeldBack(quorum_index, verdict))

@@ -13,7 +13,8 @@ from typing import Any
 
 from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE
 from learnetcd.etcd.raft.quorum import majority
-from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE, AppendFacts, VoteFacts
+from learnetcd.etcd.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE
+from learnetcd.etcd.raft.verdicts.facts import AppendFacts, VoteFacts
 from learnetcd.etcd.store_v2.errors import MESSAGES
 from learnetcd.etcd.tracing import member_name
 from learnetcd.student_code import reference

@@ -13,7 +13,7 @@ from learnetcd.etcd.raft import send_after_sync
 from learnetcd.etcd.raft.config import PROFILES
 from learnetcd.etcd.raft.configuration import Configuration
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot, StoredState
-from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
+from learnetcd.etcd.raft.feature_rules import SERVE_READ, START_CHANGE
 from learnetcd.etcd.raft.log import RaftLog
 from learnetcd.etcd.raft.messages import (
     AppendEntries,
@@ -23,7 +23,8 @@ from learnetcd.etcd.raft.messages import (
 )
 from learnetcd.etcd.raft.quorum import VoteResult, committed_index, majority, vote_result
 from learnetcd.etcd.raft.raft import Raft
-from learnetcd.etcd.raft.rules import COMMIT, CommitFacts
+from learnetcd.etcd.raft.rules import COMMIT
+from learnetcd.etcd.raft.verdicts.facts import ChangeFacts, CommitFacts, ReadFacts
 from learnetcd.etcd.storage.record import (
     CorruptRecordError,
     RecordType,

@@ -44,7 +44,7 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
     for name in names:
         node = _find_definition(name, body)
         if isinstance(node, ast.ImportFrom):  # it has moved
-            return source_of(f"{node.module}:{qualified}")
+            return source_of(f"{node.module}:{'.'.join(names)}")
         if node is None:
             raise UserError(f"There is no {symbol!r} in learnetcd.")
         first = _first_line(node)

@@ -76,12 +76,12 @@ def test_a_question_without_exactly_one_right_answer_is_noticed():
 
 def test_source_that_gives_away_an_exercise_is_reported(monkeypatch):
     """Also under other names of variables."""
-    text = "```{source} learnetcd.etcd.raft.rules:_candidate_is_up_to_date\n```"
+    text = "```{source} learnetcd.etcd.raft.conditions:up_to_date\n```"
     monkeypatch.setattr(Chapter, "full_text", lambda _: text)
     found = lint_messages(
         with_exercise("grant_vote", reference_symbols=(), shown_in="", optional=False)
     )
-    assert "by showing learnetcd.etcd.raft.rules:_candidate_is_up_to_date, gives away" in found
+    assert "by showing learnetcd.etcd.raft.conditions:up_to_date, gives away" in found
 
 
 def test_a_wrong_attempt_with_unexpected_feedback_is_reported(monkeypatch: pytest.MonkeyPatch):

@@ -34,4 +34,4 @@ def test_a_put_runs_every_function_between_the_socket_and_the_response():
     assert heading
     named = {symbol_of(link) for link in SOURCE_LINK.finditer(write_path)}
     called = subprocess.check_output([sys.executable, "-c", PUT], text=True).split()
-    assert named - set(called) == {"learnetcd.etcd.raft.rules:COMMIT"}  # which is not a function
+    assert named - set(called) == set()

@@ -26,9 +26,9 @@ from typing import TYPE_CHECKING
 from learnetcd.etcd.member import leases, namespace, watches
 from learnetcd.etcd.member.command import Expiry
 from learnetcd.etcd.member.effects import Effect
-from learnetcd.etcd.raft.feature_rules import ExpiryFacts
 from learnetcd.etcd.raft.replication import ProposalDroppedError
 from learnetcd.etcd.raft.roles import Leader
+from learnetcd.etcd.raft.verdicts.facts import ExpiryFacts
 from learnetcd.etcd.tracing.clients import ExpiryProposed
 from learnetcd.etcd.tracing.storage import KeysExpired
 

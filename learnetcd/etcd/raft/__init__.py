@@ -7,7 +7,7 @@ entry is *committed* once a majority has stored it durably. From then on it cann
 any later leader needs votes from a majority, and a voter rejects candidates whose log is less up to
 date than its own.
 
-The safety rules are in `rules`. You can disable each of them to see what it prevents.
+The module `conditions` states these rules. You can disable them to see what they prevent.
 
     from learnetcd.etcd.raft import PROFILES, Configuration, Raft, Snapshot, StoredState
 
@@ -43,8 +43,9 @@ Left out: sending snapshots in chunks (the transport does that), priorities and 
 
 Modules, in reading order: `quorum`, `configuration`, `chunks`, `seeded_random`, `entry`,
 `messages`, `ready`, `overrides`, `config`, `log`, `progress`, `roles`, `raft`, `replication`,
-`rules`, `feature_rules`, `broken_rules`, `election`, `flow_control`, `send_after_sync`,
-`compaction`, `membership`, `transfer`, `reads`, `planted_bugs`.
+`conditions`, `election`, `flow_control`, `send_after_sync`, `compaction`, `membership`, `transfer`,
+`reads`, `rules`, `feature_rules`, `broken_rules`, `planted_bugs`. The subpackage `verdicts` has
+what Why needs to explain a decision.
 """
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES

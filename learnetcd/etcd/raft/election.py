@@ -30,8 +30,8 @@ from learnetcd.etcd.raft.messages import (
 from learnetcd.etcd.raft.progress import Inflight, Progress
 from learnetcd.etcd.raft.quorum import VoteResult, joint_vote_result, majority
 from learnetcd.etcd.raft.roles import TRANSITIONS, Candidate, Follower, Leader, Role
-from learnetcd.etcd.raft.rules import VoteFacts
 from learnetcd.etcd.raft.seeded_random import draw
+from learnetcd.etcd.raft.verdicts.facts import VoteFacts
 from learnetcd.etcd.tracing.elections import (
     BecameCandidate,
     BecameLeader,
@@ -99,7 +99,11 @@ def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
 
 
 def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
-    """Request a vote from every voter, including this member."""
+    """Request a vote from every voter, including this member.
+
+    Its own vote is a promise like any other. If that counted before it was durable, the candidate
+    could crash, restart and vote for another member in the same term.
+    """
     assert isinstance(raft.role, Candidate), "only a candidate asks for votes"
     pre_vote = raft.role.pre_vote
     request_type = RequestPreVote if pre_vote else RequestVote
@@ -107,8 +111,7 @@ def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
     raft.trace(ElectionStarted(term, pre_vote, reason, votes_needed(raft)))
     for voter in voters(raft):
         if voter == raft.id:
-            # Even the candidate's own vote counts only once it is durable. Otherwise it could
-            # crash, restart and vote for another member in the same term.
+            # Even its own vote counts only once it is on disk.
             raft.send_promise(reply_type(raft.id, raft.id, term, granted=True))
         else:
             raft.send(
@@ -146,7 +149,7 @@ def vote_facts(raft: Raft, request: RequestVote | RequestPreVote) -> VoteFacts:
 
 
 def handle_vote_request(raft: Raft, request: RequestVote | RequestPreVote) -> None:
-    """Grant or reject a vote (Raft Figure 2, RequestVote).
+    """Grant a vote if `can_vote` and `up_to_date` hold (`conditions`; Figure 2, RequestVote).
 
     Learners vote too. A learner may have been promoted without knowing it yet, and if it refused to
     vote, the members that do know could wait forever.
@@ -176,7 +179,7 @@ def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> Non
     if not isinstance(candidate, Candidate):
         return
     if candidate.pre_vote != isinstance(reply, RequestPreVoteReply):
-        return
+        return  # a late response from the other phase
     candidate.votes.setdefault(reply.sender, reply.granted)  # a duplicate counts once
     granted = sum(candidate.votes.values())
     raft.trace(VoteCounted(reply.sender, reply.granted, granted, votes_needed(raft)))
@@ -270,8 +273,7 @@ def become_leader(raft: Raft) -> None:
     elected_by = tuple(sorted(voter for voter, granted in raft.role.votes.items() if granted))
     enter_term(raft, raft.term)
     last_index = raft.log.last_index
-    # The log may contain an unapplied membership change, so conservatively assume that the last
-    # entry is one.
+    # Any inherited entry may be an unfinished membership change.
     leader = Leader({}, pending_change_index=last_index, elected_by=elected_by)
     enter_role(raft, leader)
     for member in raft.configuration.members:
@@ -283,8 +285,7 @@ def become_leader(raft: Raft) -> None:
     own_progress.recent_active = True
     raft.trace(BecameLeader(raft.term, elected_by))
     if raft.config.empty_entry:
-        # Raft §8: committing a no-op entry of its own term also commits all earlier entries, and
-        # tells the leader how much of the log is committed.
+        # Raft §8: committing this no-op also commits all earlier entries.
         appended = replication.append_as_leader(raft, (b"",))
         assert appended, "the first entry of a term always fits the quota"
 

@@ -28,8 +28,8 @@ from learnetcd.etcd.raft.configuration import (
     describe_members,
 )
 from learnetcd.etcd.raft.entry import NO_MEMBER
-from learnetcd.etcd.raft.feature_rules import ChangeFacts
 from learnetcd.etcd.raft.roles import Leader
+from learnetcd.etcd.raft.verdicts.facts import ChangeFacts
 from learnetcd.etcd.tracing.membership import (
     ChangeProposed,
     ChangeRefused,
@@ -52,7 +52,10 @@ def filter_config_changes(
 
 
 def check_change(raft: Raft, change: ConfigChange, index: int) -> bytes | ConfigChange:
-    """Return the change if it may start at `index`, and an empty payload otherwise."""
+    """Return the change if it may start at `index`, and an empty payload otherwise.
+
+    Its `conditions` are `no_change_pending`, `respects_joint` and `may_leave_joint`.
+    """
     assert isinstance(raft.role, Leader), "only a leader puts changes into the log"
     rule = raft.config.parts.start_change or raft.config.rules.start_change
     verdict = rule.verdict(collect_change_facts(raft, change))

@@ -15,8 +15,7 @@ from dataclasses import fields
 from typing import TYPE_CHECKING, Any
 
 from learnetcd.etcd.raft.entry import Entry, StoredState
-from learnetcd.etcd.raft.feature_rules import ChangeFacts, ReadFacts
-from learnetcd.etcd.raft.rules import VoteFacts
+from learnetcd.etcd.raft.verdicts.facts import ChangeFacts, ReadFacts, VoteFacts
 from learnetcd.etcd.tracing import Rule
 from learnetcd.util.fast_dataclass import fast_dataclass
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from learnetcd.etcd.raft import replication
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.messages import AppendEntriesReply
-from learnetcd.etcd.raft.rules import CountSelfFacts, MemoryFacts, PromiseFacts
+from learnetcd.etcd.raft.verdicts.facts import CountSelfFacts, MemoryFacts, PromiseFacts
 
 if TYPE_CHECKING:
     from learnetcd.etcd.raft.raft import Raft

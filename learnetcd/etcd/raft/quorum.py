@@ -35,6 +35,8 @@ their responses.
 
 Left out: *which* index may be committed. A leader may count replicas only for an entry of its own
 term (Raft §5.4.2).
+
+Read next: `etcd.member.apply`.
 """
 
 from collections.abc import Callable, Mapping

@@ -126,6 +126,7 @@ class Raft:
         self.last_change_index = on_disk.commit_index
         """The last committed membership change at or before `looked_to`."""
         self.looked_to = self.log.commit_index
+        """How far `membership.commit_index_to_persist` has searched the log."""
 
         self.role: Role = Follower()
         self.now = 0
@@ -194,12 +195,13 @@ class Raft:
                 self.election_started_at = self.now
                 election.start_election(self, "its election timer expired")
             return
+        # A leader starts no election, so it uses that timer to check its quorum.
         if self.election_elapsed >= self.config.election_ticks:
             self.election_started_at = self.now
             election.check_quorum(self)
             transfer.abort_transfer(self)
         beat_due = self.now - self.heartbeat_started_at >= self.config.heartbeat_ticks
-        if beat_due and isinstance(self.role, Leader):
+        if beat_due and isinstance(self.role, Leader):  # it may have just stepped down
             self.heartbeat_started_at = self.now
             replication.broadcast_heartbeat(self)
 
@@ -276,7 +278,7 @@ class Raft:
             if not (is_granted_pre_vote or isinstance(message, RequestPreVote)):
                 leader = message.sender if isinstance(message, FromLeader) else NO_MEMBER
                 election.become_follower(self, message.term, leader)
-        elif message.term < self.term and message.term != 0:
+        elif message.term < self.term and message.term != 0:  # forwarded requests have no term
             self.handle_stale_term(message)
             return
         self._dispatch(message)
@@ -318,7 +320,7 @@ class Raft:
         # Raft §6, Thesis §4.2.3: without this, a member that was partitioned or removed could
         # depose a healthy leader just by having a higher term.
         if not isinstance(message, RequestVote | RequestPreVote) or message.transfer:
-            return False
+            return False  # in a transfer, the leader itself asked for the election
         has_recent_contact = self.election_elapsed < self.config.election_ticks
         return self.config.check_quorum and self.leader != NO_MEMBER and has_recent_contact
 

@@ -28,11 +28,11 @@ from typing import TYPE_CHECKING
 from learnetcd.etcd.raft import election, replication
 from learnetcd.etcd.raft.config import ReadOption
 from learnetcd.etcd.raft.entry import NO_MEMBER
-from learnetcd.etcd.raft.feature_rules import ReadFacts
 from learnetcd.etcd.raft.messages import ForwardRead, ForwardReadReply
 from learnetcd.etcd.raft.quorum import VoteResult
 from learnetcd.etcd.raft.ready import ReadReady
 from learnetcd.etcd.raft.roles import Follower, Leader, PendingRead
+from learnetcd.etcd.raft.verdicts.facts import ReadFacts
 from learnetcd.etcd.tracing import Rule, Verdict
 from learnetcd.etcd.tracing.membership import ReadDropped, ReadForwarded, ReadIndexGiven, ReadWaits
 
@@ -111,7 +111,7 @@ def record_confirmation(raft: Raft, member: int, read_round: int) -> None:
 
 
 def release_reads(raft: Raft, leader: Leader) -> None:
-    """Return the read index of every read whose round a quorum has confirmed."""
+    """Serve reads while `has_committed_in_term` and `leadership_confirmed` hold."""
     while leader.pending_reads:
         read = leader.pending_reads[0]
         rounds = leader.confirmed_rounds.items()

@@ -12,12 +12,12 @@ entries of its own term. Older entries are committed along with those.
 Source: Raft §5.3, §5.4.2, Figure 2; etcd/raft for separate heartbeat messages, the window of
 in-flight appends, and moving next_index back by whole terms.
 
-Read next: `etcd.raft.send_after_sync`.
+Read next: `etcd.raft.conditions`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -34,7 +34,7 @@ from learnetcd.etcd.raft.messages import (
 from learnetcd.etcd.raft.progress import Mode, Progress
 from learnetcd.etcd.raft.quorum import joint_committed_index, majority
 from learnetcd.etcd.raft.roles import Follower, Leader
-from learnetcd.etcd.raft.rules import AppendFacts, CommitFacts, TruncateFacts
+from learnetcd.etcd.raft.verdicts.facts import AppendFacts, CommitFacts, TruncateFacts
 from learnetcd.etcd.tracing import Verdict
 from learnetcd.etcd.tracing.replication import (
     AppendNotNeeded,
@@ -109,7 +109,11 @@ def rejection_reason(raft: Raft) -> str:
 
 
 def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
-    """Append to the leader's log. Return False if the quota of uncommitted bytes is exhausted."""
+    """Append to the leader's log. Return False if the quota of uncommitted bytes is exhausted.
+
+    The leader acknowledges the entries to itself. It can thus replicate them while its own disk is
+    still writing (Thesis §10.2.1).
+    """
     first = raft.log.last_index + 1
     entries = [Entry(first + i, raft.term, payload) for i, payload in enumerate(payloads)]
     if not reserve_quota(raft, entries):
@@ -120,8 +124,7 @@ def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
     if planted_bugs.counts_before_sync(raft, last):
         planted_bugs.count_before_sync(raft, last)
         return True
-    # The leader acknowledges the entries to itself. Like a follower's acknowledgment, this one
-    # waits for the fsync, so all disks can work in parallel (Thesis §10.2.1).
+    # Like a follower's copy, the leader's counts only after the fsync.
     own_copy = AppendEntriesReply(raft.id, raft.id, raft.term, last)
     raft.send_promise(own_copy)
     return True
@@ -132,6 +135,8 @@ def reserve_quota(raft: Raft, entries: Sequence[Entry]) -> bool:
     assert isinstance(raft.role, Leader), "only a leader appends proposals"
     size = sum(entry.size for entry in entries)
     used = raft.role.uncommitted_bytes
+    # One proposal always fits, or a large one could never be committed. So does an empty entry,
+    # because a new leader must be able to append its no-op.
     if used > 0 and size > 0 and used + size > raft.config.max_uncommitted_bytes:
         return False
     raft.role.uncommitted_bytes += size
@@ -163,7 +168,7 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
     log = raft.log
     previous_index = progress.next_index - 1
     previous_term = log.term_at(previous_index)
-    if previous_term is None:
+    if previous_term is None:  # the entries that it needs have been compacted
         return compaction.send_snapshot(raft, member, progress)
     entries = flow_control.next_entries(raft, progress)
     if not entries and not even_if_empty:
@@ -184,12 +189,14 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
 
 
 def broadcast_heartbeat(raft: Raft) -> None:
-    """Send a heartbeat to every other member (Raft §5.2)."""
+    """Send a heartbeat to every other member (Raft §5.2).
+
+    Unlike an empty AppendEntries, it has no consistency check to limit what the follower commits.
+    """
     assert isinstance(raft.role, Leader), "only a leader sends heartbeats"
     read_round = raft.role.read_round if raft.role.pending_reads else 0
     for member, progress in other_members(raft):
-        # Cap it at match_index. A heartbeat has no consistency check, so the receiver could
-        # otherwise commit a divergent entry that the leader never had.
+        # Past match_index, the follower's log may differ from ours.
         commit_index = min(progress.match_index, raft.log.commit_index)
         raft.send(Heartbeat(raft.id, member, raft.term, commit_index, read_round))
         progress.sent_commit = commit_index
@@ -203,7 +210,7 @@ def handle_append(raft: Raft, append: AppendEntries) -> None:
     """Handle entries from the leader (Raft Figure 2, AppendEntries)."""
     log, leader = raft.log, append.sender
     if append.previous_index < log.commit_index:
-        # Committed entries always match the leader's, so there is nothing to check.
+        # Committed entries match, even those that are compacted.
         raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, log.commit_index))
         raft.trace(AppendNotNeeded(leader, log.commit_index))
         return
@@ -211,25 +218,22 @@ def handle_append(raft: Raft, append: AppendEntries) -> None:
 
 
 def append_entries(raft: Raft, append: AppendEntries) -> None:
-    """Follow the steps of AppendEntries in Figure 2. `Raft.step` has compared the terms."""
+    """Store the entries if `has_previous_entry` and `previous_term_matches` hold (`conditions`).
+
+    The steps are those of AppendEntries in Figure 2. `Raft.step` has done step 1, comparing terms.
+    """
     if exercise := raft.config.parts.append_entries:
         exercise(raft, append)
         return
     log, leader = raft.log, append.sender
-    # Step 2: reject the entries unless this log has the one before them.
+    # Step 2: logs that share the previous entry are identical up to it.
     verdict = raft.config.rules.accept_append.verdict(collect_append_facts(raft, append))
     if not verdict.allowed:
         reject_append(raft, append, verdict)
         return
-    # Step 3: remove an entry that conflicts with a new one, and all that follow it.
-    position = find_first_new_entry(raft, append.entries)
-    new_entries = append.entries[position:]
-    if new_entries and new_entries[0].index <= log.last_index:
-        first = new_entries[0]
-        conflict = raft.config.rules.truncate.verdict(collect_truncate_facts(raft, first))
-        raft.trace(EntriesRemoved(first.index, log.last_index, conflict))
-        log.remove_from(first.index)
-    # Step 4: append the entries that are not in the log yet.
+    # Steps 3 and 4: a repeated message must leave the log as it is.
+    truncate_on_conflict(raft, append.entries)
+    new_entries = [entry for entry in append.entries if entry.index > log.last_index]
     if new_entries:
         log.append(new_entries)
     last_new = append.previous_index + len(append.entries)
@@ -243,8 +247,7 @@ def append_entries(raft: Raft, append: AppendEntries) -> None:
             already_there=not new_entries,
         )
     )
-    # Step 5: commit, but only as far as this message has verified the log. Any later entries may
-    # differ from the leader's.
+    # Step 5: entries after `last_new` may differ from the leader's.
     update_commit_index(raft, min(append.commit_index, last_new))
     raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))
 
@@ -259,18 +262,16 @@ def collect_append_facts(raft: Raft, append: AppendEntries) -> AppendFacts:
     )
 
 
-def find_first_new_entry(raft: Raft, entries: Sequence[Entry]) -> int:
-    """Return the position in `entries` of the first entry that the log does not already have.
-
-    Matching entries are kept. The message may be a delayed one, and the entries after them may have
-    been acknowledged since (Figure 2, step 3: only a conflicting entry is removed).
-    """
-    for position, entry in enumerate(entries):
+def truncate_on_conflict(raft: Raft, entries: Sequence[Entry]) -> None:
+    """Remove the first entry for which `conditions.terms_conflict` holds, and all after it."""
+    for entry in entries:
         if entry.index > raft.log.last_index:
-            return position
-        if raft.config.rules.truncate.allows(collect_truncate_facts(raft, entry)):
-            return position
-    return len(entries)
+            return
+        conflict = raft.config.rules.truncate.verdict(collect_truncate_facts(raft, entry))
+        if conflict.allowed:
+            raft.trace(EntriesRemoved(entry.index, raft.log.last_index, conflict))
+            raft.log.remove_from(entry.index)
+            return
 
 
 def collect_truncate_facts(raft: Raft, entry: Entry) -> TruncateFacts:
@@ -287,7 +288,13 @@ def reject_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFact
     raft.trace(AppendRefused(append.sender, verdict, hint_index))
     raft.send_promise(
         AppendEntriesReply(
-            raft.id, append.sender, raft.term, append.previous_index, True, hint_index, hint_term
+            raft.id,
+            append.sender,
+            raft.term,
+            append.previous_index,
+            rejected=True,
+            hint_index=hint_index,
+            hint_term=hint_term,
         )
     )
 
@@ -322,6 +329,7 @@ def handle_append_response(raft: Raft, reply: AppendEntriesReply) -> None:
     advanced = progress.acknowledge(reply.index)
     if advanced:
         raft.trace(MatchAdvanced(reply.sender, reply.index))
+    # Even an old acknowledgment ends a probe, since the logs match.
     if advanced or (progress.match_index == reply.index and progress.mode is Mode.PROBE):
         handle_append_success(raft, reply, progress)
 
@@ -353,6 +361,7 @@ def handle_append_success(raft: Raft, reply: AppendEntriesReply, progress: Progr
     if member != raft.id:
         if not has_committed and flow_control.can_bump_commit(raft, progress):
             send_append(raft, member)
+        # The acknowledgment has made room for more appends in flight.
         while send_append(raft, member, even_if_empty=False):
             pass
         transfer.continue_transfer(raft, member, progress)
@@ -373,14 +382,18 @@ def handle_heartbeat_response(raft: Raft, reply: HeartbeatReply) -> None:
 # -- commit ------------------------------------------------------------------------------------
 
 
-def quorum_index(raft: Raft) -> int:
-    """Return the highest index that the leader knows to be durable on a quorum."""
+def match_indexes(raft: Raft) -> dict[int, int]:
+    """Return how much of the log each member has stored durably, as far as the leader knows."""
     assert isinstance(raft.role, Leader), "only a leader tracks match indexes"
+    return {member: progress.match_index for member, progress in raft.role.progress.items()}
+
+
+def quorum_index(raft: Raft, stored: Mapping[int, int]) -> int:
+    """Return the highest index that a majority of the voters has: of 7, 8 and 9, that is 8."""
     voters, outgoing = raft.configuration.voters, raft.configuration.outgoing
-    acknowledged = {member: progress.match_index for member, progress in raft.role.progress.items()}
     if exercise := raft.config.parts.commit_index:
-        return joint_committed_index(voters, outgoing, acknowledged, exercise)
-    return joint_committed_index(voters, outgoing, acknowledged)
+        return joint_committed_index(voters, outgoing, stored, exercise)
+    return joint_committed_index(voters, outgoing, stored)
 
 
 def collect_commit_facts(raft: Raft, index: int) -> CommitFacts:
@@ -398,7 +411,7 @@ def collect_commit_facts(raft: Raft, index: int) -> CommitFacts:
         current_term=raft.term,
         copies=copies,
         needed=majority(max(len(configuration.voters), len(configuration.outgoing))),
-        quorum_index=quorum_index(raft),
+        quorum_index=quorum_index(raft, match_indexes(raft)),
     )
 
 
@@ -412,17 +425,19 @@ def commit_and_broadcast(raft: Raft) -> bool:
 
 
 def advance_commit(raft: Raft) -> bool:
-    """Commit the highest entry on a quorum, if it is from this term (Raft §5.4.2, Figure 8)."""
+    """Commit the highest entry that a majority has, if `conditions.from_current_term` holds."""
     if (exercise := raft.config.parts.advance_commit) and not raft.configuration.joint:
         return exercise(raft)
-    reached = quorum_index(raft)
     committed = raft.log.commit_index
-    if reached <= committed:
+    stored_by_member = match_indexes(raft)
+    on_majority = quorum_index(raft, stored_by_member)
+    if on_majority <= committed:
         return False
-    verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, reached))
+    # An entry of an earlier term could still be overwritten (Figure 8).
+    verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, on_majority))
     if not verdict.allowed:
-        raft.trace(CommitHeldBack(reached, verdict))
+        raft.trace(CommitHeldBack(on_majority, verdict))
         return False
-    raft.log.commit_to(reached)
-    raft.trace(EntryCommitted(committed + 1, reached, verdict))
+    raft.log.commit_to(on_majority)
+    raft.trace(EntryCommitted(committed + 1, on_majority, verdict))
     return True

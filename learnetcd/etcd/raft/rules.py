@@ -1,21 +1,25 @@
-"""Raft's safety rules. Each is a tuple of named clauses that a lesson can disable.
+"""Raft's safety rules: which of the `conditions` each decision requires, and under what names.
 
     rule            checked when                                 failure without it
     GRANT_VOTE      a candidate requests a vote                  two leaders, lost entries
-    REMEMBER_VOTE   a member restarts from its disk              two leaders in one term
     ACCEPT_APPEND   entries arrive from the leader               logs diverge below a shared entry
     TRUNCATE        a received entry overlaps the local log      acknowledged entries are lost
-    PROMISE         a vote or acknowledgment is to be sent       a crash breaks the promise
-    COUNT_SELF      a leader counts its own copy                 acknowledged writes are lost
     COMMIT          a leader advances its commit index           Figure 8 of the paper
 
-The core makes each decision by calling `rule.allows(facts)`. The trace, *why* and *why not* explain
-the decision by evaluating the same clauses. A lesson disables a clause by the name of its broken
-rule (`broken_rules`), and the reader watches a run violate an invariant. A member that serves real
-clients rejects broken rules. The rules for reads, membership changes, expiry and WAL records are in
-`feature_rules`.
+The core decides with these four, and Why explains a decision by evaluating the same clauses. Only
+COMMIT's first clause never decides, because the leader considers only an index that a quorum has.
+It is there to explain why another entry is not committed yet.
 
-Read next: `etcd.member.apply`.
+The other three only explain what the core always does, by the order in which it does things.
+Disabling one of them turns on a branch in `planted_bugs`.
+
+    REMEMBER_VOTE   a member restarts with its vote              two leaders in one term
+    PROMISE         a vote or acknowledgment follows the fsync   a crash breaks the promise
+    COUNT_SELF      a leader counts its copy after the fsync     acknowledged writes are lost
+
+A lesson disables a clause by the name of its broken rule (`broken_rules`), and the reader watches a
+run violate an invariant. A member that serves real clients rejects broken rules. The rules for
+reads, membership changes, expiry and WAL records are in `feature_rules`.
 """
 
 from __future__ import annotations
@@ -23,264 +27,70 @@ from __future__ import annotations
 from dataclasses import fields, replace
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
+from learnetcd.etcd.raft.conditions import (
+    can_vote,
+    from_current_term,
+    has_previous_entry,
+    previous_term_matches,
+    terms_conflict,
+    up_to_date,
+)
 from learnetcd.etcd.raft.entry import NO_MEMBER
-from learnetcd.etcd.raft.feature_rules import (
-    LET_EXPIRE,
-    READ_RECORD,
-    SERVE_READ,
-    START_CHANGE,
+from learnetcd.etcd.raft.feature_rules import LET_EXPIRE, READ_RECORD, SERVE_READ, START_CHANGE
+from learnetcd.etcd.raft.verdicts import sentences
+from learnetcd.etcd.raft.verdicts.facts import (
+    AppendFacts,
     ChangeFacts,
+    CommitFacts,
+    CountSelfFacts,
     ExpiryFacts,
+    MemoryFacts,
+    PromiseFacts,
     ReadFacts,
     RecordFacts,
+    TruncateFacts,
+    VoteFacts,
 )
-from learnetcd.etcd.tracing import Clause, Rule, join_member_names, member_name
+from learnetcd.etcd.tracing import Clause, Rule
 from learnetcd.util.fast_dataclass import fast_dataclass
 
-
-@fast_dataclass(frozen=True, slots=True)
-class VoteFacts:
-    """The inputs to a voting decision."""
-
-    candidate: int
-    term: int
-    """The term in which the candidate is requesting a vote."""
-    pre_vote: bool
-    current_term: int
-    vote: int
-    leader: int
-    last_index: int
-    last_term: int
-    candidate_last_index: int
-    candidate_last_term: int
-
-
-def _can_vote(facts: VoteFacts) -> bool:
-    # Raft §5.2: any two majorities share a member. If it voted twice, a term could have two
-    # leaders. Repeating a vote is harmless, and a pre-vote for a later term is not binding.
-    if facts.vote == facts.candidate or (facts.pre_vote and facts.term > facts.current_term):
-        return True
-    return facts.vote == NO_MEMBER and facts.leader == NO_MEMBER
-
-
-def _explain_can_vote(facts: VoteFacts) -> str:
-    if facts.pre_vote and facts.term > facts.current_term:
-        return "a pre-vote is not binding"
-    if facts.vote == facts.candidate:
-        return f"it already voted for {member_name(facts.candidate)} in term {facts.term}"
-    return "it has not voted in this term"
-
-
-def _explain_cannot_vote(facts: VoteFacts) -> str:
-    if facts.vote != NO_MEMBER:
-        return f"it already voted for {member_name(facts.vote)} in term {facts.current_term}"
-    return f"it follows {member_name(facts.leader)}, the leader of term {facts.current_term}"
-
-
-def _candidate_is_up_to_date(facts: VoteFacts) -> bool:
-    # Raft §5.4.1: every majority has a member with each committed entry. If that member voted for
-    # a log that is behind, the winner could overwrite the entry. Terms are compared first, because
-    # a deposed leader's log can be long and still lack what was committed later.
-    theirs = (facts.candidate_last_term, facts.candidate_last_index)
-    return theirs >= (facts.last_term, facts.last_index)
-
-
-def _compare(facts: VoteFacts) -> str:
-    index, own_index = facts.candidate_last_index, facts.last_index
-    if not index and not own_index:
-        return "both logs are empty"
-    theirs = f"entry {index} of term {facts.candidate_last_term}" if index else "empty"
-    own = f"entry {own_index} of term {facts.last_term}" if own_index else "empty"
-    state = "up to date" if _candidate_is_up_to_date(facts) else "behind"
-    return f"{member_name(facts.candidate)}'s log is {state} ({theirs} vs. {own})"
-
+# -- rules that decide -------------------------------------------------------------------------
 
 GRANT_VOTE: Rule[VoteFacts] = Rule(
     name="grant a vote",
     source="learnetcd.etcd.raft.election:handle_vote_request",
     citation="Raft §5.2, §5.4.1; Figure 2, RequestVote",
     clauses=(
-        Clause("one vote per term", _can_vote, _explain_can_vote, _explain_cannot_vote),
-        Clause("candidate's log is up to date", _candidate_is_up_to_date, _compare, _compare),
+        Clause("one vote per term", can_vote, *sentences.CAN_VOTE),
+        Clause("candidate's log is up to date", up_to_date, *sentences.UP_TO_DATE),
     ),
 )
-
-
-@fast_dataclass(frozen=True, slots=True)
-class MemoryFacts:
-    """The inputs for deciding whether a restarted member is free to vote in its current term."""
-
-    term: int
-    vote_on_disk: int
-
-
-REMEMBER_VOTE: Rule[MemoryFacts] = Rule(
-    name="restart without a vote",
-    source="learnetcd.etcd.raft.raft:Raft.__init__",
-    citation="Raft Figure 2: votedFor is persistent",
-    clauses=(
-        Clause(
-            "no vote is on disk",
-            lambda facts: facts.vote_on_disk == NO_MEMBER,
-            lambda facts: f"its disk has no vote for term {facts.term}",
-            lambda facts: (
-                f"its disk has a vote for {member_name(facts.vote_on_disk)} in term {facts.term}"
-            ),
-        ),
-    ),
-)
-
-
-@fast_dataclass(frozen=True, slots=True)
-class AppendFacts:
-    """The inputs to a follower's AppendEntries consistency check."""
-
-    previous_index: int
-    previous_term: int
-    last_index: int
-    """The follower's last index."""
-    term_there: int | None
-    """The follower's term at previous_index, or None if it has no entry there."""
-
-
-def _explain_previous_entry(facts: AppendFacts) -> str:
-    if not facts.previous_index:
-        return "the start of a log needs no previous entry"
-    return f"its log reaches index {facts.previous_index}"
-
-
-def _explain_previous_term(facts: AppendFacts) -> str:
-    if not facts.term_there:
-        return "there is no term to compare"
-    return f"entry {facts.previous_index} has term {facts.previous_term} in both logs"
-
 
 ACCEPT_APPEND: Rule[AppendFacts] = Rule(
     name="accept entries",
     source="learnetcd.etcd.raft.replication:append_entries",
     citation="Raft §5.3; Figure 2, AppendEntries step 2",
     clauses=(
-        Clause(
-            "previous entry exists",
-            lambda facts: facts.previous_index <= facts.last_index,
-            _explain_previous_entry,
-            lambda facts: f"it does not have entry {facts.previous_index}",
-        ),
+        Clause("previous entry exists", has_previous_entry, *sentences.HAS_PREVIOUS_ENTRY),
         Clause(
             "previous entry has the same term",
-            lambda facts: facts.term_there is None or facts.term_there == facts.previous_term,
-            _explain_previous_term,
-            lambda facts: (
-                f"its entry {facts.previous_index} has term {facts.term_there}, "
-                f"not {facts.previous_term}"
-            ),
+            previous_term_matches,
+            *sentences.PREVIOUS_TERM_MATCHES,
         ),
     ),
 )
-
-
-@fast_dataclass(frozen=True, slots=True)
-class TruncateFacts:
-    """The inputs for deciding whether a follower truncates its log."""
-
-    index: int
-    own_term: int
-    arriving_term: int
-
 
 TRUNCATE: Rule[TruncateFacts] = Rule(
     name="remove entries from its own log",
-    source="learnetcd.etcd.raft.replication:find_first_new_entry",
+    source="learnetcd.etcd.raft.replication:truncate_on_conflict",
     citation="Raft §5.3; Figure 2, AppendEntries step 3",
-    clauses=(
-        Clause(
-            "terms differ",
-            lambda facts: facts.own_term != facts.arriving_term,
-            lambda facts: (
-                f"its entry {facts.index} has term {facts.own_term}, "
-                f"but the leader's has term {facts.arriving_term}"
-            ),
-            lambda facts: f"entry {facts.index} is the same in both logs",
-        ),
-    ),
+    clauses=(Clause("terms differ", terms_conflict, *sentences.TERMS_CONFLICT),),
 )
 
 
-@fast_dataclass(frozen=True, slots=True)
-class PromiseFacts:
-    """The inputs for deciding whether a vote or an acknowledgment may be sent."""
-
-    batch: int
-    """The batch of writes that the promise depends on."""
-    saved_batch: int
-    """The last durable batch."""
-
-
-PROMISE: Rule[PromiseFacts] = Rule(
-    name="send a vote or an acknowledgment",
-    source="learnetcd.etcd.raft.send_after_sync:release_promises",
-    citation="Raft Figure 2: updated on stable storage before responding to RPCs",
-    clauses=(
-        Clause(
-            "promised state is durable",
-            lambda facts: facts.batch <= facts.saved_batch,
-            lambda facts: f"batch {facts.batch} of its writes is durable",
-            lambda facts: f"batch {facts.batch} of its writes is waiting for an fsync",
-        ),
-    ),
-)
-
-
-@fast_dataclass(frozen=True, slots=True)
-class CountSelfFacts:
-    """The inputs for deciding whether a leader may count its own copy of an entry."""
-
-    index: int
-    durable_index: int
-
-
-COUNT_SELF: Rule[CountSelfFacts] = Rule(
-    name="count the leader's own copy",
-    source="learnetcd.etcd.raft.replication:append_as_leader",
-    citation="Thesis §10.2.1",
-    clauses=(
-        Clause(
-            "leader's copy is durable",
-            lambda facts: facts.index <= facts.durable_index,
-            lambda facts: f"entry {facts.index} is on the leader's disk",
-            lambda facts: f"entry {facts.index} is not on the leader's disk yet",
-        ),
-    ),
-)
-
-
-@fast_dataclass(frozen=True, slots=True)
-class CommitFacts:
-    """The inputs for deciding whether a leader may commit an entry."""
-
-    index: int
-    entry_term: int
-    current_term: int
-    copies: tuple[int, ...]
-    """The members that have stored it durably, as far as the leader knows."""
-    needed: int
-    """The size of a quorum (of the larger half, in a joint configuration)."""
-    quorum_index: int
-    """The highest index that a quorum has stored durably."""
-
-
-def _describe_replicas(facts: CommitFacts) -> str:
-    holders = join_member_names(facts.copies) or "no member"
-    return f"{holders} {'have' if facts.copies[1:] else 'has'} it"
-
-
-def _explain_no_quorum(facts: CommitFacts) -> str:
-    if len(facts.copies) >= facts.needed:
-        return (
-            f"{_describe_replicas(facts)}, but joint consensus needs a majority of both "
-            "configurations"
-        )
-    return f"so far, {_describe_replicas(facts)} on disk ({facts.needed} needed)"
+def on_quorum(facts: CommitFacts) -> bool:
+    """Whether a quorum has stored the entry. `replication.quorum_index` does the counting."""
+    return facts.index <= facts.quorum_index
 
 
 COMMIT: Rule[CommitFacts] = Rule(
@@ -288,18 +98,50 @@ COMMIT: Rule[CommitFacts] = Rule(
     source="learnetcd.etcd.raft.replication:advance_commit",
     citation="Raft §5.3, §5.4.2; Figure 2, rules for leaders",
     clauses=(
-        Clause(
-            "a quorum has stored it",
-            lambda facts: facts.index <= facts.quorum_index,
-            lambda facts: f"{_describe_replicas(facts)} ({facts.needed} needed)",
-            _explain_no_quorum,
-        ),
-        Clause(
-            "entry is from the current term",
-            lambda facts: facts.entry_term == facts.current_term,
-            lambda facts: "it is from the current term",
-            lambda facts: f"it is from term {facts.entry_term}, not term {facts.current_term}",
-        ),
+        Clause("a quorum has stored it", on_quorum, *sentences.ON_QUORUM),
+        Clause("entry is from the current term", from_current_term, *sentences.FROM_CURRENT_TERM),
+    ),
+)
+
+
+# -- rules that only explain -------------------------------------------------------------------
+
+
+def no_vote_on_disk(facts: MemoryFacts) -> bool:
+    """Whether a restarted member has yet to vote in its current term."""
+    return facts.vote_on_disk == NO_MEMBER
+
+
+def batch_is_durable(facts: PromiseFacts) -> bool:
+    """Whether the writes on which a promise depends have been synced."""
+    return facts.batch <= facts.saved_batch
+
+
+def own_copy_is_durable(facts: CountSelfFacts) -> bool:
+    """Whether the leader's own copy of an entry has been synced."""
+    return facts.index <= facts.durable_index
+
+
+REMEMBER_VOTE: Rule[MemoryFacts] = Rule(
+    name="restart without a vote",
+    source="learnetcd.etcd.raft.raft:Raft.__init__",
+    citation="Raft Figure 2: votedFor is persistent",
+    clauses=(Clause("no vote is on disk", no_vote_on_disk, *sentences.NO_VOTE_ON_DISK),),
+)
+
+PROMISE: Rule[PromiseFacts] = Rule(
+    name="send a vote or an acknowledgment",
+    source="learnetcd.etcd.raft.send_after_sync:release_promises",
+    citation="Raft Figure 2: updated on stable storage before responding to RPCs",
+    clauses=(Clause("promised state is durable", batch_is_durable, *sentences.BATCH_IS_DURABLE),),
+)
+
+COUNT_SELF: Rule[CountSelfFacts] = Rule(
+    name="count the leader's own copy",
+    source="learnetcd.etcd.raft.replication:append_as_leader",
+    citation="Thesis §10.2.1",
+    clauses=(
+        Clause("leader's copy is durable", own_copy_is_durable, *sentences.OWN_COPY_IS_DURABLE),
     ),
 )
 

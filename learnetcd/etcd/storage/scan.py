@@ -26,8 +26,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import field
 
-from learnetcd.etcd.raft.feature_rules import RecordFacts
 from learnetcd.etcd.raft.rules import DEFAULT_RULES, Rules
+from learnetcd.etcd.raft.verdicts.facts import RecordFacts
 from learnetcd.etcd.storage import tail
 from learnetcd.etcd.storage.directory import Directory, SegmentName, segments
 from learnetcd.etcd.storage.errors import CorruptDataError

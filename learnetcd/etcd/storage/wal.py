@@ -35,7 +35,7 @@ Left out: preparing the next segment in the background, which makes a cut cheap 
 
 Source: etcd 3.4 wal/wal.go Create, Save, cut; wal/file_pipeline.go.
 
-Read next: `etcd.raft.rules`.
+Read next: `etcd.raft.quorum`.
 """
 
 from __future__ import annotations

@@ -4,17 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.etcd.raft import BROKEN_RULES, DEFAULT_RULES
-from learnetcd.etcd.raft.feature_rules import (
-    LET_EXPIRE,
-    READ_RECORD,
-    SERVE_READ,
-    START_CHANGE,
-    ChangeFacts,
-    ExpiryFacts,
-    ReadFacts,
-    RecordFacts,
-)
+from learnetcd.etcd.raft import BROKEN_RULES, DEFAULT_RULES, conditions
+from learnetcd.etcd.raft.feature_rules import LET_EXPIRE, READ_RECORD, SERVE_READ, START_CHANGE
 from learnetcd.etcd.raft.messages import AppendEntriesReply, Heartbeat, RequestVoteReply
 from learnetcd.etcd.raft.rules import (
     ACCEPT_APPEND,
@@ -24,14 +15,21 @@ from learnetcd.etcd.raft.rules import (
     PROMISE,
     REMEMBER_VOTE,
     TRUNCATE,
+)
+from learnetcd.etcd.raft.verdicts.facts import (
     AppendFacts,
+    ChangeFacts,
     CommitFacts,
     CountSelfFacts,
+    ExpiryFacts,
     MemoryFacts,
     PromiseFacts,
+    ReadFacts,
+    RecordFacts,
     TruncateFacts,
     VoteFacts,
 )
+from learnetcd.util.source_lookup import source_of
 from tests.etcd.raft.network import (
     ETCD,
     PAPER,
@@ -253,3 +251,31 @@ def test_set_rules_takes_effect_immediately_on_a_leader():
     assert leader.progress(1).match_index == 2
     leader.receive(append_ack(2, 1, 1, 2), append_ack(3, 1, 1, 2))
     assert leader.commit == 2
+
+
+# -- the source: each condition exists once, and its handler names it ----------------------------
+
+RULES = [getattr(DEFAULT_RULES, name) for name in DEFAULT_RULES.__dataclass_fields__]
+CONDITIONS = {
+    name: function
+    for name, function in vars(conditions).items()
+    if getattr(function, "__module__", "") == conditions.__name__
+}
+
+
+@pytest.mark.parametrize("name", CONDITIONS)
+def test_each_condition_is_a_clause_of_one_rule_whose_handler_names_it(name):
+    condition = CONDITIONS[name]
+    (rule,) = (rule for rule in RULES for clause in rule.clauses if clause.holds is condition)
+    *_, handler_lines = source_of(rule.source)
+    assert f"{name}`" in "\n".join(handler_lines)
+    handler = rule.source.removeprefix("learnetcd.etcd.raft.").replace(":", ".")
+    *_, module_lines = source_of(conditions.__name__)
+    (row,) = (line for line in module_lines if line.startswith(f"    {handler} "))
+    assert name in row.replace(",", " ").split()
+
+
+def test_every_clause_has_a_named_condition():
+    names = [clause.holds.__name__ for rule in RULES for clause in rule.clauses]
+    assert all(name.isidentifier() for name in names)
+    assert set(CONDITIONS) <= set(names)

@@ -16,7 +16,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from learnetcd.etcd.raft.rules import CommitFacts, VoteFacts
+from learnetcd.etcd.raft.verdicts.facts import CommitFacts, VoteFacts
 from learnetcd.etcd.tracing import Verdict
 
 Line = tuple[str, str, str]

@@ -24,7 +24,7 @@ from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.messages import RequestVote
 from learnetcd.etcd.raft.raft import Raft
 from learnetcd.etcd.raft.roles import Candidate, Leader
-from learnetcd.etcd.raft.rules import VoteFacts
+from learnetcd.etcd.raft.verdicts.facts import VoteFacts
 from learnetcd.etcd.tracing import Verdict, join_member_names, member_name
 from learnetcd.etcd.tracing.elections import VoteRefused
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from learnetcd.etcd.raft.rules import GRANT_VOTE, VoteFacts
+from learnetcd.etcd.raft.rules import GRANT_VOTE
+from learnetcd.etcd.raft.verdicts.facts import VoteFacts
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.world import World

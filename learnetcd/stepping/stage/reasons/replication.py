@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.etcd.raft.replication import collect_commit_facts
-from learnetcd.etcd.raft.rules import CommitFacts
+from learnetcd.etcd.raft.verdicts.facts import CommitFacts
 from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
