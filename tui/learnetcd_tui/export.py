@@ -9,11 +9,15 @@
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.recording import HEADER
+from learnetcd.util.platforms import shell_command
+from learnetcd.util.text import read_text
 from learnetcd.views.figures.exports import FORMATS, ExportRequest, export, export_step_range
 from learnetcd.views.figures.stage.stage_animation import animation
 from learnetcd.views.widgets.stage_page import render_stage_page
@@ -24,6 +28,11 @@ ANIMATION = "animation"
 STAGES = {HTML: render_stage_page, ANIMATION: animation}
 """The renderer of each format that shows the stage."""
 
+BINARY_SUFFIXES = (".png", ".pdf", ".jpg", ".jpeg", ".gif", ".webp", ".eps", ".mp4", ".pptx")
+"""The file types that users may expect, although every export is text."""
+
+LECTURE_LINE = re.compile(r"^\s*(card|ask|scene|quiz) *:", re.IGNORECASE | re.MULTILINE)
+
 
 def run(args: argparse.Namespace) -> int:
     """Export the run, and print the result or write it to a file."""
@@ -32,7 +41,7 @@ def run(args: argparse.Namespace) -> int:
         raise unknown_name_error("format", request.form, (*FORMATS, CAST, *STAGES))
     if args.output is not None and Path(args.output).exists():
         raise UserError(f"{args.output} already exists. Choose another name, or remove it first.")
-    session = Session.load(args.recording)
+    session = load_recording(args.recording)
     if session.missing:
         print(session.missing, file=sys.stderr)
     content = render_export(session, request, light=args.light)
@@ -41,7 +50,49 @@ def run(args: argparse.Namespace) -> int:
         return 0
     Path(args.output).write_text(content, encoding="utf-8")
     print(f"wrote {args.output} ({request.form})")
+    if Path(args.output).suffix.lower() in BINARY_SUFFIXES:
+        print(suffix_warning(Path(args.output), request.form), file=sys.stderr)
     return 0
+
+
+def load_recording(source: str) -> Session:
+    """Open a recording. If the source seems to be a lecture, say how to export that."""
+    path = Path(source)
+    command = f"`learnetcd class {shell_command(source)} --slides FOLDER`"
+    try:
+        return Session.load(source)
+    except FileNotFoundError:
+        if path.suffix:
+            raise
+        message = f"There is no recording {source}. To write a lecture as slides, run {command}."
+        raise UserError(message) from None
+    except UserError:
+        if not _is_lecture_file(path):
+            raise
+        message = f"{source} is a lecture, not a recording. To write it as slides, run {command}."
+        raise UserError(message) from None
+
+
+def _is_lecture_file(path: Path) -> bool:
+    try:
+        text = read_text(path, "lecture")
+    except (OSError, UserError):  # a share code, for example
+        return False
+    return not text.startswith(HEADER) and LECTURE_LINE.search(text) is not None
+
+
+def suffix_warning(path: Path, output_format: str) -> str:
+    """Say that a file is not what its name suggests, and how to get a PNG or a PDF."""
+    is_svg = output_format in ("svg", ANIMATION)
+    content = "an SVG image" if is_svg else f"the format {output_format}"
+    target = "pdf" if path.suffix.lower() == ".pdf" else "png"
+    svg = path.with_suffix(".svg")
+    converted = path.with_suffix(f".{target}")
+    convert = shell_command("rsvg-convert", "-f", target, "--zoom", "2", "-o", converted, svg)
+    return (
+        f"Warning: despite its name, {path} contains {content}. For a {target.upper()}, export "
+        f"an SVG to {svg}, and then run `{convert}`."
+    )
 
 
 def show(content: str, output_format: str) -> None:

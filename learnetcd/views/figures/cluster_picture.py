@@ -2,7 +2,7 @@
 
     draw_cluster(session, session.view()).svg
 
-Above the picture are the time and the state of the invariants, and below it any sentences.
+Above the picture are the time and any violated invariant, and below it any sentences.
 A still cannot be hovered over, so it names the votes, and logs that do not fit beside the ring go
 below it.
 """
@@ -62,7 +62,9 @@ def draw_cluster(
 def draw_frame(frame: Frame, view: ClusterView, sentences: Sequence[str]) -> Figure:
     """Draw a frame, and describe the view of the same step."""
     words = "\n".join(map(printable, [*describe_cluster(view), *sentences]))
-    status = [f"t = {format_ms(view.now_ms)}", safety_status(view)]
+    status = [f"t = {format_ms(view.now_ms)}"]
+    if view.violated:
+        status.append(safety_status(view))
     status += (f"rule off: {rule}" for rule in view.broken_rules)
     heading = _draw_lines([" · ".join(status)], FAULT if view.violated else DIM)
     captions = _draw_lines(sentences, INK)

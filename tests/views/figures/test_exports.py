@@ -192,3 +192,20 @@ def test_a_vector_clock_counts_only_causally_earlier_events():
 
 def test_the_first_line_is_the_shiviz_parser_expression():
     assert shiviz(play_scene("first-leader").span(1, 1)).splitlines()[:2] == [PARSER, ""]
+
+
+@pytest.mark.parametrize("suffix", ["png", "pdf"])
+def test_a_file_name_of_another_format_causes_a_warning(recording, tmp_path, capsys, suffix):
+    path = tmp_path / f"slide.{suffix}"
+    assert main(["export", recording, "--picture", "now", "-o", str(path)]) == 0
+    assert f"rsvg-convert -f {suffix}" in capsys.readouterr().err
+    shown = parse_svg(path.read_text("utf-8")).iterfind(".//{*}text")
+    assert not any("safe" in text.text for text in shown)
+
+
+@pytest.mark.parametrize("lecture", ["election", "3", "mine.txt"])
+def test_a_lecture_is_referred_to_slides(lecture, tmp_path, capsys, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("mine.txt").write_text("title: Mine\ncard: Hello\n")
+    assert main(["export", lecture]) == 2
+    assert f"learnetcd class {lecture} --slides" in capsys.readouterr().err
