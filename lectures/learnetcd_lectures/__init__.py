@@ -5,7 +5,7 @@
                                                    +---> record ---> the lecturer's notes
                                                    +---> recordings of the run, with the answers
 
-A lecture is a text file that contains no correct answers; the run determines them. The class
+A lecture is a text file, and its run determines the answers to its predictions. The class
 watches the projector page or the TUI's screen, and students answer on their phones:
 
     with serve_room(room, "192.168.1.23", 8000) as address:  the server has a thread of its own

@@ -15,7 +15,8 @@ export function drawCard(card, { question, result, shown }, chosen, isOpen, vote
   title.textContent = question.text;
   title.hidden = options.hidden = !result && !isOpen; // this leaves room to watch the answer
   options.replaceChildren(...question.options.map((words, option) => {
-    const own = option === chosen ? [`${result && result.right !== option ? "✕" : "✓"} your answer`] : [];
+    const sign = result?.right === null ? "" : `${result && result.right !== option ? "✕" : "✓"} `;
+    const own = option === chosen ? [`${sign}your answer`] : [];
     const item = document.createElement("li");
     if (result) item.append(counted(words, option, own, result));
     else if (isOpen) item.append(button(words, option, own, () => vote(question.number, option)));
@@ -25,7 +26,8 @@ export function drawCard(card, { question, result, shown }, chosen, isOpen, vote
   // A student who chose a wrong answer gets the reason for that one.
   const own = result && chosen !== result.right && result.reasons?.[chosen];
   const [explanation] = result?.why.split("\n") ?? [""];
-  why.textContent = own ? `${explanation}\nNot ${letter(chosen)}: ${own}` : explanation;
+  if (result?.right === null) why.textContent = own || "";
+  else why.textContent = own ? `${explanation}\nNot ${letter(chosen)}: ${own}`.trim() : explanation;
   hint.textContent = result ? verdict(chosen, result) : advice(chosen, isOpen);
   if (shown?.is_detour) hint.textContent = "The lecturer is trying an idea. The question waits, and votes are kept.";
   if (result) say(`${hint.textContent} ${why.textContent}`);
@@ -33,6 +35,7 @@ export function drawCard(card, { question, result, shown }, chosen, isOpen, vote
 }
 
 function verdict(chosen, { right }) {
+  if (right === null) return chosen === undefined ? "Voting has closed." : `You chose ${letter(chosen)}.`;
   if (chosen === right) return `Correct: ${letter(right)}.`;
   const answer = `The answer is ${letter(right)}.`;
   return chosen === undefined ? answer : `You chose ${letter(chosen)}. ${answer}`;

@@ -19,14 +19,14 @@ from learnetcd_lectures.rehearsal import RehearsedLecture
 
 
 def revealed_votes(parts: Sequence[Part], record: ClassRecord) -> Iterator[ClassVote]:
-    """Yield the vote on each question among these parts whose answer the class has seen."""
+    """Yield the votes on the polls among these parts, and on the questions that were answered."""
     question_line = ""
     for part in parts:
         if isinstance(part, QuestionPart):
             question_line = str(part.number)
         elif isinstance(part, AnswerPart):
             vote = record.votes.get(question_line)
-            if vote is not None and vote.right is not None:
+            if vote is not None and vote.right == part.right:
                 yield vote
 
 

@@ -79,12 +79,19 @@ const choice = (label, action, target) =>
   });
 
 const crashes = element("div", "");
-const preVote = element("button", "");
+const preVote = element("button", "about-raft");
 
 const letRun = button("Let it run", () => {
   whatIf.close();
   press("play");
 });
+
+const logsForm = form(
+  () => ({ do: "logs", words: logs.value }),
+  element("label", "", "Or start a new cluster, with a row of terms for each member", logs),
+  element("button", "", "Start from these logs"),
+);
+logsForm.className = "about-raft";
 
 const whatIf = dialog(
   "What if…?",
@@ -93,16 +100,12 @@ const whatIf = dialog(
   form(() => ({ do: "pre_vote", words: screen.pre_vote ? "off" : "on" }), preVote, letRun),
   element(
     "div",
-    "",
+    "about-raft",
     "In the picture:",
     choice("Who can win?", "outlook"),
     choice("Lose an entry", "show_loss"),
   ),
-  form(
-    () => ({ do: "logs", words: logs.value }),
-    element("label", "", "Or start a new cluster, with a row of terms for each member", logs),
-    element("button", "", "Start from these logs"),
-  ),
+  logsForm,
 );
 whatIf.className = "what-if";
 whatIf.onclose = () => {
@@ -121,6 +124,7 @@ export function askWhatIf() {
   crashes.replaceChildren(
     ...current.filter(({ membership }) => membership !== "not started").map(crashOrRestart),
   );
+  whatIf.classList.toggle("beside-board", Boolean(shownStage?.beat?.board));
   sharedControls.replaceChildren(shownStage?.whatIfControls() ?? "");
   preVote.textContent = screen.pre_vote ? "Turn PreVote off" : "Turn PreVote on";
   shownStage?.closeMenu();

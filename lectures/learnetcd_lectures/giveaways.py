@@ -10,11 +10,14 @@ import re
 from collections.abc import Iterator
 
 from learnetcd.stepping.session.views import ClusterView
-from learnetcd_lectures.parts import AnswerPart
+from learnetcd_lectures.parts import AnswerPart, QuestionPart
 
 # How much longer than the longest wrong option the correct one may be.
 LENGTH_FACTOR = 1.25
 EXTRA_CHARACTERS = 10
+
+STRAY_MARK = re.compile(r"^(\[x\]|[*✓✔])|(\((correct|right)\)|:correct|[*✓✔])$", re.IGNORECASE)
+"""Matches the ways in which other quiz formats mark an answer. Here, they are part of its text."""
 
 
 def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -> Iterator[str]:
@@ -32,8 +35,18 @@ def find_giveaways(answer: AnswerPart, vote: ClusterView, reveal: ClusterView) -
             yield f"the picture shows that {before.name}'s timer runs out first. Ask what follows."
 
 
+def find_stray_marks(question: QuestionPart) -> Iterator[tuple[int, str]]:
+    """Yield a line number and a warning if one option of a poll seems to be marked as correct."""
+    marked = [option for option in question.options if STRAY_MARK.search(option.text)]
+    if question.marked_option is None and len(marked) == 1:
+        (option,) = marked
+        advice = "To mark the correct option, end it with `: correct`."
+        yield option.number, f"the class will see {option.text!r}, in a poll. {advice}"
+
+
 def is_conspicuous(answer: AnswerPart) -> bool:
     """Whether the correct option stands out by its length."""
+    assert answer.right is not None, "a prediction has an answer"
     lengths = [len(option) for option in answer.question.options]
     correct_length = lengths.pop(answer.right)
     return correct_length > EXTRA_CHARACTERS + LENGTH_FACTOR * max(lengths)
@@ -51,5 +64,6 @@ def _first_to_time_out(view: ClusterView) -> int | None:
 
 def _is_only_in_answer(word: str, answer: AnswerPart) -> bool:
     """Whether the correct option contains a word, and no other option does."""
-    has_word = [word in re.findall(r"\w+", option) for option in answer.question.options]
-    return has_word[answer.right] and has_word.count(True) == 1
+    options = enumerate(answer.question.options)
+    with_word = [index for index, option in options if word in re.findall(r"\w+", option)]
+    return with_word == [answer.right]

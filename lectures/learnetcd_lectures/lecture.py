@@ -31,7 +31,8 @@ caption. The lines of such a beat form one part. `picture:` and `question:` may 
 Habits from Markdown and word processors are accepted: other bullets, numbered lists, rules such as
 `---`, a capitalized keyword, and a missing space after a colon.
 
-A lecture therefore contains no correct answers; `rehearsal` runs it to find them.
+A question with conditions is a *prediction*, and `rehearsal` runs the lecture to find its answer.
+Any other question may mark its answer, as in `- two: correct`. Without a mark, it is a *poll*.
 
 Left out: slides with images. The cluster itself is the illustration.
 """
@@ -55,7 +56,7 @@ from learnetcd_lectures.lecture_lines import (
     normalize_line,
     read_header,
     read_option,
-    read_parts,
+    read_part,
     split_keyword,
 )
 from learnetcd_lectures.parts import (
@@ -140,7 +141,7 @@ class _Parser:
         elif symbol in scene_file.LINE_SYMBOLS and text:
             add_expected_result(self.parts, number, line)
         else:
-            self.parts += read_parts(number, " ".join(self._notes), line)
+            self.parts.append(read_part(number, " ".join(self._notes), line))
             self._notes = []
 
     def omissions(self, last_line: int) -> Iterator[tuple[int, str]]:
@@ -149,8 +150,7 @@ class _Parser:
             yield 1, "a lecture must begin with a title, such as `title: Elections`."
         for part in self.parts:
             if isinstance(part, QuestionPart) and len(part.options) < 2:
-                message = "a question needs at least two options, such as `- S1: S1 leads`."
-                yield part.number, message
+                yield part.number, "a question needs at least two options, each on a `-` line."
         if not self.parts:
             yield last_line, "the lecture has no card or scene."
 
@@ -179,7 +179,10 @@ def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
         case [Card() as card]:
             parts[-1] = replace(card, points=(*card.points, text))
         case [QuestionPart(options=options) as part] if len(options) < MAX_OPTIONS:
-            parts[-1] = replace(part, options=(*options, read_option(number, text)))
+            option = read_option(number, text)
+            if option.is_marked and part.marked_option is not None:
+                raise UserError("only one option of a question can be marked `: correct`.")
+            parts[-1] = replace(part, options=(*options, option))
         case [QuestionPart()]:
             raise UserError("a question can have at most eight options.")
         case _:

@@ -2,7 +2,7 @@
 
     normalize_line("Card :Summary")         "card: Summary"
     normalize_line("1. Terms")              "- Terms"
-    read_parts(7, "", "quiz: 3 split")      a question and its answer
+    read_part(7, "", "quiz: 3 split")       a question with its options
 
 Left out: lines that modify an earlier part, which `lecture` handles.
 """
@@ -10,7 +10,6 @@ Left out: lines that modify an earlier part, which `lecture` handles.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error
 from learnetcd.stepping.simulator.language import conditions, scene_commands, scene_file
@@ -45,6 +44,8 @@ MEMBER_CONDITION = re.compile(r"[Ss]\d+[ .[]\S")
 """Matches the start of a condition on a member, such as `S1 leads` or `S1.term`."""
 LINE_HINT = "Start a bullet point with `- `, and a note with `# `."
 MAX_MINUTES = 600
+CORRECT_MARK = "correct"
+"""Takes the place of an option's condition. It is not one, so no prediction contains it."""
 
 
 def normalize_line(line: str) -> str:
@@ -106,8 +107,15 @@ def read_header(keyword: str, value: str, *, begun: bool) -> str:
 
 
 def read_option(number: int, text: str) -> Option:
-    """Split an option at its last colon. Without a space after it, `12:30` is only text."""
+    """Split an option at its last colon. Without a space after it, `12:30` is only text.
+
+    `two: correct` is marked, and `Raft: a log:` keeps its first colon and has no condition.
+    """
     before, colon, condition = text.rpartition(":")
+    if before and condition.startswith(" ") and condition.strip().lower() == CORRECT_MARK:
+        return Option(number, before.rstrip(), "", is_marked=True)
+    if ": " in before and not condition:
+        return Option(number, before, "")
     if colon and not condition.startswith(" ") and looks_like_condition(condition):
         return Option(number, before.rstrip(), condition)
     before, colon, condition = text.rpartition(": ")
@@ -123,13 +131,12 @@ def looks_like_condition(text: str) -> bool:
     return True
 
 
-def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
-    """Yield the parts for a line: two for a quiz, and otherwise one."""
+def read_part(number: int, speaker_note: str, line: str) -> Part:
+    """Return the part that a line begins."""
     keyword, value = split_keyword(line)
     if not keyword or has_client_prefix(line):
         check_action(line)
-        yield ActionPart(number, speaker_note, line=line)
-        return
+        return ActionPart(number, speaker_note, line=line)
     if keyword not in PART_KEYWORDS:
         hint = did_you_mean(keyword, (*PART_KEYWORDS, *HEADER_KEYWORDS))
         known = ", ".join(f"`{name}:`" for name in (*HEADER_KEYWORDS, *PART_KEYWORDS))
@@ -139,13 +146,13 @@ def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
         raise UserError(f"`{keyword}:` has no value.")
     match keyword:
         case "card":
-            yield Card(number, speaker_note, title=value)
+            return Card(number, speaker_note, title=value)
         case "scene":
-            yield ScenePart(number, speaker_note, scene=value)
+            return ScenePart(number, speaker_note, scene=value)
         case "ask":
-            yield QuestionPart(number, speaker_note, text=value)
+            return QuestionPart(number, speaker_note, text=value)
         case _:
-            yield from read_quiz(number, speaker_note, value)
+            return read_quiz(number, speaker_note, value)
 
 
 def check_action(line: str) -> None:
@@ -168,8 +175,8 @@ def check_action(line: str) -> None:
             raise UserError(f"the key {key.label} needs an argument: {key.prompt or key.help}.")
 
 
-def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
-    """Yield the question and the answer of a chapter's quiz, given as in `3 who_is_needed`."""
+def read_quiz(number: int, speaker_note: str, args: str) -> QuestionPart:
+    """Return a chapter's quiz, given as in `3 who_is_needed`."""
     chapter_number, _, name = args.partition(" ")
     if not (chapter_number.isdecimal() and name):
         raise UserError(
@@ -180,14 +187,13 @@ def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
     if name not in names:
         raise unknown_name_error(f"quiz in chapter {chapter_number}", name, names)
     quiz = chapter.quiz(name)
-    options = tuple(
-        Option(number, without_backticks(option.text), condition="", explanation=reason(option))
-        for option in shuffled_options(quiz)
-    )
-    question_part = QuestionPart(number, speaker_note, without_backticks(quiz.question), options)
-    yield question_part
     right, _ = right_option(quiz)
-    yield question_part.answer_part(number, right)
+    options = tuple(
+        Option(number, without_backticks(option.text), "", reason(option), is_marked=index == right)
+        for index, option in enumerate(shuffled_options(quiz))
+    )
+    question = without_backticks(quiz.question)
+    return QuestionPart(number, speaker_note, question, options, hides_picture=True)
 
 
 def reason(option: Right | Wrong) -> str:

@@ -55,8 +55,8 @@ export function element(tag, className, ...children) {
 }
 
 /** Reduce the type size of a box until its content fits. @param {HTMLElement} box */
-export function shrinkToFit(box) {
-  for (let size = 1; size > 0.5; size -= 0.05) {
+export function shrinkToFit(box, smallest = 0.5) {
+  for (let size = 1; size > smallest; size -= 0.05) {
     box.style.fontSize = `${size}em`;
     if (box.scrollHeight <= box.clientHeight) break;
   }
@@ -122,6 +122,8 @@ const blurFocus = () => /** @type {HTMLElement | null} */ (document.activeElemen
 function onKey(event) {
   const { key, target } = event;
   if (isShortcut(event) && key !== "Tab") return;
+  const isTyping = target instanceof Element && target.matches("textarea, input:not([type=checkbox])");
+  if (key === "Backspace" && !isTyping) for (const dialog of document.querySelectorAll("dialog")) dialog.close();
   if (document.querySelector("dialog[open]")) {
     isAfterDigit = false; // the counts went into their field
     return;

@@ -4,7 +4,7 @@
     ScenePart       a scene, at its beginning
     ActionPart      keys or commands that change the cluster
     QuestionPart    a vote
-    AnswerPart      its counts and its answer, which the rehearsal inserts where the run decides it
+    AnswerPart      its counts and any answer, which the rehearsal inserts
 
 Left out: the syntax of a lecture's file, which `lecture` describes.
 """
@@ -45,9 +45,11 @@ class Option:
     number: int
     text: str
     condition: str
-    """The condition that makes it correct. Without one, it is correct if no other option is."""
+    """The condition that makes it correct in a prediction; if empty, it is the fallback."""
     explanation: str = ""
     """One sentence on why it is correct or incorrect."""
+    is_marked: bool = False
+    """Whether the lecture itself says that it is correct."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,24 +58,34 @@ class QuestionPart(Part):
 
     text: str = ""
     options: tuple[Option, ...] = ()
+    hides_picture: bool = False
+    """Whether it fills the screen, because it is not about the cluster that was shown last."""
+
+    @property
+    def is_prediction(self) -> bool:
+        """Whether the run decides the answer."""
+        return any(option.condition for option in self.options)
+
+    @property
+    def marked_option(self) -> int | None:
+        """The index of the option that the lecture marks as correct."""
+        return next((index for index, one in enumerate(self.options) if one.is_marked), None)
 
     @property
     def question(self) -> Question:
         """The question as the class sees it."""
         return Question(self.text, tuple(option.text for option in self.options))
 
-    def answer_part(self, number: int, right: int, explanation: str = "") -> AnswerPart:
+    def answer_part(self, number: int, right: int | None, explanation: str = "") -> AnswerPart:
         """The part that reveals the answer.
 
         The lecture's own explanation replaces `explanation`.
         """
         reasons = tuple(option.explanation for option in self.options)
+        if right is not None and reasons[right]:
+            explanation = reasons[right]
         return AnswerPart(
-            number,
-            question=self.question,
-            right=right,
-            explanation=reasons[right] or explanation,
-            reasons=reasons,
+            number, question=self.question, right=right, explanation=explanation, reasons=reasons
         )
 
 
@@ -85,13 +97,16 @@ class AnswerPart(Part):
     """The counts of the question, the right answer, and why."""
 
     question: Question = NO_QUESTION
-    right: int = 0
+    right: int | None = None
+    """The index of the correct option. A poll has none."""
     explanation: str = ""
     reasons: tuple[str, ...] = ()
     """The explanation of each option, where the lecture has one."""
 
-    def misconception(self, counts: Sequence[int]) -> str:
-        """The explanation of the most popular wrong answer, if anyone chose one."""
+    def comment_on(self, counts: Sequence[int]) -> str:
+        """The explanation of the most popular wrong answer, or a notice that a poll is empty."""
+        if self.right is None:
+            return "" if any(counts) else "No votes were counted."
         wrong = [
             index
             for index, explanation in enumerate(self.reasons)

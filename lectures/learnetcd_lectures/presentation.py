@@ -107,15 +107,11 @@ class Presentation:
 
     @property
     def is_at_quiz(self) -> bool:
-        """Whether a quiz or its answer is shown. A quiz hides the cluster."""
-        position = self.position
-        if isinstance(self.part, AnswerPart):
-            position -= 1
-        # Unlike a prediction, a quiz has no conditions, and its answer follows immediately.
-        match self.parts[position : position + 2]:
-            case [QuestionPart(options=options), AnswerPart()] if not self.record.is_away:
-                return not any(option.condition for option in options)
-        return False
+        """Whether a question that hides the cluster is shown, or its answer."""
+        if self.record.is_away or not isinstance(self.part, QuestionPart | AnswerPart):
+            return False
+        question = latest_question(self.parts, self.position)
+        return question is not None and question.hides_picture
 
     def digest(self) -> str:
         """A hash of the cluster's state, for comparison with the rehearsed `states`."""
@@ -155,10 +151,11 @@ class Presentation:
             self.controller.pause()
             self.controller.stage.back()
         if self.is_on_script or not can_go_back:
-            self.return_to_lecture()
+            self.go_to(self.position)
 
     def return_to_lecture(self) -> None:
-        """End a detour, at the part at which it began."""
+        """End any detour at the part at which it began, and show the lecture's own picture."""
+        self.controller.stage.chosen_picture = ""
         self.go_to(self.position)
 
     def go_to(self, position: int) -> None:
@@ -284,7 +281,7 @@ class Presentation:
                 self.room.ask(part.question, part.number, is_quiz=self.is_at_quiz)
 
     def reveal(self, part: AnswerPart) -> None:
-        """Show the counts and the right answer."""
+        """Show the counts, and the right answer if there is one."""
         assert self.open_question is not None, "a question comes before its answer"
         self.record_counts()
         vote = self.record.votes[str(self.open_question.number)]
@@ -292,8 +289,8 @@ class Presentation:
         vote.why = part.explanation
         vote.answered_at = self.rehearsed.steps[self.position]
         if self.room.answer is None:
-            sentences = (part.explanation, part.misconception(vote.counts))
-            why = "\n".join(sentence for sentence in sentences if sentence)
+            # The phones show only the first line, so it stays even if it is empty.
+            why = f"{part.explanation}\n{part.comment_on(vote.counts)}".rstrip()
             self.room.reveal(part.right, why, part.reasons)
         self.open_question = None
 

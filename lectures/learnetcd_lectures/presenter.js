@@ -5,7 +5,7 @@ import { askWhatIf, clickableStage, countHands, drawDetour } from "./detour.js";
 import { element, find, lead, press, shrinkToFit } from "./lecturer.js";
 
 /** @typedef {import("./lecturer.js").Slide} Slide */
-/** @typedef {{text: string, options: string[], reasons: string[], right: number}} Question */
+/** @typedef {{text: string, options: string[], reasons: string[], right: number | null}} Question */
 /** @typedef {{title: string, position: number, length: number, time: string}} Progress */
 /** @typedef {Progress & {say: string, later: string, is_voting: boolean, question?: Question}} Notes */
 

@@ -4,8 +4,11 @@ import { clickableStage, drawDetour } from "./detour.js";
 import { element, find, lead, shrinkToFit, trouble } from "./lecturer.js";
 
 /** @typedef {{text: string, options: string[]}} Question */
-/** @typedef {{counts: number[], right: number, why: string}} Result */
+/** @typedef {{counts: number[], right: number | null, why: string}} Result */
 /** @typedef {import("./lecturer.js").Screen} Screen */
+
+/** Nobody can scroll a projector, so small type is better than text that is cut off. */
+const SMALLEST_TYPE = 0.25;
 
 /** @type {Screen} */
 let screen = { kind: "stage" };
@@ -57,6 +60,7 @@ function draw() {
     image.hidden = !screen.qr_code;
     if (screen.qr_code && image.src !== screen.qr_code) image.src = screen.qr_code;
   }
+  shrinkToFit(find("slide"), SMALLEST_TYPE);
   if (question) drawQuestion(question, isPlaying ? undefined : result); // the answer is played first
 }
 
@@ -79,7 +83,7 @@ function drawQuestion({ text, options }, result) {
     return row;
   });
   find("options").replaceChildren(...rows);
-  find("why").textContent = result?.why ?? "";
+  find("why").textContent = result?.why.trim() ?? "";
   find("poll").hidden = Boolean(result) || (!isOpen && !total);
   find("answers").hidden = !total && !screen.qr_code;
   find("answers").textContent = `${total} answer${total === 1 ? "" : "s"}`;
@@ -91,7 +95,7 @@ function drawQuestion({ text, options }, result) {
   find("advice").hidden = isOpen && total > 0 && !screen.qr_code; // the hands have been counted
   find("hands").hidden = !isOpen || total > 0 || !screen.hands_example;
   find("hands").replaceChildren("Type the counts, as in ", element("kbd", "", screen.hands_example ?? ""));
-  shrinkToFit(find("panel"));
+  shrinkToFit(find("panel"), SMALLEST_TYPE);
 }
 
 lead({

@@ -2,9 +2,10 @@
 
     rehearse(lecture)      every key pressed, every expected line compared, every question decided
 
-A question's correct option is the one whose condition first becomes true after one of the lines
-that follow the question. A lecture that fails in rehearsal would also fail in front of a class, so
-it cannot be opened. A reworded quote, or a question that gives itself away, causes only a warning.
+A prediction's correct option is the one whose condition first becomes true after one of the lines
+that follow it. Any other question is answered at once. A lecture that fails in rehearsal would also
+fail in front of a class, so it cannot be opened. A reworded quote, or a question that gives itself
+away, causes only a warning.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from typing import NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.session.views import ClusterView, Narration
-from learnetcd.stepping.simulator.language import library, quotes
+from learnetcd.stepping.simulator.language import conditions, library, quotes
 from learnetcd.stepping.simulator.language.scene_file import Scene, SceneLine
 from learnetcd.stepping.simulator.language.scene_runner import (
     find_mismatch,
@@ -35,13 +36,15 @@ from learnetcd.views.controller import display
 from learnetcd.views.controller.controller import ACTIONS, Controller
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.lists import LISTS
-from learnetcd_lectures.giveaways import find_giveaways
+from learnetcd_lectures.giveaways import find_giveaways, find_stray_marks
 from learnetcd_lectures.lecture import InvalidLectureError
 from learnetcd_lectures.parts import (
     ActionPart,
     AnswerPart,
+    Card,
     ClusterPart,
     Lecture,
+    Option,
     Part,
     QuestionPart,
     ScenePart,
@@ -57,6 +60,9 @@ MAX_NEAREST_LINES = 3
 
 SPACE_MS = 1000
 """How long the cluster runs for one `space`. It is fixed so that every class sees the same."""
+
+OPTION_HINT = "Expected one such as `S2 leads`, or the word `correct`."
+COLON_HINT = "If the colon is part of the text, end the option with another colon."
 
 
 @dataclass(frozen=True, slots=True)
@@ -287,12 +293,22 @@ class Rehearsal:
             case ActionPart():
                 self.add(self.play_actions(part))
                 self.resolve_question(part.caption)
-            case QuestionPart(options=options) if any(option.condition for option in options):
+            case QuestionPart(is_prediction=True):
                 self.add(part)
                 self.open_question = part
                 self.check_conditions(part)
-            case _:  # the run decides nothing about a card, a quiz or its answer
+            case QuestionPart():
+                self.add(replace(part, hides_picture=part.hides_picture or self._is_after_card()))
+                self.add(part.answer_part(part.number, part.marked_option))
+                for number, warning in find_stray_marks(part):
+                    self.giveaways.append(f"line {number}: {warning}")
+            case _:
                 self.add(part)
+
+    def _is_after_card(self) -> bool:
+        """Whether the class has seen no picture since the last card, or none at all."""
+        shown = (part for part in reversed(self.parts) if isinstance(part, Card | ClusterPart))
+        return not isinstance(next(shown, None), ClusterPart)
 
     def _begin_scene(self, part: ScenePart) -> None:
         run = open_scene(part.scene, self.folder, uses_v2=part.uses_v2)
@@ -405,15 +421,27 @@ class Rehearsal:
         is_true = []
         for option in part.options:
             try:
-                # Evaluate something for every option, so that each reports a missing scene.
-                holds = self.holds(option.condition or "leader")
-                is_true.append(holds and bool(option.condition))
+                is_true.append(self._holds_for(option))
             except UserError as error:
                 self.errors.append((option.number, str(error)))
                 self.open_question = None
         self.at_vote = None
+        if self.open_question and part.marked_option is not None:
+            message = "a question has either conditions or `: correct`, but this one has both."
+            self.errors.append((part.number, f"{message} {COLON_HINT}"))
+            self.open_question = None
         if self.open_question:
             self.at_vote = _AtVote(self.cluster.session.view(), is_true)
+
+    def _holds_for(self, option: Option) -> bool:
+        if not option.condition:
+            return False
+        try:
+            conditions.parse(option.condition)
+        except UserError as error:
+            fault, _, _ = str(error).partition(" For example: ")
+            raise UserError(f"{fault} {OPTION_HINT} {COLON_HINT}") from None
+        return self.holds(option.condition)
 
     def resolve_question(self, caption: str) -> None:
         """Answer the open question if one of its options has become true."""

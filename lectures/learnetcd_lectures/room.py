@@ -64,8 +64,8 @@ class Question:
 class RevealedAnswer:
     """The right answer, which the students see after they have answered."""
 
-    right: int
-    """The index of the correct option; 0 is A."""
+    right: int | None
+    """The index of the correct option; 0 is A. A poll has none."""
     explanation: str
 
 
@@ -220,14 +220,14 @@ class Room:
         return sum(self.number in choices for choices in self.votes.values())
 
     @locked
-    def reveal(self, right: int, explanation: str, reasons: Sequence[str] = ()) -> None:
+    def reveal(self, right: int | None, explanation: str, reasons: Sequence[str] = ()) -> None:
         """Close the question, and show everyone the counts, the correct answer and the reason.
 
         `reasons` explains each option to the students who chose it.
         """
         if self.question is None:
             raise UserError("No question is open, so there is no answer to reveal.")
-        assert 0 <= right < len(self.question.options), "the right answer is one of the options"
+        assert right is None or 0 <= right < len(self.question.options), "it is one of the options"
         self.draw()
         result = {"counts": self.counts(), "right": right, "why": explanation, "reasons": reasons}
         self._append(result={"number": self.number, **result})

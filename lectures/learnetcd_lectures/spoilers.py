@@ -12,8 +12,8 @@ always shows the facts, but it withholds these comments:
     on a board, the violation of an earlier step        always
     the scene's title                                   always
 
-They are removed from the data, so the projector, the phones and the terminal all agree. A
-chapter's quiz hides the whole picture (`Presentation.is_at_quiz`).
+They are removed from the data, so the projector, the phones and the terminal all agree. Some
+questions hide the whole picture (`QuestionPart.hides_picture`).
 """
 
 from __future__ import annotations

@@ -422,6 +422,36 @@ def test_the_boards_of_a_scene_share_one_large_scale(name, page, tmp_path, monke
     assert len(places) == len(presentation.rehearsed.scenes)
 
 
+LONG_LINES = "- words that take up two lines of the panel beside the picture\n" * 8
+LONG_LECTURE = f"""title: Long
+card: {"A long title " * 6}
+{LONG_LINES}
+scene: first-leader
+.
+ask: {"A long question " * 6}
+{LONG_LINES}
+"""
+
+
+def test_the_projector_fits_any_window(page: Page, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    (tmp_path / "long.txt").write_text(LONG_LECTURE)
+    presentation = start_presentation(str(tmp_path / "long.txt"))
+    presenter = Presenter(presentation)
+    page.emulate_media(reduced_motion="reduce")
+    with serve_room(presentation.room, port=0) as address:
+        page.goto(projector_address(presentation.room, address))
+        for position, shown in ((0, "#points li"), (3, "#options li")):
+            presentation.go_to(position)
+            presenter.publish()
+            expect(page.locator(shown).first).to_be_visible()
+            # 1280x720 at a zoom of 150% and 200%, and an old projector.
+            for width, height in ((853, 480), (640, 360), (800, 600)):
+                page.set_viewport_size({"width": width, "height": height})
+                page.evaluate(LAID_OUT)
+                assert page.evaluate(CUT_OFF, f".le-stage, .disc, h1, h2, #hands, {shown}") == []
+
+
 @pytest.mark.parametrize("name", [*lecture_names(), "9"])  # chapter 9 has the longest options
 def test_every_question_fits_a_phone_and_a_laptop(
     name: str, page: Page, phones: list[Page], tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -17,9 +17,9 @@ CRASH = PageCommand("crash", "member 2")
 FIGURE_8 = PageCommand("logs", words="1 2 4\n1 2\n1 2\n1\n1 3")
 
 
-def present(position, *inputs):
-    """Give the election lecture actions and commands, and call the functions between them."""
-    lecture = start_presentation("election")
+def present(position, *inputs, name="election"):
+    """Give a lecture actions and commands, and call the functions between them."""
+    lecture = start_presentation(name)
     lecture.go_to(position)
     presenter = Presenter(lecture)
     presenter.publish()
@@ -216,3 +216,22 @@ def test_a_click_on_something_that_is_gone_changes_nothing():
 def test_an_invalid_command_is_rejected(body):
     with pytest.raises(UserError):
         parse_page_command(body)
+
+
+@pytest.mark.parametrize(
+    "inputs",
+    [
+        ["switch"],
+        ["switch", "blank"],
+        [CRASH, "next", "switch"],
+        [FIGURE_8],
+    ],
+    ids=["another picture", "blank", "a detour", "a table of logs"],
+)
+def test_backspace_returns_to_the_picture_and_the_captions_of_the_lecture(inputs):
+    def shown_after(*inputs):
+        lecture = present(2, *inputs, "next", name="locks")
+        view = lecture.controller.stage.view()
+        return lecture.position, view.picture, view.beat.caption, view.beat.board
+
+    assert shown_after(*inputs, "return") == shown_after()

@@ -25,7 +25,7 @@ def correct_options(text: str) -> list[str]:
 
 def test_the_template_is_a_valid_lecture():
     text = (files("learnetcd_lectures") / "template.txt").read_text("utf-8")
-    assert correct_options(text)[0] == "when S1's vote arrives"
+    assert correct_options(text)[:2] == ["when S1's vote arrives", "two"]
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: str(chapter.number))
@@ -136,6 +136,10 @@ def test_unbulleted_text_gives_a_short_error_suggesting_a_bullet():
             3,
             "no option's condition holds",
         ),
+        (f"{HEADER}{QUESTION}- S1: correct\n- S2: correct", 5, "only one option"),
+        (f"{HEADER}{QUESTION}- S1: correct\n- S2: S2 leads\nN\nN", 3, "has both"),
+        (f"{HEADER}{QUESTION}- S1: corect\n- S2", 4, "the word `correct`"),
+        (f"{HEADER}{QUESTION}- Raft: a log\n- S2", 4, "with another colon"),
         (f"{HEADER}{QUESTION}- S2: S2 leads\n- one: leader\nN\nN", 7, "are both correct"),
     ],
 )

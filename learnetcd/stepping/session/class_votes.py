@@ -50,6 +50,8 @@ def explain_vote(history: History, subject: Subject) -> Explanation | None:
     lines = []
     for index, (option, count) in enumerate(zip(vote.options, vote.counts, strict=True)):
         symbol = "+" if index == vote.right else "-"
+        if vote.right is None:  # a poll
+            symbol = " "
         lines.append((symbol, f"{count} of the class: {option}", ""))
     if vote.why:
         lines.append((" ", vote.why, ""))

@@ -31,7 +31,7 @@ class ClassVote:
     counts: list[int]
     """The number of votes for each option."""
     right: int | None = None
-    """The index of the correct option, or None until it is revealed."""
+    """The index of the correct option, or None in a poll and until it is revealed."""
     why: str = ""
     """The explanation of the correct answer."""
     asked_at: int = 0
@@ -79,11 +79,13 @@ class ClassVote:
             raise ValueError("a question must come before its answer")
 
     def timeline_sentences(self) -> Iterator[tuple[int, str]]:
-        """Yield (step, sentence) for the question and, once revealed, for the answers."""
+        """Yield (step, sentence) for the question, and for the answers."""
         options = "; ".join(_with_letters(self.options))
         yield self.asked_at, f"The class was asked: {self.question} {options}."
-        if self.right is not None:
-            answers = ", ".join(_with_letters(self.counts))
+        answers = ", ".join(_with_letters(self.counts))
+        if self.right is None:
+            yield self.asked_at, f"The class answered: {answers}."
+        else:
             letter = ascii_uppercase[self.right]
             ending = f": {self.why}" if self.why else "."
             yield self.answered_at, f"The class answered: {answers}. {letter} is correct{ending}"

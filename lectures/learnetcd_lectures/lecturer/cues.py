@@ -41,8 +41,12 @@ def format_time_left(seconds: float) -> str:
     return f"{minutes}:{rest:02} {suffix}"
 
 
-def correct_option(question_part: QuestionPart, parts: Sequence[Part]) -> int:
-    """The index of a question's correct option; -1 for a poll, which has none."""
+def correct_option(question_part: QuestionPart, parts: Sequence[Part]) -> int | None:
+    """The index of a question's correct option. A poll has none."""
     after = parts[parts.index(question_part) + 1 :]
-    following = next((part for part in after if isinstance(part, QuestionPart | AnswerPart)), None)
-    return following.right if isinstance(following, AnswerPart) else -1
+    return next(part.right for part in after if isinstance(part, AnswerPart))
+
+
+def describe_answer(part: AnswerPart) -> str:
+    """What the class is about to see."""
+    return "The votes" if part.right is None else "The votes and the answer"

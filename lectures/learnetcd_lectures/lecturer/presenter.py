@@ -55,8 +55,10 @@ class Presenter:
     # --- input ----------------------------------------------------------------------------------
 
     def act(self, action: Action) -> None:
-        """Perform an action. If the lecture is covered, any other action only uncovers it."""
+        """Perform an action. If the lecture is covered, most actions only uncover it."""
         self._page_notice = ""
+        if action == "return":
+            self.cover = ""
         is_about_play = action in get_args(PlayAction)
         if not is_about_play and action != "switch":
             self.playback.pause()
@@ -121,7 +123,7 @@ class Presenter:
                 self._go_forward()
             case "back":
                 presentation.go_back()
-            case "return" if not presentation.is_on_script:
+            case "return":
                 presentation.return_to_lecture()
             case "why":
                 self.shows_why = not was_explaining

@@ -25,6 +25,7 @@ from learnetcd_lectures.lecturer.cues import (
     NO_PHONES_ADVICE,
     NO_PHONES_TITLE,
     correct_option,
+    describe_answer,
     format_time_left,
     hands_example,
     notes_at,
@@ -174,8 +175,8 @@ def preview_next_screen(presentation: Presentation) -> dict[str, Any]:
             return {"kind": "card", "title": title, "points": points}
         case [QuestionPart(question=question), *_]:
             return {"kind": "question", "title": question.text, "points": question.options}
-        case [AnswerPart(explanation=why), *_]:
-            return {"kind": "answer", "title": "The votes and the answer", "points": [why]}
+        case [AnswerPart(explanation=why) as answer, *_]:
+            return {"kind": "answer", "title": describe_answer(answer), "points": [why]}
         case [_, *_]:
             return {"kind": "stage", "script": preview_next_stage(presentation)}
     return {"kind": "end", "title": "The end of the lecture"}

@@ -17,6 +17,7 @@ from string import ascii_uppercase
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecturer.cues import (
     correct_option,
+    describe_answer,
     format_time_left,
     hands_example,
     notes_at,
@@ -114,8 +115,8 @@ def _describe(part: Part) -> str:
             return line
         case QuestionPart(text=text):
             return f"The question: {text}"
-        case _:
-            return "The votes and the answer"
+    assert isinstance(part, AnswerPart)
+    return describe_answer(part)
 
 
 def _labeled(label: str, text: str, style: str, width: int) -> list[Line]:

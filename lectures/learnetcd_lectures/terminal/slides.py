@@ -52,7 +52,7 @@ def answer_lines(part: AnswerPart, counts: Sequence[int], width: int) -> list[Li
             rows[-1].add(_share(counts[index], counts), "good" if index == part.right else "")
         lines += rows
     lines += [Line(), *prose(part.explanation, width, "good")]
-    return lines + prose(part.misconception(counts), width)
+    return lines + prose(part.comment_on(counts), width)
 
 
 def _option_lines(part: AnswerPart, index: int, width: int) -> list[Line]:

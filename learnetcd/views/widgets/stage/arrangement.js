@@ -82,7 +82,7 @@ export class Arrangement {
 
   /** @param {number} width */
   #arrange(width) {
-    const isNarrow = width < NARROW;
+    const isNarrow = width < NARROW && !this.#stage.matches(".steady"); // a projector scales down instead
     this.#stage.classList.toggle("compact", width < COMPACT);
     this.#stage.classList.toggle("narrow", isNarrow);
     this.#onResize();

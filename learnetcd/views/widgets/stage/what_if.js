@@ -25,8 +25,10 @@ export class WhatIf {
     this.#host.send({ do: "cut", words: `${idsOf(this.chosen)}|${idsOf(others)}` });
   });
   #heal = button("Heal", () => this.#host.send({ do: "heal" }));
-  #timeOut = button("Time out together", () =>
-    this.#host.send({ do: "time_out_together", words: idsOf(this.#timed) }),
+  #timeOut = button(
+    "Time out together",
+    () => this.#host.send({ do: "time_out_together", words: idsOf(this.#timed) }),
+    "about-raft",
   );
   #size = html(
     "select",
@@ -39,7 +41,7 @@ export class WhatIf {
     ...Object.entries(TIMEOUTS).map(([label, range]) => new Option(label, range)),
   );
   #newCluster = div(
-    "",
+    "about-raft",
     this.#size,
     this.#timeouts,
     button("New cluster", () =>
