@@ -53,6 +53,7 @@ etcd/server/applier  etcd/server/gates  etcd/server/http/buffered_socket  etcd/s
 etcd/server/http/connection  etcd/server/http/pending_request  etcd/server/http/poller
 etcd/server/http/reader  etcd/server/http/responder  etcd/server/http/task_pool
 etcd/server/http/writer  etcd/server/member_driver  etcd/server/observe/trace_fanout
+etcd/server/effect_queue
 etcd/server/transport/link  etcd/server/v3/call  etcd/server/v3/callers  etcd/server/v3/gateway
 etcd/server/v3/grpc_call  etcd/server/v3/grpc_connection  etcd/server/v3/handlers
 etcd/server/v3/http_stream  etcd/server/v3/large_reads  etcd/server/v3/member_requests

@@ -64,7 +64,7 @@ def apply_through(
         apply_entry(member, entry, effects, prepared)
     leases.start_clock_if_leader(member, entry)  # the last entry has the highest term
     queue.drop_before(end)
-    member.raft.applied(member.applied_index)
+    member.raft.applied(member.applied_index)  # a membership change may be waiting for this
     clients.serve_linearizable_reads(member, effects)
     snapshots.take_if_due(member, effects)
 
@@ -101,7 +101,7 @@ def apply_payload(member: Member, entry: Entry, payload: bytes, effects: list[Ef
 
 
 def apply_command(member: Member, entry: Entry, command: Command, effects: list[Effect]) -> None:
-    """Execute a request, respond to any local client waiting for it, and notify watchers."""
+    """Execute a v2 request, respond to any local client waiting for it, and notify watchers."""
     store = member.store
     request = command.request
     now_ns = member.wall_ns

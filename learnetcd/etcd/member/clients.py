@@ -6,7 +6,9 @@ r"""Clients: how a member handles a request, and when it may respond.
     any write    > propose it; respond once its entry is applied here
     change      /
     watch          confirm immediately, then notify of events as they occur (`watches`)
-    v3             a write is proposed (`v3_clients`); for the rest, see `v3_reads`
+
+Those are the requests of the v2 API. A v3 write is proposed in the same way (`v3_clients`), and
+`v3_reads` serves the rest of v3.
 
 The member that received a request is the one that responds, and only after it has applied the entry
 itself (Raft §5.3; etcd's wait list). A client that keeps using the same member therefore reads its
@@ -128,21 +130,21 @@ def propose_if_fits(
 
 
 def read(member: Member, request: KeyRequest) -> Event | EtcdError:
-    """Read from this member's store."""
+    """Read from this member's v2 store."""
     return to_client_result(result_of(member.store, request, now_ns=member.wall_ns))
 
 
 def command_of(
     member: Member, request_id: int, request: KeyRequest | ClusterRequest | AuthRequest
 ) -> Command:
-    """Convert a request to a log command, turning any TTL into a deadline."""
+    """Convert a v2 request to a log command. A TTL becomes a deadline that all members share."""
     if isinstance(request, KeyRequest) and request.ttl is not None:
         return Command(request_id, request, expiration_time_ns(member.wall_ns, request.ttl))
     return Command(request_id, request)
 
 
 def watch(member: Member, request_id: int, request: WatchRequest, effects: list[Effect]) -> None:
-    """Start a watch, or reject it if its start index is no longer in the event history."""
+    """Start a v2 watch, or reject it if its start index is no longer in the event history."""
     try:
         event = watches.register_watcher(member, request_id, request)
     except EtcdError as error:

@@ -144,6 +144,7 @@ class Member:
         store, v3_store, raft = recover(member_id, config, stored, seed, first_draw, self.tracer)
         self.raft: Raft = raft
         self.store = store
+        """The v2 store. What `etcdctl put` writes is in `v3.store`."""
         self.v3 = V3State(v3_store, cluster_id)
         """The v3 store, with its leases and watchers."""
         self.applied_index = stored.snapshot.index
@@ -191,8 +192,9 @@ class Member:
         effects: list[Effect] = []
         raft = self.raft
         self.now_ms = input.at
+        # No heartbeat leaves during a step, so limit the work for watchers.
         self.v3.watchers.budget = self.config.step_work
-        if not disk_wait.is_waiting(self):
+        if not disk_wait.is_waiting(self):  # only a simulated member waits, to imitate etcd
             raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():
@@ -200,7 +202,7 @@ class Member:
                 if handling is not Handling.RAFT_CALLED:
                     return effects  # the Raft core has no new work
             case MessageReceived(message=ForwardProposal() as message):
-                proposals.handle_forwarded(self, message)
+                proposals.handle_forwarded(self, message)  # holds what Raft would drop
             case MessageReceived():
                 raft.step(input.message)
             case WalSynced():
@@ -237,6 +239,7 @@ class Member:
                 self.config = raft.config
             case _:
                 assert_never(input)
+        # After an election or an fsync, held requests can be proposed.
         proposals.refresh_leader(self)
         self._process_ready(effects)
         expiry.set_timer(self)
@@ -262,8 +265,7 @@ class Member:
         """Turn the core's work into effects, until it has no more."""
         disk_wait.defer_messages(self)
         while not disk_wait.is_waiting(self) and (work := self.raft.poll()) is not None:
-            # Thesis §10.2.1: these need not wait for the disk, so send them in parallel with the
-            # write.
+            # These promise nothing, so they can leave before the write (Thesis §10.2.1).
             for message in work.send:
                 effects.append(SendMessage(message))
             if work.save is not None:

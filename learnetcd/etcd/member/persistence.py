@@ -35,8 +35,7 @@ if TYPE_CHECKING:
 def save(member: Member, batch: Save, effects: list[Effect]) -> None:
     """Emit the effects that write a batch and, if necessary, sync it."""
     if batch.snapshot is not None:
-        # Save the snapshot first. Otherwise a power failure between the two writes could leave a
-        # hard state whose commit index is beyond the end of the log (etcd #10219).
+        # First, or a crash could leave a commit index beyond the log (etcd #10219).
         effects.append(SaveSnapshot(batch.snapshot, own=False))
         snapshots.receive(member, batch.snapshot)
     if batch.entries or batch.hard_state is not None:

@@ -138,6 +138,7 @@ def timeout_error(member: Member, since_ms: int) -> EtcdError:
     """Build the timeout error for a request that arrived at `since_ms`."""
     election_ms = member.config.election_ticks * member.config.tick_ms
     leader_since_ms = member.leader_since_ms
+    # Noticing a failed leader and electing another takes up to two timeouts.
     leader_failed = (
         leader_since_ms is not None
         and leader_since_ms - 2 * election_ms < since_ms < leader_since_ms

@@ -60,7 +60,7 @@ if TYPE_CHECKING:
 
 
 def store_from_snapshot(snapshot: Snapshot, config: Config) -> Store:
-    """Create a store from the contents of a snapshot."""
+    """Create a v2 store from the contents of a snapshot."""
     if snapshot.state is None:
         assert snapshot.index == 0, f"the snapshot at {snapshot.index} has no content"
         store = Store(namespace.NAMES)  # before the first entry
@@ -107,6 +107,7 @@ def handle_saved(member: Member, index: int) -> None:
     raft = member.raft
     first_index = raft.log.first_index
     raft.snapshot_taken(snapshot)
+    # Keep some entries, so that a slow follower needs no snapshot.
     raft.compact(max_compactable_index(raft, index - member.config.keep_entries))
     if raft.log.first_index > first_index:
         member.trace(LogCompacted(raft.log.first_index, index))

@@ -39,7 +39,26 @@ class ReadOption(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Config:
-    """The settings of one member. They are immutable: `dataclasses.replace` makes a variant."""
+    """The settings of one member. They are immutable: `dataclasses.replace` makes a variant.
+
+    Programs may pass them by position, so the fields are in no helpful order. A reader of Raft
+    needs only the first two groups.
+
+    - **Timers:** `election_ticks`, `max_election_ticks`, `heartbeat_ticks`, `tick_ms`.
+    - **The paper or etcd:** `pre_vote`, `check_quorum`, `empty_entry`, `answer_old_terms`,
+      `remember_commit_index`, `paper_timer`, `skip_terms`, `read_option`, `forward_proposals`.
+    - **Flow control:** `max_append_bytes`, `max_apply_bytes`, `max_uncommitted_bytes`,
+      `max_inflight_appends`, `max_inflight_bytes`, `step_work`.
+    - **Membership:** `check_changes`, `step_down_on_removal`.
+    - **Snapshots:** `snapshot_entries`, `keep_entries`.
+    - **Requests:** `request_timeout_ms`, `hold_proposals`, `ask_again_ms`, `max_request_bytes`.
+    - **The stores:** `expiry_ms`, `kept_events`, `quota_bytes`, `max_txn_ops`.
+    - **Fixes that old recordings lack:** `confirm_renewals`, `fast_renewals`, `keep_tombstones`,
+      `count_nested_puts`, `alarm_on_apply`, `fair_catch_up`.
+    - **Only in the simulator:** `wait_for_disk`, `strict_reconfig_check`, `reject_unsafe_changes`,
+      `inherit_environment`, `durable_database`, `simulate_server`, `exit_on_removal`.
+    - **Only in lessons:** `rules`, `parts`.
+    """
 
     election_ticks: int = 10
     """The minimum election timeout. Each timeout is random, up to `longest_election_ticks`."""

@@ -90,7 +90,11 @@ def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
 
 
 def handle_saved(raft: Raft, batch: int) -> None:
-    """Record that this batch and all earlier ones are durable."""
+    """Record that this batch and all earlier ones are durable.
+
+    Comparing a batch's last entry with the log is not enough. While the disk was busy, one leader
+    may have overwritten that entry, and the next one restored it, with both writes still pending.
+    """
     log = raft.log
     durable_index = log.durable_index
     raft.saved_batch = max(raft.saved_batch, batch)
@@ -98,8 +102,7 @@ def handle_saved(raft: Raft, batch: int) -> None:
     for finished in done:
         if finished.snapshot is not None:
             log.snapshot_saved(finished.snapshot)
-        # While the disk was busy, a later leader may have overwritten these entries, and a third
-        # may have restored them. Only a batch from the current term describes the current log.
+        # A later leader may have replaced the entries of an older batch.
         if finished.term == raft.term:
             log.mark_durable_to(finished.last_index, finished.last_term)
     if log.durable_index > durable_index:

@@ -19,5 +19,5 @@ messages arrive over sockets, and writes go to files that must be synced.
 
 Modules, in reading order: `clock`, `pacing`, `server_log`, `failures`, `data_directory`,
 `waiting_client`, `group_commit`, `applier`, `database`, `tokens`, `purging`, `gates`,
-`member_driver`, `notify`, `ports`, `assembly`, `shutdown`, `server`.
+`effect_queue`, `member_driver`, `notify`, `ports`, `assembly`, `shutdown`, `server`.
 """

@@ -76,7 +76,7 @@ class GroupCommit:
             if not self._sync_requested.is_set():  # under load, skip a round of the event loop
                 await self._sync_requested.wait()
             self._sync_requested = trio.Event()
-            batch = self._batch
+            batch = self._batch  # taken first, because the sync may miss later writes
             snapshots, self._snapshots = self._snapshots, []
             began = time.perf_counter()
             try:
@@ -87,7 +87,7 @@ class GroupCommit:
             if driver.sync_delay_s > 0:
                 await trio.sleep(driver.sync_delay_s)
             self._meters.fsync.observe(time.perf_counter() - began)
-            if batch > self._synced_batch or snapshots:
+            if batch > self._synced_batch or snapshots:  # else only the commit index was synced
                 report = partial(self._report_synced, batch, snapshots)
                 # `in_batch` sends the responses to all these writes together.
                 action = partial(driver.in_batch, report)

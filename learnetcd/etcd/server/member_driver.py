@@ -8,8 +8,9 @@ This is the same loop as in the simulator, but with a real disk, clock and netwo
 steps the member, so no locks are needed. Blocking disk operations run in other threads and report
 completion as inputs: see `group_commit` for the log, and `database` for snapshots and the v3 store.
 
-**Effects run in order**, from a single queue. An effect may immediately cause another input (as
-`Apply` does), whose effects go to the back of the queue.
+Start with `run`, `feed` and `_perform`. The rest turns clients, peers and timers into inputs.
+
+**Effects run in order**, even when one of them causes another input at once (`effect_queue`).
 
 **Steps are short**, because a member cannot send heartbeats while it is computing. Large entries go
 through the `applier`, and the timer fires every millisecond while there is a backlog.
@@ -26,7 +27,6 @@ Read next: `etcd.member.member`.
 from __future__ import annotations
 
 import operator
-from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
@@ -67,6 +67,7 @@ from learnetcd.etcd.raft.messages import Message
 from learnetcd.etcd.server.applier import Applier
 from learnetcd.etcd.server.clock import Clock
 from learnetcd.etcd.server.database import V3Database
+from learnetcd.etcd.server.effect_queue import EffectQueue
 from learnetcd.etcd.server.gates import Gate, Gates
 from learnetcd.etcd.server.group_commit import GroupCommit
 from learnetcd.etcd.server.purging import PurgeLimits, keep_purging
@@ -135,102 +136,124 @@ class MemberDriver:
         self._clients: dict[int, WaitingClient] = {}
         self._held_requests: set[int] = set()
         """Requests held at a gate, which the member has not seen yet."""
-        self._queue: deque[Effect | Gate] = deque()
-        """The effects to perform, in order. A held gate among them delays those behind it."""
-        self._is_running_effects = False
-        self._snapshot_saved = Gate("snapshot saved")
-        """Held while a snapshot is being written."""
+        self._effects = EffectQueue(self._perform, self.gates)
         self._awaited: dict[trio.Event, Condition] = {}
         """Conditions that tasks wait for."""
         self._stopped = trio.Event()
         self._nursery: trio.Nursery
 
-    # -- an input, and its effects ------------------------------------------------------------
+    # -- the loop -----------------------------------------------------------------------------
 
-    @property
-    def now_ms(self) -> int:
-        """The time on the member's clock."""
-        return self._clock.now_ms
+    async def run(self, begun: trio.Event) -> None:
+        """Drive the member until cancelled, or until it fails; `failure` has the error."""
+        async with trio.open_nursery() as self._nursery:
+            self._begin()
+            self._applier.is_paced = True
+            begun.set()
+            for work in (
+                self._run_timers,
+                self._applier.keep_applying,
+                self._group_commit.keep_syncing,
+                self._group_commit.keep_commit_index_synced,
+                self.database.keep_saving,
+                partial(keep_purging, self.storage, self._purge_limits),
+            ):
+                self._nursery.start_soon(work)
+            await self._stopped.wait()
+            self._nursery.cancel_scope.cancel()
+
+    def _begin(self) -> None:
+        self._read_wall_clock()
+        self._effects.run(self.member.start())
+        if self.member.raft.configuration.voters == (self.member.id,):
+            # Differs: the only voter of a cluster becomes leader immediately. In etcd it waits for
+            # its election timeout, which can take up to a second.
+            self.feed(CampaignAsked(self.now_ms))
 
     def feed(self, input: Input, gate: Gate | None = None) -> None:
-        """Step the member and perform its effects, pausing first at `gate` if it is held."""
+        """Step the member and perform its effects. A user can pause between the two at `gate`."""
         if self.failure is not None:
             return
         try:
             self.observer(input)
             effects = self.member.step(input)
-            if gate is not None and gate.held:
-                self._queue.append(gate)
-            self._queue.extend(effects)
-            self._resume_effects()
+            self._effects.run(effects, gate)  # calls `_perform` for each
             if self._timer_sleep is not None and v3_backlog.is_pending(self.member):
-                self._timer_sleep.cancel()
+                self._timer_sleep.cancel()  # the timer works off the backlog
             if self._awaited and not isinstance(input, RequestSubmitted):
                 self._wake_waiting_tasks()  # a request alone changes no condition
         except Exception as error:
             self.fail(error)
 
-    def _feed_when_open(self, gate: Gate, input: Input) -> None:
-        """Feed an input once it passes a gate, stamped with the time at which it does."""
-        gate.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
-
-    def _resume_effects(self) -> None:
-        if not self._is_running_effects:
-            self._run_effects()
-
-    def _run_effects(self) -> None:
-        """Perform the queued effects until the queue is empty or a held gate is reached."""
-        self._is_running_effects = True
-        queue = self._queue
-        while queue:
-            effect = queue.popleft()
-            gate = effect if isinstance(effect, Gate) else self._perform(effect)
-            if gate is not None and gate.held:
-                gate.run_or_queue(self._run_effects)
-                return  # still marked as running, so that no later effect overtakes
-        self._is_running_effects = False
-
-    def _perform(self, effect: Effect) -> Gate | None:
-        """Perform one effect, and return the gate that follows it, if any."""
+    def _perform(self, effect: Effect) -> None:
+        """Perform one effect. Nothing here waits: slow work is left to a task."""
         match effect:
-            case Reply() | NotifyWatcher() | NotifyV3Watcher():
-                self._deliver_to_client(effect)
-                return self.gates.answered
+            case SendMessage():
+                self.send(effect.message)
             case WriteWal():
                 self.storage.write(effect.entries, effect.hard_state)  # only buffers them
-                return self.gates.written
             case SyncWal():
                 self._group_commit.request_sync(effect.batch)  # leads to the input `WalSynced`
             case Apply():  # leads to the input `ApplyDue`, usually at once
-                self.gates.committed.run_or_queue(
-                    partial(self._applier.apply, effect.through), effect
-                )
+                apply = partial(self._applier.apply, effect.through)
+                self.gates.committed.run_or_queue(apply, effect)
+            case Reply() | NotifyWatcher() | NotifyV3Watcher():
+                self._deliver_to_client(effect)
+            case SaveSnapshot():
+                self._nursery.start_soon(self._save_snapshot, effect)
             case LearnToken():
                 self.tokens.add(effect.token, effect.user, self.now_ms)
             case ForgetTokens():
                 self.tokens.invalidate(effect.user)
-            case SendMessage():
-                self.send(effect.message)
-                return self.gates.sent
-            case SaveSnapshot() if self._snapshot_saved.held:
-                # Save one snapshot at a time: this effect and all later ones wait for the current
-                # save.
-                self._queue.appendleft(effect)
-                return self._snapshot_saved
-            case SaveSnapshot():
-                self._snapshot_saved.hold()
-                self._nursery.start_soon(self._save_snapshot, effect)
-                if not effect.own:
-                    return self._snapshot_saved  # the next writes refer to it
             case _:
                 assert_never(effect)
-        return None
 
     async def _save_snapshot(self, effect: SaveSnapshot) -> None:
         await self.database.save_snapshot(effect.snapshot)
-        if effect.own:
+        if effect.own:  # the leader's snapshot is synced with the writes that follow it
             self._group_commit.request_snapshot_sync(effect.snapshot.index)
-        self._snapshot_saved.release()
+        self._effects.finish_snapshot()
+
+    # -- clients ------------------------------------------------------------------------------
+
+    async def execute(self, request: Request) -> MemberResponse:
+        """Submit a request and wait for the response."""
+        client = LocalClient()
+        request_id = self.next_request_id()
+        announce_request = LOCAL_CLIENT_HOOK.get()
+        announce_request(request_id, request)
+        self.submit(request_id, request, client)
+        try:
+            if client.response is None:  # a read may have been served already
+                await client.has_response.wait()
+        except trio.Cancelled:
+            self.cancel(request_id)
+            raise
+        assert client.response is not None, "it was answered"
+        return client.response
+
+    def next_request_id(self) -> int:
+        """Return a new request ID, unique across all members."""
+        return next(self._request_ids)
+
+    def submit(
+        self,
+        request_id: int,
+        request: Request,
+        client: WaitingClient,
+        timeout_ms: int | None = None,
+    ) -> None:
+        """Submit a request. `client` gets the response, now or later, unless it cancels."""
+        self._clients[request_id] = client
+        if timeout_ms is not None:
+            self._nursery.start_soon(self._time_out, request_id, timeout_ms)
+        if self.gates.received.held:
+            self._hold_request(request_id, request)
+        else:
+            self._submit_to_member(request_id, request)
+
+    def _submit_to_member(self, request_id: int, request: Request) -> None:
+        self.feed(RequestSubmitted(self.now_ms, request_id, request), self.gates.proposed)
 
     def _deliver_to_client(self, effect: Reply | NotifyWatcher | NotifyV3Watcher) -> None:
         """Pass a response or an event to its client, if that is still waiting."""
@@ -253,40 +276,6 @@ class MemberDriver:
             self.cancel(request_id)
             client.on_error(error)
 
-    # -- clients ------------------------------------------------------------------------------
-
-    def next_request_id(self) -> int:
-        """Return a new request ID, unique across all members."""
-        return next(self._request_ids)
-
-    def submit(
-        self,
-        request_id: int,
-        request: Request,
-        client: WaitingClient,
-        timeout_ms: int | None = None,
-    ) -> None:
-        """Submit a request. `client` gets the response, now or later, unless it cancels."""
-        self._clients[request_id] = client
-        if timeout_ms is not None:
-            self._nursery.start_soon(self._time_out, request_id, timeout_ms)
-        if self.gates.received.held:
-            self._held_requests.add(request_id)
-            input = RequestSubmitted(self.now_ms, request_id, request)
-            self.gates.received.run_or_queue(
-                partial(self._admit_request, request_id, request), input
-            )
-        else:
-            self._submit_to_member(request_id, request)
-
-    def _admit_request(self, request_id: int, request: Request) -> None:
-        self._held_requests.discard(request_id)
-        if request_id in self._clients:  # otherwise the client has disconnected
-            self._submit_to_member(request_id, request)
-
-    def _submit_to_member(self, request_id: int, request: Request) -> None:
-        self.feed(RequestSubmitted(self.now_ms, request_id, request), self.gates.proposed)
-
     def cancel(self, request_id: int) -> None:
         """Cancel a request whose client has disconnected."""
         client = self._clients.pop(request_id, None)
@@ -301,31 +290,9 @@ class MemberDriver:
         """Whether the member may still owe events to a v3 watcher."""
         return self.member.v3.watchers.is_behind(request_id)
 
-    async def execute(self, request: Request) -> MemberResponse:
-        """Submit a request and wait for the response."""
-        client = LocalClient()
-        request_id = self.next_request_id()
-        announce_request = LOCAL_CLIENT_HOOK.get()
-        announce_request(request_id, request)
-        self.submit(request_id, request, client)
-        try:
-            if client.response is None:  # a read may have been served already
-                await client.has_response.wait()
-        except trio.Cancelled:
-            self.cancel(request_id)
-            raise
-        assert client.response is not None, "it was answered"
-        return client.response
-
     async def _time_out(self, request_id: int, timeout_ms: int) -> None:
         await self.sleep(timeout_ms)
         self.give_up(request_id, TIMED_OUT)
-
-    async def sleep(self, ms: int) -> None:
-        """Sleep for `ms` milliseconds on the member's clock."""
-        until = self.now_ms + ms
-        while (left_ms := until - self.now_ms) > 0:
-            await self._clock.sleep(left_ms)  # a held clock wakes its sleepers early
 
     def give_up(self, request_id: int, cause: str) -> None:
         """Tell a waiting client that the outcome is unknown, and why."""
@@ -358,6 +325,17 @@ class MemberDriver:
 
     # -- time ---------------------------------------------------------------------------------
 
+    @property
+    def now_ms(self) -> int:
+        """The time on the member's clock."""
+        return self._clock.now_ms
+
+    async def sleep(self, ms: int) -> None:
+        """Sleep for `ms` milliseconds on the member's clock."""
+        until = self.now_ms + ms
+        while (left_ms := until - self.now_ms) > 0:
+            await self._clock.sleep(left_ms)  # a held clock wakes its sleepers early
+
     async def _run_timers(self) -> None:
         """Fire the member's timers, with the precision of a tick."""
         tick_ms = self.member.config.tick_ms
@@ -385,34 +363,7 @@ class MemberDriver:
         if abs(wall_ms - expected_wall_ms) > MAX_WALL_CLOCK_DRIFT_MS:
             self.feed(WallClockRead(at, wall_ms))
 
-    # -- from the start to the end ------------------------------------------------------------
-
-    async def run(self, begun: trio.Event) -> None:
-        """Drive the member until cancelled, or until it fails; `failure` has the error."""
-        async with trio.open_nursery() as self._nursery:
-            self._begin()
-            self._applier.is_paced = True
-            begun.set()
-            for work in (
-                self._run_timers,
-                self._applier.keep_applying,
-                self._group_commit.keep_syncing,
-                self._group_commit.keep_commit_index_synced,
-                self.database.keep_saving,
-                partial(keep_purging, self.storage, self._purge_limits),
-            ):
-                self._nursery.start_soon(work)
-            await self._stopped.wait()
-            self._nursery.cancel_scope.cancel()
-
-    def _begin(self) -> None:
-        self._read_wall_clock()
-        self._queue.extend(self.member.start())
-        self._resume_effects()
-        if self.member.raft.configuration.voters == (self.member.id,):
-            # Differs: the only voter of a cluster becomes leader immediately. In etcd it waits for
-            # its election timeout, which can take up to a second.
-            self.feed(CampaignAsked(self.now_ms))
+    # -- waiting for the member ---------------------------------------------------------------
 
     async def wait_until(self, condition: Condition) -> None:
         """Wait until a condition is true of the member."""
@@ -430,6 +381,24 @@ class MemberDriver:
                 del self._awaited[became_true]
                 became_true.set()
 
+    # -- inputs that wait at a gate -----------------------------------------------------------
+
+    def _feed_when_open(self, gate: Gate, input: Input) -> None:
+        """Feed an input once it passes a gate, stamped with the time at which it does."""
+        gate.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
+
+    def _hold_request(self, request_id: int, request: Request) -> None:
+        self._held_requests.add(request_id)
+        admit = partial(self._admit_request, request_id, request)
+        self.gates.received.run_or_queue(admit, RequestSubmitted(self.now_ms, request_id, request))
+
+    def _admit_request(self, request_id: int, request: Request) -> None:
+        self._held_requests.discard(request_id)
+        if request_id in self._clients:  # otherwise the client has disconnected
+            self._submit_to_member(request_id, request)
+
+    # -- stopping -----------------------------------------------------------------------------
+
     def kill(self) -> None:
         """Simulate a killed process: no client receives any further response."""
         self.observer = ignore
@@ -441,6 +410,6 @@ class MemberDriver:
         self._stop()
 
     def _stop(self) -> None:
-        self._queue.clear()
+        self._effects.clear()
         self._clients.clear()
         self._stopped.set()

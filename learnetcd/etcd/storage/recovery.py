@@ -111,6 +111,7 @@ def recover(
     if not wal_scan.segments:
         raise CorruptDataError(directory.wal, None, "no WAL files found")
     markers = _find_snapshot_markers(directory, wal_scan)
+    # A snapshot file without a marker may be left over from a save that a crash interrupted.
     selected, broken = snapshots.newest(files, directory, markers)
     if selected is None:
         snapshot = Snapshot(0, 0, Configuration(()))

@@ -114,7 +114,7 @@ class Storage:
         The file is written before its marker, and recovery ignores a file that has no marker.
         """
         with self.wal.fail_permanently():
-            self.backend.save(snapshot)
+            self.backend.save(snapshot)  # first, because it must never lag behind a snapshot
             snapshots.write(self._files, self.directory, mapping.to_snapshot(snapshot))
         self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
 

@@ -1,5 +1,6 @@
 """Every knob of `Config` that the core looks at does what its line says."""
 
+import re
 from dataclasses import fields, replace
 
 import pytest
@@ -312,3 +313,8 @@ def test_profiles_differ_in_the_expected_settings():
     assert (paper.empty_entry, paper.check_quorum, paper.pre_vote) == (False, False, False)
     assert replace(older, pre_vote=True) == newer
     assert older.check_quorum
+
+
+def test_the_docstring_puts_each_setting_in_one_group():
+    _, _, groups = Config.__doc__.partition("- **")
+    assert sorted(re.findall(r"`(\w+)`", groups)) == sorted(Config.__dataclass_fields__)

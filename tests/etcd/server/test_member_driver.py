@@ -287,8 +287,7 @@ def test_snapshots_are_saved_one_at_a_time_in_order():
             SaveSnapshot(leader_snapshot, False),
             WriteWal((), None),
         ]
-        driven.driver._queue.extend(effects)
-        driven.driver._run_effects()
+        driven.driver._effects.run(effects)
         await eventually(lambda: done)
         await settle()
         assert done == ["5 begins"]

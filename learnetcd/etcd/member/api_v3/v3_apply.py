@@ -43,6 +43,7 @@ if TYPE_CHECKING:
 def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect]) -> None:
     """Apply a v3 command, unless the database already contained it at startup."""
     store = member.v3.writable_store()
+    # A restart replays the log, and a second put would add a revision.
     if entry.index <= store.consistent_index:
         member.trace(EntryApplied(entry.index, entry.term, command.request, None))
     else:
