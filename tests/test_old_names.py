@@ -2,6 +2,7 @@
 
 import inspect
 import os
+import pydoc
 import re
 import runpy
 import subprocess
@@ -9,6 +10,7 @@ import sys
 from dataclasses import fields, replace
 from functools import partial
 from importlib import import_module, reload, resources
+from importlib.util import find_spec
 from operator import attrgetter
 from pathlib import Path
 from types import ModuleType
@@ -174,6 +176,12 @@ def test_a_module_that_was_found_by_its_old_path_keeps_its_place():
     assert scenes.__spec__.name == "learnetcd.stepping.simulator.live_recorder"
     assert reload(scenes) is scenes
     assert resources.files("learnetcd.views.widgets").joinpath("still.css").is_file()
+
+
+def test_an_old_path_that_never_existed_has_no_spec():
+    assert find_spec("learnetcd.raft.no_such_module") is None
+    assert find_spec("learnetcd.raft.election") is not None
+    assert pydoc.locate("learnetcd.raft.Raft") is learnetcd.raft.Raft
 
 
 def test_an_old_page_can_be_started_as_a_program():

@@ -5,10 +5,11 @@ Source: the Python reference, "The import system".
 
 from __future__ import annotations
 
+import os
 import sys
 from collections.abc import Sequence
 from importlib import import_module
-from importlib.machinery import ModuleSpec
+from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
 from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
@@ -32,6 +33,8 @@ class OldNameFinder(MetaPathFinder):
         """Find an old path, or a module that has old names."""
         package, _, old = fullname.partition(".")
         if package in MOVED_IN and (new := new_path(old, package)) != old:
+            if not _exists(f"{package}.{new}"):
+                return None  # such as `learnetcd.widgets.Cluster`, which `help` tries to import
             return ModuleSpec(fullname, OldPathLoader(f"{package}.{new}"))
         if fullname in RENAMED:
             for finder in sys.meta_path[sys.meta_path.index(self) + 1 :]:
@@ -39,6 +42,13 @@ class OldNameFinder(MetaPathFinder):
                     spec.loader = AliasLoader(spec.loader)
                     return spec
         return None
+
+
+def _exists(module_name: str) -> bool:
+    """Whether there is such a module. This imports nothing, since a finder holds a global lock."""
+    package, *folders, _ = module_name.split(".")
+    parents = [os.path.join(root, *folders) for root in sys.modules[package].__path__]
+    return PathFinder.find_spec(module_name, parents) is not None
 
 
 class OldPathLoader(Loader):
