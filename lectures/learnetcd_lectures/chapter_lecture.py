@@ -39,14 +39,8 @@ PREDICTIONS = {
     "any_member": "lagging-follower",
     "at_the_leader": "deposed-leader",
     "may_it_forget": "shrinking-log",
-    "the_first_host": "first-start",
-    "works_today": "one-way-home",
-    "two_new_ones": "two-membership-changes",
     "the_second_member": "grow-from-one",
-    "one_slow_follower": "hidden-slow-disk",
-    "what_created_means": "deployment-to-pods",
     "guaranteed_failover": "unlucky-forever",
-    "database_full": "five-copies",
 }
 """Quizzes that a scene answers. A reader sees the scene first, but a class predicts it."""
 

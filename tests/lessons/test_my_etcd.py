@@ -204,7 +204,7 @@ def test_next_leads_through_the_four_notebooks(lesson_folder):
     while (id_ := progress.next_id()) != "13.quiz":
         visits += [(name, id_) for name in re.findall(r"\d\da", messages.next_step_text(progress))]
         progress.for_exercise(id_).skipped = True
-    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7"), ("12a", "13.1")]
+    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7"), ("12a", "13.2")]
 
 
 def test_a_section_includes_its_subsections(capsys):

@@ -27,9 +27,9 @@ PHRASES = {
     r"heal": "the network heals",
     r"(?:cut|partition) ([\d|]+)": r"the network splits into \1",
     r"(?:cut|partition) (.*)": r"the links \1 fail",
-    r"change \w+ \+(\w+) learner": r"\1 is added as a learner",
-    r"change \w+ \+(\w+)": r"\1 is added",
-    r"change \w+ -(\w+)": r"\1 is removed",
+    r"change \w+ \+(\w+) learner": r"the operator asks to add \1 as a learner",
+    r"change \w+ \+(\w+)": r"the operator asks to add \1",
+    r"change \w+ -(\w+)": r"the operator asks to remove \1",
 }
 """The wording of each scene command. Any other command is worded by `reader_text`."""
 

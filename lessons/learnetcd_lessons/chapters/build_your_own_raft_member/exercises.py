@@ -113,23 +113,25 @@ etcd isn't installed, two learnetcd members take its place.
 WHAT_IT_PROVES = Quiz(
     name="what_it_proves",
     question="An implementation commits any entry that a majority has, even one from an earlier "
-    "term. It has run in production for a year without losing a write. What can you conclude?",
+    "term. Which test could make it lose an acknowledged write?",
     options=(
         Right(
-            "The failures that expose the bug haven't happened yet.",
-            why="the bug needs several badly timed elections in a row, which is rare",
+            "Change the leader several times while the logs differ.",
+            why="one leader must commit an old entry, and another must then win with a later term "
+            "in its place, as in Figure 8",
         ),
         Wrong(
-            "Its commit rule is good enough in practice.",
+            "Send a million writes from many clients at the same time.",
             belief="M34",
             refuted_by="fig8",
-            because="A few partitions and timeouts are enough to lose an acknowledged write.",
+            because="Load creates no entries of an earlier term. Here, it takes several elections.",
         ),
         Wrong(
-            "Raft's rule about earlier terms is unnecessary.",
+            "Kill the leader once, just after a majority has an entry.",
             belief="M2",
             refuted_by="fig8",
-            because="Here a majority has the entry, and it is overwritten anyway.",
+            because="After one crash, only a member with the entry can win. Here, a rival entry "
+            "with a later term exists first.",
         ),
     ),
 )

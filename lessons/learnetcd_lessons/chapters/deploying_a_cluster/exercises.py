@@ -30,6 +30,7 @@ DOES_IT_WORK = Predict(
     name="does_it_work",
     letter="a",
     title="Does it accept writes?",
+    optional=True,  # retired: chapter 4 asks this
     task="""
 Each cluster is configured correctly, but some hosts or links are missing. It has three members
 unless the question says otherwise, and one that has not started is drawn as crashed. Ten seconds
@@ -241,8 +242,8 @@ URLs that it advertises. The check starts real servers, and reports the first pr
 
 THE_FIRST_HOST = Quiz(
     name="the_first_host",
-    question="You are bootstrapping a cluster of five, and have started two hosts. Both run, but "
-    "neither accepts writes. What is the least that you must do?",
+    question="You are bootstrapping a cluster of five, and have started two hosts. Neither "
+    "accepts writes, and the other three have never run. What is the least that you must do?",
     options=(
         Right(
             "Start one more host.",
@@ -290,20 +291,20 @@ WORKS_TODAY = Quiz(
 WHAT_IS_HEALTHY = Quiz(
     name="what_is_healthy",
     question="A health check of a three-member cluster prints three healthy lines, all with the "
-    "address http://127.0.0.1:2379. What do you know?",
+    "address http://127.0.0.1:2379. How many members are certain to be running?",
     options=(
         Right(
-            "The member at that address is running, and it can reach a majority.",
-            why="the same member served three linearizable reads, each of which needs a majority",
+            "Two.",
+            why="one member served all three linearizable reads, but each needed a majority",
         ),
         Wrong(
-            "All three members are running.",
+            "Three.",
             belief="M33",
             refuted_by="one-answers-for-all",
             because="S3 is down here, and S1 serves all three reads.",
         ),
         Wrong(
-            "Only that the member at that address is running. Both others may be down.",
+            "One.",
             belief="M20",
             refuted_by="one-answers-for-all",
             because="Each read needs a response from S2. Once S2 is down too, the check fails.",

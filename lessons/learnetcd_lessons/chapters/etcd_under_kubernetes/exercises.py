@@ -58,15 +58,15 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
     ),
     rounds=(
         Round(
-            "An autoscaler has raised the replicas to 5. The script sends its whole copy, with the "
-            "resourceVersion that it read.",
+            "An autoscaler has raised the replicas to 5. The script hears of that, sets 5 in its "
+            "own copy too, and sends the copy with the resourceVersion that it read.",
             AFTER_SCALING,
             setup=SINGLE_MEMBER,
             start=SCALED,
             picture="kubernetes",
-            then="Script: kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            then="Script: kubectl S1 replace deployment web replicas=5 image=v2 resourceVersion:2 "
             "fails:maybe",
-            why="the autoscaler's write moved the object to version 3, so the update is rejected",
+            why="the object is now at version 3, so the update is rejected, whatever it contains",
         ),
         Round(
             "An autoscaler has raised the replicas to 5. The script sends a patch.",
@@ -299,8 +299,8 @@ report.
 
 WHAT_CREATED_MEANS = Quiz(
     name="what_created_means",
-    question="`kubectl create` prints `deployment.apps/web created`. What is guaranteed at that "
-    "moment?",
+    question="You create a Deployment, and `kubectl` prints `deployment.apps/web created`. What is "
+    "guaranteed at that moment?",
     options=(
         Right(
             "The Deployment's key is committed in etcd.",
@@ -323,24 +323,26 @@ WHAT_CREATED_MEANS = Quiz(
 
 AFTER_A_RESTORE = Quiz(
     name="after_a_restore",
-    question="etcd was at revision 9,000 and is restored from a snapshot of revision 7,000. An "
-    "apiserver reconnects and resumes its watch at 9,001. What happens?",
+    question="etcd was at revision 9,000 and is restored from a snapshot of revision 7,000, with "
+    "no special flags. An apiserver resumes its watch at 9,001, and then 2,500 Pods are created. "
+    "How many of them reach its cache?",
     options=(
         Right(
-            "The watch is accepted, and skips the next 2,000 changes.",
-            why="etcd allows a watch to start at a future revision, and waits for that revision",
+            "Only the last 500, through the watch.",
+            why="etcd lets a watch wait for a future revision, and the first 2,000 Pods reuse the "
+            "revisions before it",
         ),
         Wrong(
-            "The watch fails with 410 Gone, and the apiserver lists again.",
+            "All of them, after 410 Gone and a new list.",
             belief="M61",
             refuted_by="stale-after-restore",
             because="Only revisions that are too old are rejected. This watch opens normally.",
         ),
         Wrong(
-            "The watch delivers events that undo the lost changes.",
+            "All of them, through the watch.",
             belief="M15",
             refuted_by="stale-after-restore",
-            because="The restored store knows nothing of Pods b and c, so it never deletes them.",
+            because="Pod d gets a revision that the cache has already passed, so it is skipped.",
         ),
     ),
 )

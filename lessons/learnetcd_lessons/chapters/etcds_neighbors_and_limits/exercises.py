@@ -31,7 +31,7 @@ WHO_RESPONDS = Predict(
     number=1,
     title="Consistent, available or both?",
     task="""
-S1 is the leader of three members, and x is 1. A client writes x=2 and gets an acknowledgment.
+At first, S1 leads three members, and x is 1. A client writes x=2 and gets an acknowledgment.
 Another client then reads x. What happens to the read?
 """,
     hints=Hints(
@@ -64,11 +64,13 @@ Another client then reads x. What happens to the read?
             why="S3 responds from its own store, which happens to be current",
         ),
         Round(
-            "S3 has been cut off since before the write. The read is serializable, at S3.",
+            "S1 was cut off, so the write went to a new leader. The read is serializable, at S1, "
+            "which still believes that it leads.",
             READ_OUTCOMES,
-            start=f"{FIRST_WRITE}; cut 12|3; {SECOND_WRITE}",
-            then="v3 get S3 x serializable",
-            why="S3 responds from its own store, which has never received x=2",
+            start=f"{FIRST_WRITE}; cut 1|23; elect S2; v3 put S2 x=2; settle",
+            then="v3 get S1 x serializable",
+            why="even a leader serves a serializable read from its own store, without asking "
+            "anyone",
         ),
     ),
 )
@@ -103,6 +105,7 @@ result. Waiting is free.
 
 DATABASE_FULL = Quiz(
     name="database_full",
+    optional=True,
     question="Three members hold 7 GiB of keys, and the data keeps growing. Which change makes "
     "room for more?",
     options=(
@@ -127,21 +130,22 @@ DATABASE_FULL = Quiz(
 
 GUARANTEED_FAILOVER = Quiz(
     name="guaranteed_failover",
-    question="A customer wants a guarantee: whenever a majority is running and no message is "
-    "lost, there is a leader within ten seconds. Can Raft give it?",
+    question="The leader of three members crashes while the network is congested. No message is "
+    "lost, but each takes three seconds. Election timeouts are random, between one and two "
+    "seconds. What do the other two members do?",
     options=(
         Right(
-            "No. It can only make a longer wait very unlikely.",
-            why="every election can end in a split vote, and messages can be arbitrarily slow",
+            "They hold one election after another, and neither wins.",
+            why="every candidate has moved on to a later term before a vote can come back",
         ),
         Wrong(
-            "Yes, because a majority can always elect a leader within a few timeouts.",
+            "They elect a leader as soon as their timeouts differ enough.",
             belief="M35",
             refuted_by="unlucky-forever",
             because="All three members are running here, and three elections in a row fail.",
         ),
         Wrong(
-            "Yes, with timeouts so short that two leaders of one term become a small risk.",
+            "They both win the same term, because the votes arrive late.",
             belief="M7",
             refuted_by="unlucky-forever",
             because="Timing never endangers safety. The worst timing only leaves no leader.",

@@ -157,9 +157,9 @@ REGISTERED = (
 SEVEN_STATEMENTS = Predict(
     name="seven_statements",
     letter="d",
-    title="What etcd does not do for you",
+    title="Seven uses of etcd",
     task="""
-Each question shows an application that relies on etcd for one of the seven patterns. What happens?
+Each question shows an application that relies on etcd. What happens?
 """,
     hints=Hints(
         question="What does etcd actually know here? Which requests has it received?",
@@ -380,21 +380,23 @@ A write raises `Refused` if its condition fails, and `NoAnswer` if it times out.
 
 NEVER_AGAIN = Quiz(
     name="never_again",
-    question="Which change would guarantee that Oak never overwrites Elm's prices?",
+    question="Two fixes are proposed. Oak's lease could get a TTL of one minute, or Oak could "
+    "confirm with a linearizable read that it holds the lock before each write. Which of them "
+    "guarantees that Oak never overwrites Elm's prices?",
     options=(
         Right(
-            "Neither of the other two.",
+            "Neither of them.",
             why="whatever the TTL, and whatever Oak checks, it can pause just before its write",
         ),
         Wrong(
-            "Give the lease a TTL of one minute.",
+            "The longer TTL.",
             belief="M13",
             refuted_by="frozen-holder",
             because="The pause only has to outlast the TTL. A longer TTL makes that rarer, and "
             "makes failover slower.",
         ),
         Wrong(
-            "Have Oak check that it still holds the lock right before each write.",
+            "The read before each write.",
             belief="M37",
             refuted_by="looked-before",
             because="Oak checks, finds that it holds the lock, and then pauses.",
@@ -409,7 +411,7 @@ DEAD_IN_THE_LIST = Quiz(
     "address to S3. What does it get?",
     options=(
         Right(
-            "Oak's address.",
+            "Oak's address, although the lease has expired.",
             why="S3 deletes the key only when it applies the revocation, which can't reach it",
         ),
         Wrong(

@@ -33,13 +33,14 @@ def write_outcome_options(request: int) -> tuple[Option, Option]:
     )
 
 
+FIVE = "members S1 S2 S3 S4 S5"
 WRITE = "v3 put S1 x=1; run 8 s"
 
 STILL_WRITING = Predict(
     name="still_writing",
     title="Is the cluster still available?",
     task="""
-S1 is the leader, and etcd's safety check for membership changes is off. An operator makes the
+S1 is the leader, and etcd's safety check for membership changes is off. An operator requests the
 changes described, one after the other. A client then sends a write to S1. What happens to it?
 """,
     hints=Hints(
@@ -51,18 +52,21 @@ changes described, one after the other. A client then sends a write to S1. What 
     ),
     rounds=(
         Round(
-            "There are three members, and S3 is down. S4 is added, but has not been started.",
+            "There are five members, and S4 and S5 are down. S6 is added, but has not been "
+            "started.",
             write_outcome_options(2),
-            start="elect S1; crash S3",
-            then=f"change S1 +S4; settle; {WRITE}",
-            why="four voters have a quorum of three, and only two are running",
+            setup=FIVE,
+            start="elect S1; crash S4; crash S5",
+            then=f"change S1 +S6; settle; {WRITE}",
+            why="six voters have a quorum of four, and only three are running",
         ),
         Round(
-            "As before, but S3 is removed before S4 is added.",
+            "As before, but S5 is removed before S6 is added. S4 is still a member.",
             write_outcome_options(3),
-            start="elect S1; crash S3",
-            then=f"change S1 -S3; settle; change S1 +S4; settle; {WRITE}",
-            why="there are never more than three voters, so S1 and S2 remain a quorum",
+            setup=FIVE,
+            start="elect S1; crash S4; crash S5",
+            then=f"change S1 -S5; settle; change S1 +S6; settle; {WRITE}",
+            why="the three running members are a quorum of four, and also of five",
         ),
         Round(
             "All three members are running. S4 is added, and then S5. Neither has been started.",
@@ -80,17 +84,17 @@ changes described, one after the other. A client then sends a write to S1. What 
             why="the removal itself needs both members, so it never commits",
         ),
         Round(
-            "S1 is the only member. S2 is added as a learner, but has not been started.",
+            "There are three members, and S3 is down. S4 is added as a learner, but has not been "
+            "started.",
             write_outcome_options(2),
-            setup="members S1",
-            start="elect S1",
-            then=f"change S1 +S2 learner; settle; {WRITE}",
-            why="a learner does not count toward the quorum",
+            start="elect S1; crash S3",
+            then=f"change S1 +S4 learner; settle; {WRITE}",
+            why="a learner does not count, so the quorum is still two of three",
         ),
         Round(
             "There are five members, and S4 and S5 are down. Both are removed. Then S3 crashes.",
             write_outcome_options(3),
-            setup="members S1 S2 S3 S4 S5",
+            setup=FIVE,
             start="elect S1; crash S4; crash S5",
             then=f"change S1 -S4; settle; change S1 -S5; settle; crash S3; {WRITE}",
             why="removing the failed members lowered the quorum to two",
@@ -138,6 +142,7 @@ each line. Use these commands:
 START_CHANGE = Code(
     name="start_change",
     title="Allow one change at a time",
+    optional=True,
     task="""
 Write `start_change(leader)`, which returns whether the leader may append a membership change now.
 
@@ -146,9 +151,8 @@ Write `start_change(leader)`, which returns whether the leader may append a memb
     leader.is_joint         whether the cluster is in a joint configuration
     leader.leaves_joint     whether the requested change is to leave a joint configuration
 
-A joint configuration is a transitional state, described at the end of this chapter. While the
-cluster is in one, the only change allowed is to leave it. At any other time, that change is
-invalid.
+While the cluster is in a joint configuration, the only change allowed is to leave it. At any other
+time, that change is invalid.
 """,
     hints=Hints(
         question="Which two numbers tell you whether the previous change is complete?",
@@ -253,33 +257,34 @@ stands for the ID of the member named m3:
 
 TWO_NEW_ONES = Quiz(
     name="two_new_ones",
-    question="A tool replaces S3 with S4 in a single change, so the cluster has three members both "
-    "before and after. All four machines are running. What is the worst that can happen?",
+    question="A cluster has the members S1, S2 and S3, and a tool replaces S3 with S4 in a single "
+    "change. All four machines are running. Is that safe?",
     options=(
         Right(
-            "S1 and S3 commit one entry, and S2 and S4 another.",
-            why="members switch at different times, and those two majorities need not overlap",
+            "No. Two pairs of members could commit different entries.",
+            why="S1 and S3 are a majority of the old members, and S2 and S4 of the new ones",
         ),
         Wrong(
-            "Writes pause while all members switch at the same entry.",
+            "Yes, because a quorum is two members, both before and after.",
             belief="M14",
             refuted_by="two-membership-changes",
-            because="The changes are in the log here too, but S3 has not applied them, and still "
-            "counts three members.",
+            because="What matters is whether two quorums must share a member. Here, S3 has not "
+            "applied the changes, and its quorum shares none with that of S1.",
         ),
         Wrong(
-            "Nothing, because a fresh member only makes a cluster safer.",
-            belief="M9",
+            "Yes, because S1 and S2 are a majority, both before and after.",
+            belief="M14",
             refuted_by="two-membership-changes",
-            because="In this run, members apply different entries at the same index.",
+            because="Nothing keeps S1 and S2 together. Here, a partition puts them into different "
+            "majorities.",
         ),
     ),
 )
 
 THE_SECOND_MEMBER = Quiz(
     name="the_second_member",
-    question="One of three members is down. You force the cluster to add a fourth voter, which you "
-    "plan to start tomorrow. What happens to writes tonight?",
+    question="One of three members is down. You add a fourth, which you plan to start tomorrow, "
+    "and the change commits. What happens to writes tonight?",
     options=(
         Right(
             "They time out at both running members.",
@@ -328,14 +333,14 @@ A_LEARNER_HELPS = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Add, remove and replace members without losing safety or the quorum.",
+    summary="Add, promote and replace members without losing safety or the quorum.",
     exercises=(TWO_LEADERS, START_CHANGE, STILL_WRITING, REPLACE),
     quizzes=(TWO_NEW_ONES, THE_SECOND_MEMBER, A_LEARNER_HELPS),
     statements=(
+        Statement("A new voter counts toward the quorum before it is running.", "grow-from-one"),
+        Statement("Remove a failed member before you add its replacement.", "replace-member"),
         Statement(
             "Members change one at a time, so that majorities overlap.", "two-membership-changes"
         ),
-        Statement("A new voter counts toward the quorum before it is running.", "grow-from-one"),
-        Statement("Remove a failed member before you add its replacement.", "replace-member"),
     ),
 )

@@ -79,19 +79,19 @@ may not crash or pause a member, force an election, or change a timer or a clock
 # --- predict --------------------------------------------------------------------------------------
 
 LEADER_OUTCOMES = (
-    Option("S1 remains the leader throughout", "S1 leads and not S1 term 2"),
+    Option("S1 never steps down", "S1 leads and not S1 term 2"),
     Option("S1 steps down at some point", "S1 term 2"),
 )
-CANNOT_RECEIVE = "cut 2>1 3>1; run 10 s"
-COMES_BACK = "cut 12|3; run 10 s; heal; run 5 s"
+FIVE = "members S1 S2 S3 S4 S5"
+NEEDLESS_TIMEOUT = "time out S3; run 5 s"
 
 WHOSE_RULES = Predict(
     name="whose_rules",
     letter="b",
     title="Does the leader survive?",
     task="""
-S1 is the leader of term 1 when a fault occurs. Does it remain the leader? Each question uses one of
-three profiles:
+S1 is the leader of term 1 when a fault occurs. Does it step down? There are three members unless
+the question says otherwise, and they use one of these profiles:
 
     paper       basic Raft, with etcd's election timer
     etcd-3.3    adds CheckQuorum and leader stickiness
@@ -102,23 +102,26 @@ three profiles:
         rule="Thesis §6.2: a leader that hears from no majority steps down. §9.6: with PreVote, a "
         "member increments its term only if a majority would vote for it.",
         near_solution="Stickiness applies only to vote requests. A higher term in a response to "
-        "the leader still deposes it, so ask whether the isolated member's term has risen.",
+        "the leader still deposes it, so ask whether any member's term has risen.",
     ),
     rounds=(
         Round(
-            "Profile `paper`. For ten seconds, S1 can send but not receive.",
+            "Profile `paper`. S1 is completely isolated, and the fault does not end.",
             LEADER_OUTCOMES,
             start="elect S1; settle",
-            then=CANNOT_RECEIVE,
-            why="without CheckQuorum, a leader steps down only when it receives a higher term",
+            then="cut 1|23; run 10 s",
+            why="without CheckQuorum, a leader steps down only when it receives a higher term, and "
+            "S1 never hears of its successor",
         ),
         Round(
-            "Profile `etcd-3.3`. For ten seconds, S1 can send but not receive.",
+            "Profile `etcd-3.3`, with five members. For ten seconds, S1 can reach only S2, which "
+            "can reach everyone.",
             LEADER_OUTCOMES,
-            setup="profile etcd-3.3",
+            setup=f"profile etcd-3.3; {FIVE}",
             start="elect S1; settle",
-            then=f"{CANNOT_RECEIVE}; heal; run 3 s",
-            why="CheckQuorum makes S1 step down when no majority responds",
+            then="cut 1|345; run 10 s; heal; run 3 s",
+            why="CheckQuorum counts only the members that respond to S1, and two of five are too "
+            "few",
         ),
         Round(
             "Profile `etcd-3.3`. S3 can send but not receive, and the fault does not end.",
@@ -129,30 +132,30 @@ three profiles:
             why="S1 and S2 are in contact, so leader stickiness makes them ignore S3's requests",
         ),
         Round(
-            "Profile `etcd-3.3`. S3 is completely isolated for ten seconds, and then reconnects.",
+            "Profile `etcd-3.3`. Every link works, but S3's election timer fires too early, once.",
             LEADER_OUTCOMES,
             setup="profile etcd-3.3",
             start="elect S1; settle",
-            then=COMES_BACK,
-            why="S3's term rose while it was isolated, and its first response carries that term",
+            then=NEEDLESS_TIMEOUT,
+            why="S1 ignores S3's vote request, but not the higher term in its response to the next "
+            "heartbeat",
         ),
         Round(
-            "Profile `etcd-3.5`. S3 is completely isolated for ten seconds, and then reconnects.",
+            "Profile `etcd-3.5`. Every link works, but S3's election timer fires too early, once.",
             LEADER_OUTCOMES,
             setup="profile etcd-3.5",
             start="elect S1; settle",
-            then=COMES_BACK,
-            why="S3 never won a PreVote, so it is still in term 1 when it returns",
+            then=NEEDLESS_TIMEOUT,
+            why="nobody supports S3's PreVote, so it is still in term 1 at the next heartbeat",
         ),
         Round(
-            "Profile `etcd-3.5`. The link between S1 and S3 fails for ten seconds, and then "
-            "recovers. S2 can reach both throughout.",
+            "Profile `etcd-3.5`, with five members. For ten seconds, S4 and S5 can reach only each "
+            "other. Then they reconnect.",
             LEADER_OUTCOMES,
-            setup="profile etcd-3.5",
-            start="elect S1; settle; cut 1>3 3>1",
-            then="run 10 s; heal; run 5 s",
-            why="S1 still hears from a majority, and S2 rejects S3's PreVote while it hears from "
-            "S1",
+            setup=f"profile etcd-3.5; {FIVE}",
+            start="elect S1; settle",
+            then="cut 123|45; run 10 s; heal; run 5 s",
+            why="S4 and S5 support each other's PreVote, but it takes three to raise a term",
         ),
     ),
 )
@@ -337,11 +340,11 @@ BEHIND_THE_CUT = Quiz(
     "other, but S2 can reach both. A client sends a write to S3. What happens?",
     options=(
         Right(
-            "The write times out, and the client has to try another member.",
+            "It times out, because no leader receives it.",
             why="a follower can forward a write only directly to the leader",
         ),
         Wrong(
-            "S3 forwards it to S2, which forwards it to S1.",
+            "It commits, because S2 passes it on to S1.",
             belief="M20",
             refuted_by="ask-another",
             because="Members never relay messages for each other, so the write at S3 times out.",

@@ -185,15 +185,18 @@ PRE_VOTE = Extension(
 A partitioned member raises its term with every election timeout, and deposes a healthy leader
 when it comes back. Fix that: let a member poll its peers first, and start a real election only
 if a majority would vote for it. The stub already sends the poll, so handle the two new messages.
-A member should support a poll only if it knows no leader and the sender's log is up to date.
+A member should support a poll only if the sender's log is up to date, and only if it neither leads
+nor has heard from a leader within the shortest election timeout.
 """,
     hints=Hints(
         question="The returning member's log is up to date. Why should its peers still say no?",
-        rule="A member grants a pre-vote only if the log is up to date and it has no current "
-        "leader (Ongaro's thesis, §9.6). A pre-vote changes neither its term nor its vote.",
-        near_solution="Ignore messages of older terms. Grant a poll if `self.leader` is empty and "
-        "the log is at least as new as yours. While you poll, add each supporter to `pre_votes`. "
-        "At a quorum, empty the set and start the real election.",
+        rule="A member grants a pre-vote only if the log is up to date, and it has not heard from "
+        "a leader for the shortest election timeout (Ongaro's thesis, §9.6). A pre-vote changes "
+        "neither its term nor its vote.",
+        near_solution="Ignore messages of older terms. Deny a poll if you lead, if you have a "
+        "leader and `self.election_elapsed` is below `ELECTION_TICKS`, or if your log is newer. "
+        "While you poll, add each supporter to `pre_votes`. At a quorum, empty the set and start "
+        "the real election.",
     ),
     subclass="PreVoteRaft",
     check=lambda module: load_checks().check_pre_vote(module),
@@ -221,24 +224,24 @@ finds. Then remove or repair the unsafe optimization, and keep the other two.
 
 TIMEOUT = Quiz(
     name="timeout",
-    question="A client's PUT fails after five seconds with `request timed out`. "
-    "What has happened to the write?",
+    question="A leader of the tiny edition can't reach its followers, so a client's PUT times out. "
+    "Then the followers return, and the same member still leads. What happens to the write?",
     options=(
         Right(
-            "The client can't tell: it may still take effect.",
-            why="the timeout ends only the wait, and the entry may still commit later",
+            "It is applied now, and the client is never told.",
+            why="the timeout ends only the wait, and the next heartbeat still carries the entry",
         ),
         Wrong(
-            "It was canceled, so the key is unchanged.",
+            "It is skipped, because no client is waiting for it.",
             belief="M8",
             refuted_by="unknown-committed",
             because="Here the client gets no response, yet its write is committed.",
         ),
         Wrong(
-            "It is in the leader's log, so it will be applied.",
+            "Nothing more, because the leader has already applied it.",
             belief="M24",
             refuted_by="unknown-lost",
-            because="Here the write is never committed.",
+            because="Here the leader has the entry in its log, but never applies it.",
         ),
     ),
 )

@@ -1,8 +1,8 @@
-"""A member that knows a leader denies the poll, and a follower that finds one ends its own."""
+"""A member that hears from a leader denies the poll, and one that finds a leader ends its own."""
 
 from dataclasses import dataclass
 
-from learnetcd.tiny.raft import Body, Message, Raft
+from learnetcd.tiny.raft import ELECTION_TICKS, Body, Message, Raft
 
 
 @dataclass(frozen=True)
@@ -49,4 +49,6 @@ class PreVoteRaft(Raft):
     def handle_poll(self, peer: str, last_index: int, last_term: int) -> None:
         """Support a peer that could win, unless we still hear from a leader."""
         could_win = (last_term, last_index) >= (self.log.last.term, self.log.last.index)
-        self.send(peer, RequestPreVoteReply(could_win and not self.leader))
+        heard_recently = self.leader != "" and self.election_elapsed < ELECTION_TICKS
+        has_leader = self.role == "leader" or heard_recently
+        self.send(peer, RequestPreVoteReply(could_win and not has_leader))
