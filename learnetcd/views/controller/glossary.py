@@ -8,9 +8,10 @@ reports any that are missing.
 
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
-from learnetcd.util.search import keywords_of
+from learnetcd.util.search import keywords_of, normalize
 
 ALIASES = {
     "append": "AppendEntries",
@@ -50,6 +51,10 @@ DEFINITIONS = {
         "A network failure in one direction only: a member can send messages but not receive them, "
         "or the reverse."
     ),
+    "await": (
+        "The Python keyword at which a task may pause until something is ready, while other tasks "
+        "run. Between two awaits, no other task can interrupt it."
+    ),
     "bbolt": (
         "The embedded B+ tree database in which etcd keeps its v3 keys: the file member/snap/db."
     ),
@@ -60,6 +65,10 @@ DEFINITIONS = {
     "CAP theorem": (
         "During a network partition, a system cannot both be linearizable and have every running "
         "member respond. In etcd, the minority's side stops accepting writes."
+    ),
+    "channel": (
+        "In trio, a queue that carries objects from one task to another. Receiving waits while it "
+        "is empty, and sending waits while it is full."
     ),
     "CheckQuorum": (
         "An extension of Raft, enabled in etcd: a leader steps down if it has not heard from a "
@@ -227,6 +236,10 @@ DEFINITIONS = {
         "A key or directory in the v2 store. Other texts also use the word for a server, which "
         "etcd calls a member."
     ),
+    "nursery": (
+        "In trio, the block of code in which tasks are started. It ends only when all of them "
+        "have, and if one raises an exception, it cancels the others."
+    ),
     "Paxos": (
         "The consensus algorithm that preceded Raft. It also needs a majority, but any member may "
         "become the leader, and then collects the entries that it lacks."
@@ -312,6 +325,10 @@ DEFINITIONS = {
     "store": (
         "The key-value data that clients read and write. Each member builds its own copy by "
         "applying the committed entries in order."
+    ),
+    "task": (
+        "In trio, an async function that runs concurrently with others. Tasks take turns in one "
+        "thread: each runs until it must wait, at an await."
     ),
     "term": "Raft's logical clock: each new election increments it. A term has at most one leader.",
     "tick": "The unit of a member's timers. It equals the heartbeat interval, 100 ms by default.",
@@ -409,3 +426,18 @@ class Entry(NamedTuple):
 _INDEX = SEE_ALSO | {alias: (headword,) for alias, headword in ALIASES.items()}
 
 ENTRIES = tuple(Entry(name, text, keywords_of(name, _INDEX)) for name, text in GLOSSARY.items())
+
+QUESTION = re.compile(
+    r"(?:what is|what's|what are|what does|define|explain|meaning of) "
+    r"(?:an? |the )?(?P<term>.+?)(?: mean)? ?\??",
+    re.IGNORECASE,
+)
+"""A search that asks for a definition."""
+
+
+def entries_of(term: str) -> list[Entry]:
+    """The definitions of a term, which may be a plural or a synonym."""
+    forms = {normalize(term), normalize(term).removesuffix("s")}
+    if entries := [entry for entry in ENTRIES if normalize(entry.name) in forms]:
+        return entries
+    return [entry for entry in ENTRIES if forms & set(map(normalize, entry.keywords))]

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 from learnetcd.stepping.stage.run import Action
+from learnetcd.views.controller.glossary import QUESTION, Entry, entries_of
 from learnetcd.views.controller.keys import key_of_label
 from learnetcd.views.controller.menu import shortcuts
 from learnetcd.views.controller.menu.item import Group, MenuItem
@@ -26,11 +28,18 @@ KINDS: dict[str, tuple[Group, str]] = {
 """The group of each kind of action, and other words that people try for it."""
 
 NEXT_CALL = "go to the next call, in this task or the next one"
-NEXT_CALL_KEYWORDS = "step follow trio code handler loop wait wake await"
+NEXT_CALL_KEYWORDS = "step follow trio code handler loop wait wake"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Definition(MenuItem):
+    """An item that shows an entry of the glossary."""
+
+    entry: Entry
 
 
 class RunMenu:
-    """The items at one moment of a run. Each has either a key, or an entry in `actions`."""
+    """The items at one moment of a run. Each is a definition, has a key, or is in `actions`."""
 
     filter_name = ""
 
@@ -50,7 +59,14 @@ class RunMenu:
 
     def find(self, typed: str) -> list[MenuItem]:
         """The items to show, best first."""
-        return find_items(typed, self._items) if typed.strip() else self._items
+        if not typed.strip():
+            return self._items
+        question = QUESTION.fullmatch(typed.strip())
+        definitions = [
+            Definition(Group.QUESTIONS, "", f"define {entry.name}: {entry.meaning}", entry=entry)
+            for entry in entries_of(question["term"] if question else typed)
+        ]
+        return [*find_items(typed, self._items), *definitions]
 
     def _action_item(self, action: Action) -> MenuItem:
         group, keywords = KINDS.get(action.verb, (Group.MEMBER, ""))

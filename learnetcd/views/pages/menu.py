@@ -12,6 +12,7 @@ from learnetcd.stepping.simulator.language.scene_index import TERMS
 from learnetcd.views.controller.acts.commands import is_command
 from learnetcd.views.controller.arguments import is_scene_command
 from learnetcd.views.controller.controller import Controller
+from learnetcd.views.controller.glossary import QUESTION
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd.views.controller.menu import FILTERS, menu_items
 from learnetcd.views.controller.menu.item import Group, MenuItem
@@ -25,12 +26,6 @@ from learnetcd.views.controller.menu.search import (
 from learnetcd.views.pages.places import Place, library_places, term_places, view_places
 
 MAX_LIBRARY_RESULTS = 8
-
-QUESTION = re.compile(
-    r"(?:what is|what's|what are|what does|define|explain|meaning of) "
-    r"(?:an? |the )?(?P<term>.+?)(?: mean)? ?\??",
-    re.IGNORECASE,
-)
 
 SCREEN_ITEMS = [
     MenuItem(Group.VIEWS, key.label, key.help, keywords, key=key)

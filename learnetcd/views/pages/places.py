@@ -6,9 +6,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from learnetcd.stepping.session.session import Session
-from learnetcd.util.search import normalize
 from learnetcd.views.controller.controller import Controller
-from learnetcd.views.controller.glossary import ENTRIES
+from learnetcd.views.controller.glossary import entries_of
 from learnetcd.views.controller.lists import ListRow, export_rows, profile_rows, scene_rows
 from learnetcd.views.controller.menu.item import Group, MenuItem
 from learnetcd.views.pages.catalog import SECTIONS
@@ -99,13 +98,8 @@ def library_places(controller: Controller) -> list[Place]:
 
 def term_places(term: str) -> list[Place]:
     """The glossary's definitions of a term, which may be a plural or a synonym."""
-    forms = {normalize(term), normalize(term).removesuffix("s")}
-    entries = [entry for entry in ENTRIES if normalize(entry.name) in forms]
-    if not entries:
-        entries = [entry for entry in ENTRIES if forms & set(map(normalize, entry.keywords))]
-    return [
-        _unlisted("glossary", "define", ListRow(entry.name, "", entry.meaning)) for entry in entries
-    ]
+    rows = (ListRow(entry.name, "", entry.meaning) for entry in entries_of(term))
+    return [_unlisted("glossary", "define", row) for row in rows]
 
 
 def _unlisted(kind: Kind, verb: str, row: ListRow) -> Place:

@@ -11,7 +11,7 @@ from learnetcd.stepping.stage.run import Action, Run
 from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.run_controller import RunController
-from learnetcd.views.controller.run_menu import NEXT_CALL, RunMenu
+from learnetcd.views.controller.run_menu import NEXT_CALL, Definition, RunMenu
 from learnetcd_tui.app.footer import run_footer_keys
 from learnetcd_tui.app.stage_app import COMMON_KEYS, StageApp
 from learnetcd_tui.canvas import Target
@@ -155,7 +155,12 @@ class RunApplication(StageApp[RunPlayer]):
         self.push_screen(MenuDialog("Actions", menu), partial(self._choose, menu))
 
     def _choose(self, menu: RunMenu, item: MenuItem | None) -> None:
+        from learnetcd_tui.dialogs.text_dialog import definition_dialog  # lazy, like the menu
+
         if item is None:
+            return
+        if isinstance(item, Definition):
+            self.push_screen(definition_dialog(item.entry.name, item.entry.meaning))
             return
         with self.working():
             if item.key:

@@ -23,7 +23,7 @@ from learnetcd.views.controller.view_state import ViewState
 from learnetcd.views.pages.branches import compare_branches
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION, Place
-from learnetcd_tui.canvas import preformatted, prose
+from learnetcd_tui.canvas import preformatted
 from learnetcd_tui.dialogs import course
 from learnetcd_tui.dialogs.comparison import comparison_text
 from learnetcd_tui.dialogs.dialog import Dialog, Result
@@ -31,14 +31,12 @@ from learnetcd_tui.dialogs.glossary import find_examples, glossary_rows
 from learnetcd_tui.dialogs.list_dialog import ListDialog
 from learnetcd_tui.dialogs.menu import MenuDialog
 from learnetcd_tui.dialogs.table import TableDialog
-from learnetcd_tui.dialogs.text_dialog import TextDialog
+from learnetcd_tui.dialogs.text_dialog import TextDialog, definition_dialog
 from learnetcd_tui.guide import CourseSearch, Lesson
 from learnetcd_tui.terminal_app import TerminalApp
 
 if TYPE_CHECKING:
     from learnetcd_tui.app.commands import Commands
-
-DEFINITION_WIDTH = 76
 
 
 class Dialogs:
@@ -118,7 +116,7 @@ class Dialogs:
                 self.host.open_tiny_edition()
 
     def _define(self, term: str, meaning: str) -> None:
-        self.app.push_screen(TextDialog(term, partial(prose, meaning), max_width=DEFINITION_WIDTH))
+        self.app.push_screen(definition_dialog(term, meaning))
 
     # --- the controller's lists -----------------------------------------------------------------
 

@@ -18,7 +18,7 @@ from textual.widgets import OptionList, Static
 
 from learnetcd.util.text import printable
 from learnetcd.views.controller.menu.item import MenuItem
-from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd.views.controller.run_menu import Definition, RunMenu
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import Place
 from learnetcd_tui.canvas import fit, width_of
@@ -88,5 +88,5 @@ class MenuDialog(PickerDialog[MenuItem]):
 
     def pick(self, item: MenuItem) -> None:
         """Close with the item, unless it only says that nothing matches."""
-        if item.command or isinstance(item, Place):
+        if item.command or isinstance(item, Place | Definition):
             self.dismiss(item)

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from textual.app import ComposeResult
 from textual.binding import Binding
 
-from learnetcd_tui.canvas import Line
+from learnetcd_tui.canvas import Line, prose
 from learnetcd_tui.dialogs.dialog import Dialog
 from learnetcd_tui.drawing import TextView, turn_page
+
+DEFINITION_WIDTH = 76
 
 
 class TextDialog(Dialog[bool]):
@@ -52,3 +55,8 @@ class TextDialog(Dialog[bool]):
     def action_turn_page(self, by: int) -> None:
         """Scroll by whole pages."""
         turn_page(self.page, by)
+
+
+def definition_dialog(term: str, meaning: str) -> TextDialog:
+    """The dialog for an entry of the glossary."""
+    return TextDialog(term, partial(prose, meaning), max_width=DEFINITION_WIDTH)
