@@ -8,6 +8,7 @@
 
 On a short screen, a text below the picture leaves it only its cards. Why also leaves it the rows
 that it explains, and Code the logs. A pane that needs less room leaves the rest to the picture.
+Once `j` has entered it, Code takes the picture's rows too.
 """
 
 from __future__ import annotations
@@ -86,6 +87,8 @@ class MainScreen(Screen[None]):
         self.footer = KeyFooter()
         self.is_picture_covered = False
         """Whether the picture is down to its cards."""
+        self.is_pane_entered = False
+        """Whether the pane has the focus because of `j`. A click must not move the text."""
         self.parts = Parts()
         self._mounts: dict[Widget, AwaitMount] = {}
         self._keys: tuple[KeyHint, ...] = ()
@@ -201,6 +204,8 @@ class MainScreen(Screen[None]):
         covers = is_crowded and not is_short
         self.is_picture_covered = covers and not shows_rows_above_why(state)
         self.picture.styles.height = brief_height(state, height) if covers else "1fr"
+        if covers and below is parts.pane and state.shows_code and self.is_pane_entered:
+            self.picture.styles.height = 0
         self.middle.display = parts.cover is None
         self.caption.display = parts.cover is None or bool(state.notice or state.hint)
         self.caption.set_class(below is not None, "-brief")

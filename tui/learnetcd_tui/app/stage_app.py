@@ -162,6 +162,8 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
             state = replace(state, notice="", card=None, hint=self.question.question)
         self.state = state
         parts = self.screen_parts()
+        if not self.has_pane_focus:
+            self.main_screen.is_pane_entered = False
         self._is_outdated = is_skipped or is_output_blocked(is_web=self.is_web)
         if not self._is_outdated or parts != self.main_screen.parts:
             self.theme = self._next_theme
@@ -405,7 +407,11 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
             self.open_tab(self._pane.section if self._pane else "why")
             self.redraw()
         assert self._pane is not None
-        self.call_later(self._focus_when_mounted, self._pane, self._pane.focus_content)
+        self.call_later(self._focus_when_mounted, self._pane, self._enter_pane)
+
+    def _enter_pane(self) -> None:
+        self.pane.focus_content()
+        self.main_screen.is_pane_entered = True
 
     async def _focus_when_mounted(self, widget: Widget, focus: Callable[[], None]) -> None:
         """The application waits for this, so the next key finds the focus in its new place."""

@@ -236,7 +236,8 @@ class DetailsPane(Widget):
         """Below an outline, the heading is also the rule that sets the code apart."""
         if page.outline is None:
             return page.heading
-        end = " ↑↓ scroll ─" if self.has_class("-compact") else ""
+        is_small = self.has_class("-compact") and not self._body.has_focus
+        end = " j: enlarge ─" if is_small else ""
         start = f"─ {page.heading} ".ljust(width - len(end), "─")
         return start + end if len(start + end) <= width else start
 
@@ -294,7 +295,7 @@ class DetailsPane(Widget):
             if self._list.display:
                 keys.append("↑↓: select a row" if self.section == "why" else "j: select a row")
             elif self._is_cut_off:
-                keys.append("j: scroll")
+                keys.append("j: enlarge" if self.has_class("-compact") else "j: scroll")
         if self.border_subtitle != (text := "  ".join(keys)):
             self.border_subtitle = Text(text)
         note = self._outline_title
