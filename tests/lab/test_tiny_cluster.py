@@ -76,6 +76,8 @@ def test_a_class_from_a_cell_is_stepped_and_broken_on_the_stage(page, tmp_path):
         save_screenshot(page, "the line at which a handler waits")
         press("Next call (e)")
         expect(stage.locator(".task-outline")).to_contain_text("member's loop")
+        press("Back")
+        expect(stage.locator(".decisive")).to_contain_text("await results.receive()")
         stage.get_by_role("tab", name="Disk").click()
         expect(details).to_contain_text("Entry 2: term 1, x=1")
         save_screenshot(page, "the tiny edition's disks")

@@ -4,6 +4,8 @@ import pytest
 
 from learnetcd.stepping.code_view import CodeLine, CodeView
 from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.controller.run_controller import RunController
+from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd.views.pages.menu import Menu
 from learnetcd.views.pages.places import TINY_EDITION
 from learnetcd_tui.app.run_application import RunApplication
@@ -15,6 +17,8 @@ from tests.stepping.tiny_cluster.copies import act
 from tests.tui.screen_helpers import ELECTION, SMALL, new_app
 from tests.tui.terminal_user import screen_after, use
 
+WAKES = "execute() wakes the client handler"
+
 
 def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
     async def scenario(user):
@@ -23,13 +27,46 @@ def test_a_small_screen_shows_the_cluster_with_the_decisive_line():
         for text in ("vote? ─", "counts votes", "up_to_date = ", "(0, 0) >= (0, 0) is True"):
             assert text in user.screen
         await user.type("NNNP", "enter", "N")
-        await user.click("execute() wakes #3")
-        for text in ("★ leader", "x=1 ✓", "[execute() wakes #3]", "← wakes the client handler"):
+        await user.click("execute() wakes")
+        for text in ("★ leader", "x=1 ✓", f"[{WAKES}]", "← wakes the client handler"):
             assert text in user.screen
         await user.type("k", "e")
         assert "[waits in run()]" in user.screen
+        await user.type("left")
+        assert f"[{WAKES}]" in user.screen
 
     use(RunApplication(open_run(), animates=False), scenario, SMALL)
+
+
+def test_the_diagram_has_no_message_before_its_call_and_the_handler_keeps_a_row():
+    async def scenario(user):
+        await user.type("NNNNP", "enter", "eeeee")
+        assert "os.fsync" in user.screen
+        assert "client handler  waits in submit()" in user.screen
+        assert not user.app.state.history.diagram(5).pending
+        await user.type("e")
+        assert user.app.state.history.diagram(5).pending
+
+    use(RunApplication(open_run(), animates=False), scenario, SMALL)
+
+
+@pytest.mark.parametrize("is_tiny", [True, False])
+def test_j_gives_the_code_the_whole_height_of_a_small_screen(is_tiny):
+    async def scenario(user):
+        await user.type("right", "right", "right", "" if is_tiny else "??", "j")
+        assert "term 1 " not in user.screen
+        assert user.app.pane.size.height >= 19
+        await user.type("j")
+        assert "term 1 " in user.screen
+
+    use(RunApplication(open_run(), animates=False) if is_tiny else new_app(), scenario, SMALL)
+
+
+@pytest.mark.parametrize("term", ["task", "await", "nursery", "channel", "fsync"])
+def test_the_menus_of_both_editions_define_the_terms_of_the_trio_code(term):
+    for menu in (Menu(new_app().controller), RunMenu(RunController(open_run()))):
+        assert any(item.text.startswith(f"define {term}: ") for item in menu.find(term))
+        assert menu.find(f"what is {term}?")[0].text.startswith(f"define {term}: ")
 
 
 def test_the_tour_ends_with_a_write_and_is_shown_once(tmp_path):
@@ -42,7 +79,7 @@ def test_the_tour_ends_with_a_write_and_is_shown_once(tmp_path):
             (tiny_tour.START, ["N"]),
             (tiny_tour.ELECT, ["NNN"]),
             (tiny_tour.WRITE, ["p", "enter"]),
-            (tiny_tour.FOLLOW, ["N", "eeeeee"]),
+            (tiny_tour.FOLLOW, ["N", "eeeeeee"]),
             (tiny_tour.FINISHED, ["q"]),
         ]:
             assert hint in user.screen

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from inspect import currentframe
+from traceback import walk_stack
 from typing import Literal
 
-from trio.lowlevel import Task
+from trio.lowlevel import Task, current_task
 
-from learnetcd.stepping.code_view import Call
+from learnetcd.stepping.code_view import Call, call_of
 
-Verb = Literal["runs", "resumes", "wakes", "unblocks", "starts", "awaits", "waits"]
-"""A task "waits" in its innermost call, and each call around that one "awaits" its result."""
+Verb = Literal["runs", "resumes", "wakes", "unblocks", "starts", "sends", "waits"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +35,18 @@ class Activity:
     events: list[TaskEvent] = field(default_factory=list)
     calls: dict[Call, None] = field(default_factory=dict)
     """The calls that have begun or resumed, in order."""
+    sent: dict[int, TaskEvent] = field(default_factory=dict)
+    """The event that has sent each packet, by the packet's number."""
 
     def add(self, event: TaskEvent) -> None:
         """Record an event."""
         self.events.append(event)
         self.calls[event.call] = None
+
+    def add_send(self, packet_number: int) -> None:
+        """Record that the running line sends a packet, unless its call is not being recorded."""
+        for frame, line in walk_stack(currentframe()):
+            if call := call_of(frame):
+                event = self.sent[packet_number] = TaskEvent(current_task(), call, "sends", line)
+                self.add(event)
+                return

@@ -28,6 +28,7 @@ from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.rewind import rebuild
 from learnetcd.stepping.tiny_cluster.sources import Sources, read_sources
+from learnetcd.stepping.tiny_cluster.stops import with_stops
 from learnetcd.stepping.tiny_cluster.world import Hook
 
 TITLE = "The tiny edition"
@@ -112,7 +113,7 @@ class TinyRun(Run):
         if host.output and not self.hooks:
             moment = _with_output(moment, host.output)
         self.number += 1
-        self.moments[self.number :] = [moment]
+        self.moments[self.number :] = [with_stops(moment, self.moments[: self.number])]
         error, world.hook_error = world.hook_error, None
         if error:
             raise error

@@ -6,17 +6,19 @@ from types import FrameType
 
 from trio.lowlevel import Task
 
+from learnetcd.stepping.tiny_cluster.inbox import GatedInputs
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.system.threads import run_sync
 
 LOOP = "member's loop"
 WORKER = "worker thread"
 MAIN = "main task"
+CLIENT_HANDLER = "client handler"
 
 NAMES_BY_FUNCTION = {
     ".Machine._run": MAIN,
     ".Machine.send_tick": "timer",
-    ".tiny_cluster.client.serve_request": "client handler",
+    ".tiny_cluster.client.serve_request": CLIENT_HANDLER,
     ".tiny_cluster.client.serve_message": "peer handler",
     ".Member.run_timer": "timer",
 }
@@ -61,6 +63,12 @@ def describe_awaited(machine: Machine, task: Task) -> str:
 def waits_for_worker(task: Task) -> bool:
     """Whether a task is inside `trio.to_thread.run_sync`."""
     return any(frame.f_code is run_sync.__code__ for frame, _ in task.iter_await_frames())
+
+
+def waits_for_input(task: Task) -> bool:
+    """Whether a task waits at its member's inbox."""
+    receive = GatedInputs.receive.__code__
+    return any(frame.f_code is receive for frame, _ in task.iter_await_frames())
 
 
 def is_held(machine: Machine, task: Task) -> bool:

@@ -229,6 +229,7 @@ class World:
             raise InterfaceError(f"two classes are named {kind}. Define it once, and start again.")
         packet = Packet(next(self._packet_numbers), copy, data)
         self.sent.append(packet)
+        self.machines[name].activity.add_send(packet.number)
         if self._can_arrive(packet):
             self.pending.append(packet)
         else:

@@ -13,5 +13,5 @@ Modules, in reading order: `target`, `view_state`, `keys`, `arguments`, `explana
 actions, and `menu/` offers those that are possible.
 
 A run without a session, such as the tiny edition's, has the same keys: `run_controller`,
-`run_moves`, `run_undo`, `run_menu`.
+`run_moves`, `call_walk`, `run_undo`, `run_menu`.
 """

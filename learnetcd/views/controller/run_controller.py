@@ -17,6 +17,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Frame
 from learnetcd.stepping.stage.run import Action, Run, Topic, Verb
+from learnetcd.views.controller.call_walk import CallWalk
 from learnetcd.views.controller.key_defaults import default_member, isolating_groups
 from learnetcd.views.controller.keys import KEYS, KEYS_BY_NAME, Key
 from learnetcd.views.controller.run_moves import MOVES
@@ -63,8 +64,7 @@ class RunController:
         self.is_film = not run.actions()
         self.selected: Target | None = None
         self.history = UndoHistory(run)
-        self._selected_call: tuple[TaskOutline, int] | None = None
-        """The outline in which the user has selected an item, and that item's position."""
+        self.walk = CallWalk(run, self.move)
 
     @property
     def frame(self) -> Frame:
@@ -89,7 +89,7 @@ class RunController:
 
     def has_key(self, key: Key) -> bool:
         """Whether a key can ever do something in this run."""
-        if key.action in (*VIEW_ACTIONS, *MOVES, "choose_member", "undo", "redo"):
+        if key.action in (*VIEW_ACTIONS, *MOVES, "back", "choose_member", "undo", "redo"):
             return True
         return not self.is_film and (key.action in (*VERBS, "effect") or key.label in TOPICS)
 
@@ -103,6 +103,8 @@ class RunController:
             self._select_member(int(key.argument))
         elif key.action == "effect":
             self.select_next_call()
+        elif key.action == "back":
+            self.walk.back()
         elif key.action == "undo":
             self._travel(self.history.undo)
         elif key.action == "redo":
@@ -136,31 +138,20 @@ class RunController:
         """The current beat's outline with its selection, unless a diagram row is selected."""
         if self.selected and self.selected.kind == "row":
             return None
-        current = self.run.task_outline()
-        if self._selected_call:
-            outline, position = self._selected_call
-            if outline is current:
-                return replace(outline, position=position)
-        return current
+        return self.walk.outline
 
     def select(self, target: Target) -> None:
         """Select a member, a row, a message, or an item of the outline."""
-        outline = self.run.task_outline()
-        if target.kind != "call":
+        if target.kind == "call":
+            self.walk.select(target.index)
+        else:
             self.selected = target
-        elif outline and 0 <= target.index < len(outline.items):
-            self._selected_call = outline, target.index
 
     def select_next_call(self) -> None:
-        """Select the outline's next item, or after its last, the first one of the next beat."""
+        """Go to the next call. A selected row of the diagram would hide it."""
         if self.selected and self.selected.kind == "row":
             self.selected = None
-        outline = self.outline
-        if outline and outline.position + 1 < len(outline.items):
-            self.select(Target("call", index=outline.position + 1))
-        else:
-            self.move(self.run.next)
-            self.select(Target("call", index=0))
+        self.walk.next()
 
     # -- actions -----------------------------------------------------------------------------------
 
@@ -225,7 +216,7 @@ class RunController:
         after = self.frame
         if after is before:
             return
-        self._selected_call = None
+        self.walk.end()
         members = (*before.members, *after.members)
         lasting = [Target("member", member=member.id) for member in members if member.up]
         lasting += [Target("flight", name=message.id) for message in after.messages]

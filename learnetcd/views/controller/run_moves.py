@@ -57,7 +57,6 @@ def _elections_and_commits(frame: Frame) -> object:
 MOVES: dict[str, Callable[[Run], object]] = {
     "step": step,
     "enter": lambda run: run.next(),
-    "back": lambda run: run.back(),
     "first": lambda run: run.seek(0),
     "last": lambda run: run.seek(len(run.view().stops) - 1),
     "next_change": partial(run_to_change, summarize=_member_states),

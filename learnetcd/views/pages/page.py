@@ -150,6 +150,8 @@ class Outline:
     rows: list[OutlineRow]
     selected: Target
     sentence: str
+    waiting: tuple[tuple[str, str], ...] = ()
+    """The client handlers that have not run, each with where it waits."""
 
 
 @dataclass(slots=True)

@@ -13,7 +13,7 @@ from learnetcd.stepping.stage import to_json
 from learnetcd.stepping.stage.run import Action, Run, Topic
 from learnetcd.views.controller.keys import Key
 from learnetcd.views.controller.run_controller import RunController
-from learnetcd.views.controller.run_menu import RunMenu
+from learnetcd.views.controller.run_menu import Definition, RunMenu
 from learnetcd.views.controller.target import Target
 from learnetcd.views.pages import Subject
 from learnetcd.views.widgets.controls.keyboard import BROWSER_KEYS, PICKER_KEYS
@@ -33,10 +33,13 @@ class RunBridge:
         self._pane = Pane("code")  # such a run is about its code
         self.controller = RunController(run)
         self._picker: Picker | None = None
+        self.notice = ""
+        """The answer to the last command, if it has one."""
 
     def execute(self, command: object) -> None:
         """Execute a command, or raise `UserError`."""
         self._picker = None
+        self.notice = ""
         controller = self.controller
         match command:
             case {"do": "next"}:
@@ -104,7 +107,9 @@ class RunBridge:
         menu = RunMenu(self.controller)
         choices = []
         for item in menu.find(typed):
-            if item.key is None:
+            if isinstance(item, Definition):
+                perform = partial(self._define, item)
+            elif item.key is None:
                 perform = partial(self._begin, menu.actions[item])
             elif item.key in BROWSER_KEYS.values():
                 perform = partial(self._press, item.key)
@@ -112,6 +117,9 @@ class RunBridge:
                 continue
             choices.append(Choice(item.text, perform, item.command, item.group.value))
         return choices
+
+    def _define(self, item: Definition) -> None:
+        self.notice = f"{item.entry.name}: {item.entry.meaning}"
 
     def _picker_keys(self) -> list[str]:
         return [name for name in PICKER_KEYS if self.controller.has_key(BROWSER_KEYS[name])]
@@ -125,8 +133,10 @@ class RunBridge:
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
         run = self._run
-        view = run.view()
+        view = self.controller.walk.view()
         first = max(0, view.number - PRELOADED_BEATS)
+        beats = list(run.beats(first, view.number + PRELOADED_BEATS))
+        beats[view.number - first] = view.beat
         outline = self.controller.outline
         subject = Subject(run, view, self.controller.selected, details=run.details, outline=outline)
         return {
@@ -136,9 +146,10 @@ class RunBridge:
             "number": view.number,
             "first": first,
             "counts_from": 0,
-            "beats": to_json(run.beats(first, view.number + PRELOADED_BEATS)),
+            "beats": to_json(beats),
             "is_live": False,
             "is_tiny": True,
+            "goes_back_by_call": self.controller.walk.is_active,
             "interactive": True,
             "pane": self._pane.state(subject) if self._pane.name else None,
             "keys": list(BROWSER_KEYS),

@@ -74,11 +74,11 @@ class RunStage(HasStill, Widget):
         if message.get("resend"):
             self.send_state("shown")
             return
-        notice = ""
         output = StringIO()  # no cell would display it
         try:
             with redirect_stdout(output):
                 self._bridge.execute(message.get("stage"))
+            notice = self._bridge.notice
         except UserError as error:
             notice = str(error)
         except Exception as error:  # it is a hook's, and no cell would display it

@@ -29,6 +29,25 @@ def test_each_tab_shows_the_write_or_the_tasks(cluster):
         assert text in str(command(bridge, "tab", words=name)["pane"])
 
 
+def test_the_player_gets_no_message_before_its_call_and_goes_back_by_call(cluster):
+    cluster.run(ms=500)
+    cluster.put("x", "2", wait=False)
+    bridge = RunBridge(cluster._run)
+    assert not bridge.script()["goes_back_by_call"]
+    counts = []
+    for key in "eeeeee,":
+        script = command(bridge, "key", words=key)
+        assert script["goes_back_by_call"]
+        counts.append(len(script["beats"][script["number"] - script["first"]]["after"]["messages"]))
+    assert counts == [0, 0, 0, 0, 0, 2, 0]
+
+
+def test_the_list_of_actions_defines_a_term(cluster):
+    bridge = RunBridge(cluster._run)
+    command(bridge, "choose", target="/", words="nursery", index=0)
+    assert bridge.notice.startswith("nursery: In trio")
+
+
 def test_why_shows_the_keys_that_the_store_has(cluster):
     page = command(RunBridge(cluster._run), "tab", words="why")["pane"]["page"]
     parts = {row["label"]: row["text"] for row in page["blocks"][-1]["rows"]}

@@ -50,7 +50,11 @@ class Player:
 
     def state(self) -> StageState:
         """Catch up with the run, and return what to draw. Only a step forward is animated."""
-        return self._state_of(self.run.view())
+        return self._state_of(self._view())
+
+    def _view(self) -> StageView:
+        """What the picture shows."""
+        return self.run.view()
 
     def _state_of(self, view: StageView) -> StageState:
         old = self._last_view
@@ -169,7 +173,7 @@ class Player:
 
     def select_neighbor(self, by: int) -> None:
         """Select the next or the previous member, row or message."""
-        view = self.run.view()
+        view = self._view()
         beat = view.beat
         started = [member for member in beat.after.members if member.has_started]
         targets = [Target("member", member=member.id) for member in started]

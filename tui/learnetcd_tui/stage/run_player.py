@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
+from learnetcd.stepping.stage import StageView
 from learnetcd.stepping.stage.run import Run
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd_tui.canvas import Target
@@ -30,6 +31,13 @@ class RunPlayer(Player):
         if self.selected != self.controller.selected:
             self.selected = None
         return replace(super().state(), selected_member=self.controller.selected_member)
+
+    def _view(self) -> StageView:
+        return self.controller.walk.view()
+
+    def back(self) -> None:
+        """Go to the previous call, or else to the previous beat."""
+        self.attempt(self.controller.walk.back)
 
     def move(self, action: Callable[[], object]) -> bool:
         """Pause, and make a move that can be undone."""

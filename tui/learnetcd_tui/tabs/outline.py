@@ -10,12 +10,15 @@ MIN_NAME_WIDTH = len("1 client handler")
 
 
 def draw_outline(outline: Outline, width: int) -> list[Line]:
-    """The rows of all tasks, or else those around the selection."""
+    """The rows of all tasks, or else those around the selection. Waiting ones get spare rows."""
     longest = max(MIN_NAME_WIDTH, *(width_of(row.task) for row in outline.rows))
     margin = min(longest, width // 3) + 1
     lines = [line for row in outline.rows for line in _draw_row(row, outline, margin, width)]
     if len(lines) <= MAX_ROWS:
-        return lines
+        waits = [
+            Line(f"{fit(f'  {task}', margin)} {label}", "dim") for task, label in outline.waiting
+        ]
+        return [*lines, *waits][:MAX_ROWS]
     targets = [[span.target for span in line.spans] for line in lines]
     selected = next(y for y, row in enumerate(targets) if outline.selected in row)
     top = max(0, selected - (MAX_ROWS - 2))

@@ -44,6 +44,7 @@ class Recorder(Stepper):
         self.report(step)
         machines = world.machines
         code = code_of(step, machines.get(step.name))
+        message_ids = {packet: self._id(packet) for packet in step.sent}
         return Moment(
             command,
             self._add_beat(step, code.view),
@@ -59,7 +60,7 @@ class Recorder(Stepper):
             landmarks=_landmarks(step),
             events=tuple(events_of(step)),
             cut_links=frozenset(world.cut_links),
-            outline=outline_of(step, machines[step.name], code) if step.name else None,
+            outline=outline_of(step, machines[step.name], code, message_ids) if step.name else None,
         )
 
     async def repeat(self, moment: Moment, *, records_calls: bool) -> None:

@@ -17,6 +17,7 @@ from learnetcd.stepping.tiny_cluster.captions.words import (
     command_noun,
     first_that_fits,
     is_added,
+    is_read,
     kind_of,
     listed,
     message_text,
@@ -37,6 +38,11 @@ REASONS: dict[Effect, str] = {
     "": "A store may change only by applying committed entries, or the members would disagree.",
 }
 
+READ_REASON = (
+    "Only a current leader can commit an entry, so such a read cannot be stale. "
+    "etcd's v3 API avoids the entry and its fsync with ReadIndex."
+)
+
 
 def describe_input(step: Step) -> Words:
     """Say what the member has taken from its inbox, and what that has changed."""
@@ -54,6 +60,12 @@ def describe_input(step: Step) -> Words:
         return describe_arrival(step, packet) if packet else _without_effect(step)
     if packet and step.effect == "follow" and kind_of(packet) == "vote-request":
         return describe_vote_request(step, packet)
+    if _appends_read(step):
+        return Words(
+            f"This edition's reads go through the log, so {name} appends one as "
+            f"entry {step.appended[0].index}.",
+            f"{READ_REASON} {_durability(step)}".strip(),
+        )
     changes = clauses(step) or ["sends nothing"]
     caption = _caption(step, changes)
     why = f"{_reason(step)} {_durability(step)}".strip()
@@ -62,6 +74,13 @@ def describe_input(step: Step) -> Words:
     if packet and is_added(packet):
         why += f" {message_text(step, packet)}"
     return Words(caption, why, f"{name} leads" if step.effect == "elected" else "")
+
+
+def _appends_read(step: Step) -> bool:
+    """Whether a leader has appended a read, and changed nothing else."""
+    if step.effect != "stored" or step.new.role != "leader" or len(step.appended) != 1:
+        return False
+    return len(clauses(step)) == 1 and is_read(step.appended[0])
 
 
 def _simultaneous_timeouts(step: Step) -> Words | None:

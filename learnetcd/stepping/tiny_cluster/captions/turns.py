@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Sequence
 from inspect import getattr_static
 from typing import NamedTuple
 
 from trio.lowlevel import Task
 
 from learnetcd.stepping.tiny_cluster.activity import TaskEvent
+from learnetcd.stepping.tiny_cluster.beats.step import Step
+from learnetcd.stepping.tiny_cluster.captions.words import listed
 from learnetcd.stepping.tiny_cluster.machine import Machine
 from learnetcd.stepping.tiny_cluster.sources import file_name
 from learnetcd.stepping.tiny_cluster.tasks import LOOP, describe_awaited, task_name
@@ -29,20 +31,19 @@ class ItemWords(NamedTuple):
 
 
 def describe_event(
-    machine: Machine, event: TaskEvent, numbers: Mapping[Task, int], *, is_after_fsync: bool
+    step: Step, machine: Machine, event: TaskEvent, tasks: Sequence[Task], *, is_after_fsync: bool
 ) -> ItemWords:
-    """Describe an event. `numbers` has the tasks that have a line in the outline."""
+    """Describe an event. `tasks` are those that have a line in the outline."""
     task = _short_name(machine, event.task)
     function = f"{event.call.function}()"
     if event.other:
         other = _short_name(machine, event.other)
-        reference = f"#{numbers[event.other]}" if event.other in numbers else f"the {other}"
         sentence = HANDOVERS[event.verb].format(task=task, other=other)
-        label = f"{function} {event.verb} {reference}"
-        return ItemWords(label, sentence, f"{event.verb} the {other}")
+        note = f"{event.verb} the {other}"
+        return ItemWords(f"{function} {note}", sentence, note)
     if event.is_in_worker:
         sentence = f"A worker thread runs {function}, while the {task} waits."
-        if is_after_fsync and event.task in numbers:
+        if is_after_fsync and event.task in tasks:
             sentence = "The fsync ends first. The rest of this step happens only after it."
         return ItemWords(function, sentence)
     match event.verb:
@@ -51,19 +52,34 @@ def describe_event(
             if is_after_fsync:
                 sentence = f"The fsync has returned, and only now does the {task} continue."
             return ItemWords(f"resumes in {function}", sentence, "resumes here")
-        case "awaits":
-            sentence = f"The {task} cannot pass this await until a worker thread has finished."
-            if task == "loop" and _has_unsent_messages(machine):
-                sentence = "Raft has only queued its messages. They wait until this await returns."
-            return ItemWords(f"awaits in {function}", sentence, "waits here")
+        case "sends":
+            sentence = f"The {task} hands its messages to the network."
+            if is_after_fsync:
+                sentence = f"The fsync has returned, and only now does the {task} send anything."
+            return ItemWords(function, sentence, f"sends to {_receivers(step, machine, event)}")
         case "waits":
-            sentence = f"The {task} waits here, and other tasks can run."
-            if awaited := describe_awaited(machine, event.task):
-                sentence = f"The {task} waits for {awaited}. Others can run."
+            sentence = _describe_wait(machine, event.task)
             return ItemWords(f"waits in {function}", sentence, "waits here")
         case _:
             file = file_name(event.call.path)
             return ItemWords(function, f"The {task} runs {function} in {file}.")
+
+
+def _receivers(step: Step, machine: Machine, event: TaskEvent) -> str:
+    packets = (one for one in step.sent if machine.activity.sent.get(one.number) == event)
+    return listed(sorted({packet.message.receiver for packet in packets}))
+
+
+def _describe_wait(machine: Machine, task: Task) -> str:
+    name = _short_name(machine, task)
+    awaited = describe_awaited(machine, task)
+    if any(gate.task is task for gate in machine.world.gates(machine.name, "fsync")):
+        if task is machine.loop_task and _has_unsent_messages(machine):
+            return "The loop waits for an fsync. Until it returns, Raft's messages stay queued."
+        awaited = "an fsync in a worker thread"
+    if awaited:
+        return f"The {name} waits for {awaited}. Others can run."
+    return f"The {name} waits here, and other tasks can run."
 
 
 def _has_unsent_messages(machine: Machine) -> bool:

@@ -90,10 +90,14 @@ def entries_text(entries: Sequence[Entry]) -> str:
     return f"{len(entries)} entries" if len(entries) > 1 else command_noun(entries[0].command)
 
 
+def is_read(entry: Entry) -> bool:
+    """Whether an entry is a quorum read."""
+    return Label(command_text(entry.command)).verb == "get"
+
+
 def writes_among(entries: Sequence[Entry]) -> list[Entry]:
     """The entries that are neither no-ops nor reads."""
-    commands = (entry for entry in entries if entry.command)
-    return [entry for entry in commands if Label(command_text(entry.command)).verb != "get"]
+    return [entry for entry in entries if entry.command and not is_read(entry)]
 
 
 def writes_text(entries: Sequence[Entry]) -> str:

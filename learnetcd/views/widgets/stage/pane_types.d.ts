@@ -34,6 +34,7 @@ interface Outline {
   rows: { task: string; calls: [label: string, target: Target][] }[];
   selected: Target;
   sentence: string;
+  waiting: [task: string, label: string][];
 }
 
 type PageBlock =

@@ -267,8 +267,8 @@ export class Stage {
   back() {
     const left = this.beat;
     if (!left || !this.#canGoBack) return;
-    const { is_single_step, interactive, number } = this.script ?? {};
-    if (is_single_step && interactive && number === this.number)
+    const { is_single_step, goes_back_by_call, interactive, number } = this.script ?? {};
+    if ((is_single_step || goes_back_by_call) && interactive && number === this.number)
       return this.#send?.({ do: "key", words: "," });
     this.seek(this.number - 1);
     const { beat } = this;
@@ -327,7 +327,7 @@ export class Stage {
   }
 
   get #canGoBack() {
-    return this.number > 0 && !this.script?.is_live;
+    return (this.number > 0 || Boolean(this.script?.goes_back_by_call)) && !this.script?.is_live;
   }
 
   /** @param {number} number */

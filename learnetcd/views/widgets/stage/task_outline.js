@@ -3,7 +3,7 @@
 import { button, div, html, span } from "./shapes.js";
 
 /** @type {(outline: Outline, select: (target: Target) => void) => HTMLElement[]} */
-export function renderOutline({ title, rows, selected }, select) {
+export function renderOutline({ title, rows, selected, waiting }, select) {
   /** @param {[string, Target]} call */
   const callButton = ([label, target]) => {
     const element = button(label, () => select(target), "plain");
@@ -15,5 +15,6 @@ export function renderOutline({ title, rows, selected }, select) {
     span("task-name", task),
     div("task-calls", ...calls.map(callButton)),
   ]);
-  return [html("strong", {}, title), ...cells];
+  const waits = waiting.flatMap(([task, label]) => [span("task-name waiting", task), span("task-wait", label)]);
+  return [html("strong", {}, title), ...cells, ...waits];
 }

@@ -298,6 +298,8 @@ interface Script {
   counts_from?: number;
   /** The tiny edition has a fixed size, and can neither cut a single link nor delay a message. */
   is_tiny?: boolean;
+  /** The reader is stepping through calls, which only Python can retrace. */
+  goes_back_by_call?: boolean;
   /** In a lecture: the speed of Play, which the server drives, or 0 while it is paused. */
   play_speed?: number;
   /** Play goes on in spite of the notice. */
