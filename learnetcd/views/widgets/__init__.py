@@ -11,7 +11,7 @@ Modules, in reading order: `scripts`, `styles`, `stage_script`, `stage_page`, `c
 `transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
 `playground_bridge`, `results`, `tables`, `cluster_methods`, `base`, `still`, `cluster`, `live`,
 `display`, `cell_errors`, `linked_stage`, `run_bridge`, `run_stage`, `prediction`, `raft_editor`,
-`summary`.
+`summary`, `output_scroller`.
 """
 
 from typing import TYPE_CHECKING
