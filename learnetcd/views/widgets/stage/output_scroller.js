@@ -40,13 +40,21 @@ function onInput(event) {
 function catchUp() {
   const panel = document.activeElement?.closest(".jp-NotebookPanel") ?? null;
   const next = activeCell(panel);
-  if (!panel || !next) return;
-  const prompts = [...panel.querySelectorAll(".jp-InputPrompt")];
-  const running = prompts.filter((prompt) => prompt.textContent?.includes("*"));
-  // Run All selects the last cell, and its relatives queue many.
-  if (!next.nextElementSibling?.matches(".jp-Cell") || running.length > 2) return;
+  const cell = next?.previousElementSibling;
+  if (!panel || !next || !cell) return;
+  const counts = [...panel.querySelectorAll(".jp-CodeCell")].map(executionCount);
+  const ranLast = executionCount(cell) === Math.max(1, ...counts);
+  // Run All selects the last cell, and the commands like it queue many.
+  const isLast = !next.nextElementSibling?.matches(".jp-Cell");
+  const isBatch = isLast || counts.filter((count) => count === Infinity).length > 2;
   const { top, bottom } = next.getBoundingClientRect();
-  if (bottom > 0 && top < innerHeight) follow(next.previousElementSibling);
+  if (ranLast && !isBatch && bottom > 0 && top < innerHeight) follow(cell);
+}
+
+/** The number in a cell's prompt: Infinity while it runs, and 0 if it has none. @param {Element} cell */
+function executionCount(cell) {
+  const prompt = cell.querySelector(".jp-InputPrompt")?.textContent ?? "";
+  return prompt.includes("*") ? Infinity : Number(prompt.replace(/\D/g, ""));
 }
 
 /** @param {Element | null} panel */
@@ -79,8 +87,9 @@ function reveal(output, scroller) {
   const box = output.getBoundingClientRect();
   if (!box.height) return;
   const view = scroller.getBoundingClientRect();
-  const toTop = box.top - view.top - MARGIN_PX;
-  const toBottom = box.bottom - view.bottom + MARGIN_PX;
+  const margin = Math.max(1, Math.min(MARGIN_PX, (view.height - box.height) / 2));
+  const toTop = box.top - view.top - margin;
+  const toBottom = box.bottom - view.bottom + margin;
   const distance = Math.min(toTop, Math.max(0, toBottom));
   if (Math.abs(distance) >= 1) scroller.scrollBy({ top: distance, behavior: "instant" });
 }
