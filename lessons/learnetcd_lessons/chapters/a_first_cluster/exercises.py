@@ -152,8 +152,8 @@ Three members have committed `x=1`, and S1 is the leader. Predict what happens a
             "to a write that is sent to S3 after a few more seconds?",
             OUTCOMES,
             setup=ETCD,
-            start=f"{WITH_A_KEY}; crash S1; crash S2; restart S2; run until leader; settle",
-            then="put S3 x=2; run until answered c2",
+            start=f"{WITH_A_KEY}; crash S1; crash S2",
+            then="restart S2; run 4 s; put S3 x=2; run until answered c2",
             why="a cluster recovers by itself as soon as any majority is running again",
         ),
         Round(
@@ -278,8 +278,7 @@ elects itself, and then a client writes. Which Raft index does the last write ge
                 Option("3", "committed 3"),
             ),
             setup="members S1; profile etcd-3.3",
-            start="elect S1",
-            then="put S1 msg=hello; settle",
+            then="elect S1; put S1 msg=hello; settle",
             why="the new leader's no-op entry takes index 1",
         ),
         Round(
@@ -291,8 +290,8 @@ elects itself, and then a client writes. Which Raft index does the last write ge
                 Option("4", "committed 4 and not committed 5"),
             ),
             setup="members S1; profile etcd-3.3",
-            start="elect S1; put S1 msg=hello; settle; crash S1; restart S1; elect S1",
-            then="put S1 msg=again; settle",
+            then="elect S1; put S1 msg=hello; settle; crash S1; restart S1; elect S1; "
+            "put S1 msg=again; settle",
             why="the log survives the restart, and each of the two elections adds a no-op entry",
         ),
         Round(
@@ -304,8 +303,7 @@ elects itself, and then a client writes. Which Raft index does the last write ge
                 Option("3", "committed 3"),
             ),
             setup="members S1; profile paper",
-            start="elect S1",
-            then="put S1 msg=hello; settle",
+            then="elect S1; put S1 msg=hello; settle",
             why="without a no-op entry, the log is still empty when the write arrives",
         ),
     ),

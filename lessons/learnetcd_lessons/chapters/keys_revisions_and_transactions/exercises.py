@@ -74,57 +74,23 @@ Either of them can use any member, and Ann may time out. You also control the ne
 # --- predict --------------------------------------------------------------------------------------
 
 
-class Step(NamedTuple):
-    """One command in a series of questions."""
-
-    question: str
-    command: str
-    counter_after: int
-    """The revision afterward, or in v2 the etcd index."""
-    why: str
-
-
-def _commands_after_election(steps: tuple[Step, ...]) -> str:
-    """Return the scene commands that elect a leader and then play some steps."""
-    commands = [f"{step.command}; settle" for step in steps]
-    return "; ".join(["elect S1", *commands])
-
-
-V3_STEPS = (
-    Step(
-        "`etcdctl put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"
-    ),
-    Step(
-        "`etcdctl put a 1` again, with the same value.",
-        "v3 put S1 a=1",
-        3,
-        "a put adds a version even if the value is unchanged",
-    ),
-    Step("`etcdctl get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
-    Step(
-        "`etcdctl del b`, although there is no such key.",
-        "v3 delete S1 b",
-        3,
-        "a delete that matches nothing takes a log entry, but changes no key",
-    ),
-    Step(
-        "`etcdctl del a`, which exists.",
-        "v3 delete S1 a",
-        4,
-        "a delete adds a tombstone",
-    ),
+FOUR_KEYS = (
+    "elect S1; v3 put S1 a=1; v3 put S1 web/1=up; v3 put S1 web/2=up; v3 put S1 web/3=up; settle"
 )
+UNCHANGED = Option("it stays the same", "S1.revision == 5")
+ONE_MORE = Option("it increases by one", "S1.revision == 6")
+THREE_MORE = Option("it increases by three", "S1.revision == 8")
 
 
-def revision_question(position: int) -> Round:
-    """Ask for the revision after one step."""
-    question, command, _, why = V3_STEPS[position]
-    before = V3_STEPS[position - 1].counter_after if position else 1
+def revision_question(
+    question: str, command: str, why: str, options: tuple[Option, ...] = (UNCHANGED, ONE_MORE)
+) -> Round:
+    """Ask about one command. All start from the same store, so none reveals another's answer."""
     return Round(
-        f"The store is at revision {before}. The client runs {question}",
-        tuple(Option(f"{after}", f"S1.revision == {after}") for after in (before, before + 1)),
+        f"The client runs {question}",
+        options,
         setup="members S1",
-        start=_commands_after_election(V3_STEPS[:position]),
+        start=FOUR_KEYS,
         picture="store",
         then=f"{command}; settle",
         why=why,
@@ -137,7 +103,8 @@ WHICH_REVISION = Predict(
     letter="a",
     title="Predict the revision",
     task="""
-A client runs five `etcdctl` commands in a row. What is the store's revision after each one?
+Each question starts from the same store, which has `a=1` and three keys that begin with `web/`. A
+client runs one command. What happens to the store's revision?
 """,
     hints=Hints(
         question="Does the command add anything to the history of any key?",
@@ -146,10 +113,53 @@ A client runs five `etcdctl` commands in a row. What is the store's revision aft
         near_solution="etcd never checks whether a put changes the value. It does know whether a "
         "delete found a key.",
     ),
-    rounds=tuple(map(revision_question, range(len(V3_STEPS)))),
+    rounds=(
+        revision_question(
+            "`etcdctl put b ''`, with an empty value.",
+            "v3 put S1 b=",
+            "every put creates a revision",
+        ),
+        revision_question(
+            "`etcdctl put a 1`, although a is already 1.",
+            "v3 put S1 a=1",
+            "a put adds a version even if the value is unchanged",
+        ),
+        revision_question(
+            "`etcdctl get a`, a linearizable read.", "v3 get S1 a", "a read changes nothing"
+        ),
+        revision_question(
+            "`etcdctl del b`, although there is no such key.",
+            "v3 delete S1 b",
+            "a delete that matches nothing takes a log entry, but changes no key",
+        ),
+        revision_question(
+            "`etcdctl del --prefix web/`, which deletes all three of those keys.",
+            "v3 delete S1 web/ prefix",
+            "one request creates one revision, however many tombstones it adds",
+            options=(THREE_MORE, ONE_MORE),
+        ),
+    ),
 )
 
 CHANGE = "each successful change takes one index"
+
+
+class Step(NamedTuple):
+    """One command in a series of questions."""
+
+    question: str
+    command: str
+    counter_after: int
+    """The etcd index afterward."""
+    why: str
+
+
+def _commands_after_election(steps: tuple[Step, ...]) -> str:
+    """Return the scene commands that elect a leader and then play some steps."""
+    commands = [f"{step.command}; settle" for step in steps]
+    return "; ".join(["elect S1", *commands])
+
+
 V2_STEPS = (
     Step("`set /msg hello`.", "put S1 msg=hello", 1, CHANGE),
     Step(

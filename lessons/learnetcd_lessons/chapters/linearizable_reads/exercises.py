@@ -465,21 +465,22 @@ NOT_THERE = Quiz(
 AFTER_THE_QUESTION = Quiz(
     name="after_the_question",
     optional=True,
-    question="A majority responded to the leader's last heartbeat 50 ms ago. Now a linearizable "
-    "read arrives. Why does the leader send another heartbeat?",
+    question="To save a round trip, a developer lets the leader serve a linearizable read at once "
+    "if a majority has responded within its last tick of 100 ms. What can go wrong?",
     options=(
         Right(
-            "Another member may have been elected since then, and may have committed a write.",
-            why="only responses sent after the read arrived prove who was the leader at that time",
+            "The read can miss a write that another leader has committed.",
+            why="a leader can be paused for any length of time, so only responses sent after the "
+            "read arrived prove that it still leads",
         ),
         Wrong(
-            "It doesn't have to, because no election can finish within 50 ms.",
+            "Nothing, because followers wait ten ticks before they start an election.",
             belief="M7",
             refuted_by="lease-pause",
             because="Here S1 trusts its clock in that way, and does not notice that it was paused.",
         ),
         Wrong(
-            "Every member must have the latest value before the client may see it.",
+            "The read can return a value too early, before every member has it.",
             belief="M19",
             refuted_by="linearizable-read",
             because="S3 is down here. One follower's response is enough to confirm the leader.",

@@ -264,21 +264,21 @@ commit, and never commit an entry that might not be the leader's.
 
 TWO_LEADERS = Quiz(
     name="two_leaders",
-    question="S1, which won term 1, is partitioned, and S2 has just won term 2. Under the "
-    "paper's rules, what is S1's role?",
+    question="S1, which won term 1, is partitioned, and S2 has won term 2. Under the paper's "
+    "rules, what does S1 do with a client's x=2?",
     options=(
         Right(
-            "It is still the leader of term 1, but it can't commit anything.",
+            "It appends the write, but never commits it.",
             why="S1 has not heard of term 2, and it can't reach a majority",
         ),
         Wrong(
-            "It is a follower, because there can't be two leaders.",
+            "It doesn't append the write, because it is no longer the leader.",
             belief="M3",
             refuted_by="two-truths",
             because="No message reaches S1, so there are two leaders, each with its own term.",
         ),
         Wrong(
-            "It is still the leader, so the x=2 in its log is committed.",
+            "It commits the write, and S2 merges it in when the link returns.",
             belief="M24",
             refuted_by="cut-leader",
             because="No other member has S1's write, and it is removed when S1 reconnects.",
@@ -289,21 +289,22 @@ TWO_LEADERS = Quiz(
 OLD_APPEND = Quiz(
     name="old_append",
     optional=True,
-    question="A follower has entries 1 to 9. It receives an AppendEntries with entries 4 and 5, "
-    "identical to its own. What does it do?",
+    question="A follower has entries 1 to 9. A new leader, whose own log ends at entry 5, sends "
+    "it entries 4 and 5, which are identical to the follower's. What does the follower do?",
     options=(
         Right(
-            "It changes nothing, and reports success.",
-            why="no entry conflicts, and entries 6 to 9 may already be committed",
+            "It keeps entries 6 to 9, and reports success.",
+            why="no entry conflicts, and for all the follower knows, this is a late message and "
+            "entries 6 to 9 are committed",
         ),
         Wrong(
-            "It removes entries 6 to 9, because the leader's log ends at 5.",
+            "It removes entries 6 to 9, and reports success.",
             belief="M12",
             refuted_by="late-append",
             because="The message is an old one, and the follower keeps its later entry.",
         ),
         Wrong(
-            "It rejects the request as a duplicate.",
+            "It keeps entries 6 to 9, and rejects the request.",
             belief="M12",
             refuted_by="late-append",
             because="The follower acknowledges it again, in case its first response was lost.",

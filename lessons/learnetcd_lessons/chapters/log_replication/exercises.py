@@ -40,6 +40,8 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
+IDLE = "elect S1; settle"
+"""The start of a round whose picture must not show how far the write gets."""
 RESPONSE_OPTIONS = (
     Option("it has its response", "answered c1"),
     Option("it is still waiting", "not answered c1"),
@@ -61,40 +63,46 @@ gets. Does the client have its response at that point?
     ),
     rounds=(
         Round(
-            "The client wrote to S1. S1 syncs the entry to disk and sends it to both followers.",
+            "The client writes to S1. The entry reaches all three logs, but the followers are "
+            "still syncing it.",
             RESPONSE_OPTIONS,
-            start="elect S1; settle; put S1 x=1",
-            then="run 5 ms",
-            why="the entry is durable on only one member",
+            setup="disk 50 50",
+            start=IDLE,
+            then="put S1 x=1; run 15 ms",
+            why="the entry is not yet durable on a majority",
         ),
         Round(
-            "Next, both followers sync the entry. Their acknowledgments are still in flight.",
+            "The client writes to S1. All three members sync the entry, and the followers send "
+            "their acknowledgments, which are still in flight.",
             RESPONSE_OPTIONS,
-            start="elect S1; settle; put S1 x=1; run 5 ms",
-            then="run 10 ms",
+            start=IDLE,
+            then="put S1 x=1; run 15 ms",
             why="the leader can't commit until it knows that a majority has the entry",
         ),
         Round(
-            "Next, S2's acknowledgment reaches S1, but S3's is delayed.",
+            "The client writes to S1. S2's acknowledgment reaches S1, before the entry has even "
+            "reached S3.",
             RESPONSE_OPTIONS,
-            setup="link S3 S1 60 60",
-            start="elect S1; settle; put S1 x=1; run 15 ms",
-            then="run 10 ms",
+            setup="link S1 S3 60 60",
+            start=IDLE,
+            then="put S1 x=1; run 25 ms",
             why="S1 and S2 are a majority, so S1 commits, applies and responds",
         ),
         Round(
-            "This time, the client wrote to S3, a follower. The run stops as soon as S1 commits.",
+            "The client writes to S3, a follower. All three members sync the entry, and the run "
+            "stops as soon as S1 commits it.",
             RESPONSE_OPTIONS,
-            start="elect S1; settle; put S3 x=1",
-            then="run until S1 committed 1",
+            start=IDLE,
+            then="put S3 x=1; run until S1 committed 1",
             why="the client is waiting for S3, which doesn't know about the commit yet",
         ),
         Round(
-            "Next, S1's new commit index reaches S3.",
+            "The client writes to S3. S1 commits the entry, sends its new commit index to the "
+            "followers, and crashes. Its messages still arrive, but there is no new leader yet.",
             RESPONSE_OPTIONS,
-            start="elect S1; settle; put S3 x=1; run until S1 committed 1",
-            then="run 20 ms",
-            why="S3 can now apply the entry and respond",
+            start=IDLE,
+            then="put S3 x=1; run until S1 committed 1; crash S1; run 20 ms",
+            why="S3 needs only the new commit index to apply the entry and respond",
         ),
     ),
 )
@@ -124,23 +132,24 @@ commit index after the events described?
         Round(
             "A client writes x=1, and S3 receives the AppendEntries that carries it.",
             COMMIT_INDEXES,
-            start="elect S1; settle; put S1 x=1",
-            then="deliver S1>S3 append; run 3 ms",
+            start=IDLE,
+            then="put S1 x=1; run 15 ms",
             why="the leader's commit index was still 0 when it sent that message",
         ),
         Round(
-            "S1 has committed x=1, and its next messages reach S3.",
+            "S1 commits x=1, but the message that announces this to S3 is lost. Nobody writes "
+            "again, and 200 ms pass.",
             COMMIT_INDEXES,
-            start="elect S1; settle; put S1 x=1; run until S1 committed 1",
-            then="run 200 ms",
-            why="every message from the leader carries its commit index, which is now 1",
+            start=IDLE,
+            then="put S1 x=1; run until S1 committed 1; drop S1>S3 append; run 200 ms",
+            why="every message from the leader, even a heartbeat, carries its commit index",
         ),
         Round(
             "Every member knows that x=1 is committed. Clients write y=2 and z=3 at the same "
             "moment, and S3 receives and syncs both entries.",
             COMMIT_INDEXES,
-            start="elect S1; put S1 x=1; settle; run 200 ms; put S1 y=2; put S1 z=3",
-            then="run 13 ms",
+            start="elect S1; put S1 x=1; settle; run 200 ms",
+            then="put S1 y=2; put S1 z=3; run 13 ms",
             why="S3 has three entries, but the leader had committed only one when it sent them",
         ),
         Round(
@@ -418,17 +427,17 @@ TIMED_OUT = Quiz(
     "client sends it again, and gets an OK. What is the balance in the end?",
     options=(
         Right(
-            "110 or 120.",
+            "110 or 120, and the client can't tell which.",
             why="a timeout ends the client's wait, but the first request may still commit",
         ),
         Wrong(
-            "Always 110.",
+            "110, because only one request succeeded.",
             belief="M8",
             refuted_by="retry-duplicates",
             because="Here the client retries, and the write takes effect twice.",
         ),
         Wrong(
-            "Always 120.",
+            "120, because Raft never loses a write.",
             belief="M8",
             refuted_by="unknown-lost",
             because="Here the entry is overwritten and never takes effect.",
@@ -438,11 +447,11 @@ TIMED_OUT = Quiz(
 
 SECOND_ROUND = Quiz(
     name="second_round",
-    question="The leader commits an entry, sends the client its OK, and crashes at that instant. "
-    "Both followers have the entry on disk. When do they apply it?",
+    question="The leader commits an entry, sends the client its OK, and crashes before it can send "
+    "anything else. Both followers have the entry on disk. When do they apply it?",
     options=(
         Right(
-            "When the next leader's commit index reaches it.",
+            "Not until there has been an election.",
             why="a follower learns of a commit only from the commit index in a leader's messages",
         ),
         Wrong(
@@ -452,7 +461,7 @@ SECOND_ROUND = Quiz(
             because="The leader responds to its client before any follower knows of the commit.",
         ),
         Wrong(
-            "As soon as they see that two of three members have it.",
+            "Within milliseconds, because the two of them are a majority.",
             belief="M22",
             refuted_by="write-and-commit",
             because="Followers exchange no messages with each other, so they can't count.",

@@ -68,8 +68,8 @@ STOP_FIVE = MakeIt(
     optional=True,
     title="Stop a cluster of five",
     task="""
-Now make a five-member cluster unavailable. Is a partition into two groups enough this time? A
-partition can have more than two, as in `partition 1|2|345`.
+Make a five-member cluster unavailable. Is a partition into two groups enough, as it was for four
+members? A partition can have more than two, as in `partition 1|2|345`.
 """,
     hints=Hints(
         question="If you split five members into two groups, how small can the larger one be?",
@@ -158,6 +158,7 @@ IN_TIME = (
 
 FAR_MEMBERS = Predict(
     name="far_members",
+    optional=True,
     title="Predict the write latency",
     task="""
 S1 is the leader. A round trip takes 20 ms to a nearby follower, and 110 ms to a distant one. A
@@ -262,18 +263,19 @@ from the reference implementation's.
 
 SURVIVOR = Quiz(
     name="survivor",
-    question="In a two-member cluster, you reboot S2 for a kernel update, which takes five "
-    "minutes. S1 is the leader, and stays up. For how long do writes fail?",
+    question="One of four members died last week, and the other three have been serving writes "
+    "ever since. You now reboot a follower for a kernel update, which takes five minutes. For how "
+    "long do writes fail?",
     options=(
         Right(
             "For about five minutes.",
-            why="one of two is not a majority, and S1 can't tell a crash from a partition",
+            why="half of the members are not a majority, and those that are down still count",
         ),
         Wrong(
-            "Not at all, because S1 has all the data.",
+            "Not at all, because the leader stays up and has all the data.",
             belief="M24",
             refuted_by="spare",
-            because="S1 has all the data, but the write stays uncommitted until S2 returns.",
+            because="Here too, half of the members are up. The write waits until S2 returns.",
         ),
         Wrong(
             "Until an operator enables them again.",
@@ -286,25 +288,25 @@ SURVIVOR = Quiz(
 
 FOURTH_MEMBER = Quiz(
     name="fourth_member",
-    question="A five-member cluster feels slow and fragile, so its owner adds a sixth member. What "
-    "changes?",
+    question="A leader and two followers are in Europe, and two more followers are in Australia. "
+    "To even things out, their owner adds a sixth member in Australia. What changes?",
     options=(
         Right(
-            "Each write has to wait for one more member.",
-            why="the quorum grows from three to four, so the cluster still tolerates only two "
-            "failures",
+            "Every write gets slower, and the fault tolerance stays the same.",
+            why="the quorum grows from three to four, so each write waits for one more member, "
+            "and still only two may fail",
         ),
         Wrong(
-            "The cluster survives three failures instead of two.",
+            "Writes are as fast as before, and one more member may fail.",
             belief="M9",
             refuted_by="four-members",
             because="When two of four members fail, the other two are not a majority.",
         ),
         Wrong(
-            "Each member handles a smaller share of the writes.",
+            "Writes from Australia get faster, because three members there can commit them.",
             belief="M9",
             refuted_by="nearest-two",
-            because="Every member stores every write, and a larger quorum means a longer wait.",
+            because="Every write goes through the leader, and a larger quorum means a longer wait.",
         ),
     ),
 )
@@ -315,8 +317,9 @@ TWO_ROOMS = Quiz(
     "stays available if either one goes offline?",
     options=(
         Right(
-            "You can't. You need a third site, even if it has only one member.",
-            why="two sites can't both hold a majority",
+            "No placement achieves that.",
+            why="two sites can't both hold a majority, so you need a third, even if it has only "
+            "one member",
         ),
         Wrong(
             "Put three members in one and two in the other.",

@@ -40,7 +40,7 @@ SAFE_ENTRIES = Predict(
     title="Which entries survive?",
     task="""
 In each of these clusters, a client has sent `x=1`, and a change of leader is about to happen.
-Predict what becomes of that entry.
+Predict what becomes of that entry. These leaders append no no-op entry.
 """,
     hints=Hints(
         question="Can the first candidate win, and does it have x=1?",
@@ -319,21 +319,21 @@ Check our first attempt, and step through the write that it loses. Then finish i
 ON_A_MAJORITY = Quiz(
     name="on_a_majority",
     optional=True,
-    question="The leader of term 4 finds that an entry from term 2 is in the logs of three out of "
-    "five members. When may it treat that entry as committed?",
+    question="S1 leads term 4, and the logs are `1 2 4 / 1 2 4 / 1 2 / 1 2 / 1 3`. When may S1 "
+    "commit the entry from term 2?",
     options=(
         Right(
-            "Once a majority has an entry from term 4.",
+            "Once it knows that a third member has the entry from term 4.",
             why="an entry from an earlier term commits only along with one from the current term",
         ),
         Wrong(
-            "Now, because an entry on a majority can't be lost.",
+            "Now, because four members have it, and two have a later one.",
             belief="M2",
             refuted_by="fig8-on",
             because="Here a majority has b, and it is overwritten anyway.",
         ),
         Wrong(
-            "Once it knows that all three have synced it.",
+            "Once it knows that all four members have synced it.",
             belief="M2",
             refuted_by="fig8-on",
             because="Here b is durable on a majority, but it is from an earlier term.",

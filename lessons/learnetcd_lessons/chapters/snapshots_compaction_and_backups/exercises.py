@@ -376,21 +376,21 @@ MAY_IT_FORGET = Quiz(
     name="may_it_forget",
     optional=True,
     question="S3 has been down for a week, during which S1 and S2 have committed a million "
-    "entries. What must they keep for S3?",
+    "entries. Which of those must they keep, so that S3 can catch up?",
     options=(
         Right(
-            "Nothing that they don't need themselves.",
+            "None that their snapshots cover. S3 can catch up without them.",
             why="the leader can send S3 a snapshot instead, whereas waiting would let one failed "
             "member fill everyone's disk",
         ),
         Wrong(
-            "Every entry that S3 has not acknowledged.",
+            "All of them, until S3 has acknowledged them.",
             belief="M19",
             refuted_by="shrinking-log",
             because="S3 has no entries here, yet the others discard four of them.",
         ),
         Wrong(
-            "Nothing, because S3 can no longer catch up.",
+            "None, but S3 can then never catch up, and must be replaced.",
             belief="M28",
             refuted_by="shrinking-log",
             because="S3 never receives the entry y=1, but gets the key from the snapshot.",
@@ -404,7 +404,7 @@ DELETED_BY_MISTAKE = Quiz(
     "the three members has an earlier snapshot on its disk. How do you get the keys back?",
     options=(
         Right(
-            "From a backup that was taken before the deletion, if there is one.",
+            "Only from a copy that somebody saved outside the cluster.",
             why="a member's own snapshot is always followed by the log, which has the deletion",
         ),
         Wrong(

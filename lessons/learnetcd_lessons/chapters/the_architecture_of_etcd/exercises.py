@@ -192,7 +192,7 @@ The row in which the leader appends the entry is the only one that has both:
     check=check_request_paths,
 )
 
-# --- predict --------------------------------------------------------------------------------------
+# --- retired: kept for learners who have begun it -------------------------------------------------
 
 SIX_WORDS = Predict(
     name="six_words",
@@ -285,7 +285,7 @@ RED_OR_BLUE = Quiz(
     name="red_or_blue",
     optional=True,
     question="x is red, and the leader, S1, is partitioned from the "
-    "others. One client writes x=blue to S1. Another then reads x from S1's own store. "
+    "others. One client writes x=blue to S1. Another then sends S1 a local read of x. "
     "What does it get?",
     options=(
         Right("red", why="blue is in S1's log but not committed, so it was never applied"),
@@ -306,18 +306,22 @@ RED_OR_BLUE = Quiz(
 
 SLOW_DISK = Quiz(
     name="slow_disk",
-    question="Every member's WAL has become slow, and takes a second to sync. Which requests are "
-    "as fast as before?",
+    question="A dashboard measures etcd's speed by timing a local read at each member. One day, "
+    "every disk starts to take a second to sync. What does the dashboard show?",
     options=(
-        Right("Local reads.", why="they use only the HTTP server and the store"),
+        Right(
+            "No change, although writes have become very slow.",
+            why="a local read uses only the HTTP server and the store, whereas a write waits for "
+            "the WAL",
+        ),
         Wrong(
-            "None of them.",
+            "A delay of about a second, the same as for a write.",
             belief="M27",
             refuted_by="slow-disks",
             because="The local read returns at once, and only the write waits.",
         ),
         Wrong(
-            "All of them, because the WAL is written in the background.",
+            "No change, and writes are as fast as before too.",
             belief="M25",
             refuted_by="slow-disks",
             because="The write isn't acknowledged until two members have synced it.",
@@ -327,6 +331,7 @@ SLOW_DISK = Quiz(
 
 WHICH_NUMBERS = Quiz(
     name="which_numbers",
+    optional=True,
     question="The leader crashes and another member is elected, while no client is writing. Which "
     "counters increase?",
     options=(
@@ -358,6 +363,6 @@ CHAPTER = read_chapter(
     statements=(
         Statement("Clients never see an uncommitted write.", "store-last"),
         Statement("A local read needs neither the WAL nor another member.", "slow-disks"),
-        Statement("The log can grow while the store stays unchanged.", "three-counters"),
+        Statement("A local read can miss an acknowledged write.", "two-reads"),
     ),
 )

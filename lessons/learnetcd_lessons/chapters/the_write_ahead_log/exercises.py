@@ -36,7 +36,7 @@ SURVIVES = Predict(
     task="""
 A member loses power and restarts at once. Which of these eight things does it still have, before it
 hears from any other member? These members persist only what Raft requires, which is less than etcd
-does.
+does, and their disks keep only what was synced.
 """,
     hints=Hints(
         question="Would forgetting it break a promise? Could the member learn it again?",
@@ -121,17 +121,16 @@ waiting for their fsync, which takes 50 ms. S1 is the leader.
 Commit a write, and then get a member elected that doesn't have it, with at most 8 commands, not
 counting waits. To crash and restart a member, type `crash S2` and `restart S2`.
 
-A typed `etcdctl put` lets the cluster run until it is idle, which is too late. On screen, click S1
-to write instead, and press Next until the client has its response. In the exercise's file, write
-with the scene commands `put S1 x=1` and `run until answered c1`, which stop at the response.
+Timing matters: after a line that writes, the cluster runs until it is idle. To act at the very
+moment of the OK, add your next command to the same line, as in `etcdctl put x 1 && crash S2`.
 """,
     hints=Hints(
         question="For how long does the write exist only in memory, and how many members must "
         "lose it?",
         rule="Persistent state is updated on stable storage before the member responds (Raft "
         "Figure 2). Without that rule, an acknowledgment describes only the member's memory.",
-        near_solution="Stop as soon as the client has its response, when no fsync has finished "
-        "yet. Cut the power to all three members, and restart two.",
+        near_solution="When the client gets its OK, no follower has finished its fsync. Cut the "
+        "power to all three members on the same line as the write, and restart the followers.",
     ),
     disabled_rule="sync-before-reply",
     invariant="leader completeness",
@@ -269,8 +268,8 @@ cache.
 AFTER_THE_NIGHT = Quiz(
     name="after_the_night",
     optional=True,
-    question="A follower has received entries 1 to 9, and has synced 1 to 7, when its power fails. "
-    "Where does its log end just after the restart?",
+    question="A member has written entries 1 to 9 to a file, and last called fsync after entry 7. "
+    "Then its power fails. Where does its log end just after the restart?",
     options=(
         Right(
             "At 7, 8 or 9.",

@@ -122,7 +122,8 @@ Every cluster in this exercise has the same history:
     revision 4    put y=1
     revision 5    delete x
 
-A client now watches `x`, and nothing else is written. What does the client receive?
+A client now watches `x`, and nothing else is written. What does the client receive? Recall from
+chapter 10 that a compaction discards the history before a revision.
 """,
     hints=Hints(
         question="Where does the watch start, and which revisions does that member have?",
