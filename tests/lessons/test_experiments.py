@@ -155,23 +155,9 @@ def test_a_write_waits_only_for_the_fastest_majority(results):
     assert run.tried("slow_leader").value == pytest.approx(100, abs=5)
 
 
-def test_one_lying_disk_loses_an_acknowledged_write(results):
-    run = results(6)
-    assert run.printed(0).splitlines() == ["pending old", "ok new"]
-    for steps in run["honest"]:
-        assert set(steps) == {("pending", "old"), ("pending", "new"), ("ok", "new")}
-    assert any(("ok", "old") in steps for steps in run["one_liar"])
-
-
-def test_the_honest_copy_saves_the_write_in_only_some_runs(notebook_run):
-    run = Results(6, notebook_run(6))
-    ((_, *losses),) = run.numbers("all_return")
-    assert 0 < sum(losses) < sum(steps.count(("ok", "old")) for steps in run["one_liar"])
-
-
-def test_a_lying_leader_loses_a_write_too(notebook_run):
-    (steps,) = notebook_run(6).names["outages"](["S1"], ["S1", "S3"], seeds=[0])
-    assert ("ok", "old") in steps
+def test_an_outage_loses_a_write_only_while_it_is_pending(results):
+    outcomes = re.findall(r"(\w+), and an outage leaves x=(\w+)", results(6).printed(0))
+    assert set(outcomes) == {("pending", "old"), ("pending", "new"), ("ok", "new")}
 
 
 def test_two_more_copies_shut_out_the_rival(results):

@@ -12,6 +12,7 @@ TYPED_SOLUTIONS = [
     (4, "stop_five"),
     (5, "done_unanswered"),
     (5, "accepted_lost"),
+    (6, "lost_write"),
     (6, "worst_disk"),
     (7, "longer_log"),
     (7, "no_check"),
