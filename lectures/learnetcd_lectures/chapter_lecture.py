@@ -28,17 +28,7 @@ QUIZZES = 3
 """The number of quizzes that get priority; the scenes share the remaining time."""
 
 PREDICTIONS = {
-    "who_is_needed": "first-leader",
-    "survivor": "spare",
     "at_a_follower": "forwarding",
-    "timed_out": "unknown-committed",
-    "one_entry_less": "lying-disk",
-    "two_leaders": "two-truths",
-    "old_append": "late-copy",
-    "on_a_majority": "fig8",
-    "any_member": "lagging-follower",
-    "at_the_leader": "deposed-leader",
-    "may_it_forget": "shrinking-log",
     "the_second_member": "grow-from-one",
     "guaranteed_failover": "unlucky-forever",
 }
