@@ -28,12 +28,7 @@ HAS_READER_FORM = re.compile(
 """Requests and waiting. Rarer faults, such as `skew S3 2000`, have no other spelling."""
 
 
-SCRIPTING_ADVICE = re.compile(r"In the exercise's file,[^.]* scene commands [^.]*\.")
-"""A task may tell the reader how to write a scene, where timing is too fine for etcdctl."""
-
-
 def scene_syntax_in(text):
-    text = SCRIPTING_ADVICE.sub("", text)
     found = UNMISTAKABLE.findall(text)
     for span, line in CODE.findall(text):
         if HAS_READER_FORM.match(span or line):
