@@ -21,6 +21,7 @@ watches the projector page or the TUI's screen, and students answer on their pho
 | the pages' input | `page_commands` |
 | a class | `class_record` `class_recordings` `presentation` `no_op` `comparison` |
 | the lecturer | the package `lecturer`, and then `terminal` |
+| its slides | the package `slides` |
 | the command | `chapter_lecture` `catalogue` `command` |
 """
 

@@ -3,6 +3,7 @@
 $ learnetcd class election              on a desktop: the projector page, with the notes here
 $ learnetcd class election --terminal   the lecture in this terminal
 $ learnetcd class --notes               in a second terminal: what to say, and the answers
+$ learnetcd class election --slides DIR the lecture as SVG images, and a page that prints them
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language import quotes
 from learnetcd.util.platforms import shell_command
-from learnetcd.util.text import printable
+from learnetcd.util.text import count, printable
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.catalogue import SUFFIX, lecture_names, lecture_text, lectures
 from learnetcd_lectures.class_record import ClassRecord
@@ -45,6 +46,8 @@ def run(args: argparse.Namespace) -> int:
         create_lecture_file(args.lecture, Path(args.new))
     elif args.refresh:
         refresh_quotes(args.lecture)
+    elif args.slides is not None:
+        export_slides(args.lecture, args.slides)
     elif args.results is not None:
         names = [args.lecture, *args.results] if args.lecture else args.results
         print_comparison(names)
@@ -86,6 +89,24 @@ def refresh_quotes(lecture: str | None) -> None:
     rehearsed = rehearse(parse(name, text), folder)
     report = quotes.refresh(Path(lecture), rehearsed.stale_quotes)
     print(report)
+
+
+def export_slides(lecture: str | None, destination: str) -> None:
+    """Write a lecture as slides into a folder."""
+    from learnetcd_lectures.slides.deck import draw_slides
+    from learnetcd_lectures.slides.folder import INDEX, write_slides
+
+    if not lecture or not destination:
+        raise UserError(
+            "--slides needs a lecture and a folder, as in `learnetcd class election --slides DIR`."
+        )
+    name, text, folder = lecture_text(lecture)
+    rehearsed = rehearse(parse(name, text), folder)
+    _print_warnings(rehearsed, command=f"learnetcd class {shell_command(lecture)}")
+    slides = list(draw_slides(rehearsed, folder))
+    write_slides(rehearsed.lecture, slides, Path(destination))
+    print(f"Wrote {count(len(slides), 'slide')} to {destination}.")
+    print(f"For a PDF, open {Path(destination, INDEX)} in a browser, and print it.")
 
 
 def print_comparison(names: list[str]) -> None:

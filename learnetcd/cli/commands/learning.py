@@ -283,6 +283,11 @@ def add_class_options(parser: ArgumentParser) -> None:
         help="update the quoted sentences (| lines) in your lecture file to the current wording",
     )
     parser.add_argument(
+        "--slides",
+        metavar="DIR",
+        help="write the lecture to this folder as SVG slides, with a page that prints as a PDF",
+    )
+    parser.add_argument(
         "--results",
         nargs="*",
         metavar="FILE",
@@ -358,6 +363,7 @@ notes. Without LECTURE, the command lists the lectures.
   learnetcd class --notes                    your speaker notes, in a second terminal
   learnetcd class 3                          a ten-minute lecture from chapter 3
   learnetcd class --new                      write a template for your own lecture
+  learnetcd class election --slides out      write it as slides, and for a PDF
   learnetcd class election --results         compare your classes, question by question
   learnetcd class --results *.recording      compare the classes in these recordings
 """,

@@ -1,0 +1,8 @@
+"""A lecture as slides, for other presentations and for a PDF.
+
+    learnetcd class election --slides DIR       DIR/01.svg, DIR/02.svg ... and DIR/index.html
+
+Modules, in reading order: `deck` `text_block` `folder`.
+
+Left out: speaker notes, the votes of a class, and animation.
+"""

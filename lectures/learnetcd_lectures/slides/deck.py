@@ -1,0 +1,175 @@
+"""The deck: one SVG image for each part of a lecture.
+
+    a card, or a question that hides the picture       words
+    a step                                             the picture, above its caption
+    any other question                                 the picture, beside the words
+    an answer                                          words, with the reason for each option
+
+The pictures are stills of what the class sees, so they too lack the `spoilers`. The images use no
+style sheet, which many programs would ignore.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from string import ascii_uppercase
+from typing import NamedTuple
+
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.stage import Beat
+from learnetcd.views.controller.controller import Controller
+from learnetcd.views.figures.stage.caption import caption
+from learnetcd.views.figures.stage.colors import COMMITTED, DIM, FAULT, GROUND
+from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.stage.stage_sprites import SANS, draw_rectangle
+from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat, placed
+from learnetcd.views.figures.svg import Markup, element
+from learnetcd_lectures.class_record import ClassRecord
+from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart
+from learnetcd_lectures.presentation import Presentation
+from learnetcd_lectures.rehearsal import RehearsedLecture
+from learnetcd_lectures.room import Room
+from learnetcd_lectures.room_files import COLORS
+from learnetcd_lectures.slides.text_block import Paragraph, draw_text_block
+from learnetcd_lectures.spoilers import LectureStage
+
+WIDTH = 1280
+HEIGHT = 720
+MARGIN = 24
+PANEL_WIDTH = 400
+TEXT_AREA = PixelBox(WIDTH / 2, HEIGHT / 2, 1040, 620)
+PANEL = PixelBox(WIDTH - PANEL_WIDTH / 2, HEIGHT / 2, PANEL_WIDTH, HEIGHT)
+BANNER = PixelBox(WIDTH / 2, 44, WIDTH - 4 * MARGIN, 64)
+
+TEXT_SIZE = 36
+PANEL_TEXT_SIZE = 26
+CAPTION_SIZE = 28
+CAPTION_HEIGHT = 110
+"""The room for two lines. A shorter caption gets it too, so that the picture does not move."""
+
+
+class Slide(NamedTuple):
+    """An SVG document, and its words for a screen reader."""
+
+    words: str
+    svg: Markup
+
+
+def draw_slides(rehearsed: RehearsedLecture, folder: Path) -> Iterator[Slide]:
+    """Give the lecture to an empty room, and draw each part. `folder` holds its scene files."""
+    record = ClassRecord.new(rehearsed.lecture.name, rehearsed.lecture.text, folder)
+    presentation = Presentation(rehearsed, record, Room(), Controller(Session.open()))
+    for part in rehearsed.parts:
+        stage = LectureStage(presentation.controller.session.full(), presentation.spoilers)
+        stage.chosen_picture = presentation.controller.stage.chosen_picture
+        yield _draw_part(part, stage)
+        presentation.go_forward()
+
+
+def _draw_part(part: Part, stage: LectureStage) -> Slide:
+    match part:
+        case Card():
+            return _text_slide(_card_paragraphs(part))
+        case AnswerPart():
+            return _text_slide(_answer_paragraphs(part))
+        case QuestionPart(hides_picture=True):
+            return _text_slide(_question_paragraphs(part))
+        case QuestionPart():
+            return _question_slide(_question_paragraphs(part), stage.view().beat)
+        case _:
+            return _step_slide(stage.view().beat)
+
+
+# --- the words ------------------------------------------------------------------------------------
+
+
+def _card_paragraphs(card: Card) -> list[Paragraph]:
+    title = Paragraph(card.title, size=2, is_bold=True)
+    return [title, *(Paragraph(point, label="•") for point in card.points)]
+
+
+def _question_heading(question: str) -> Paragraph:
+    return Paragraph(question, size=1.25, is_bold=True)
+
+
+def _question_paragraphs(part: QuestionPart) -> list[Paragraph]:
+    return [_question_heading(part.text), *map(Paragraph, part.question.options, ascii_uppercase)]
+
+
+def _answer_paragraphs(part: AnswerPart) -> list[Paragraph]:
+    paragraphs = [_question_heading(part.question.text)]
+    for index, option in enumerate(part.question.options):
+        letter = ascii_uppercase[index]
+        if index == part.right:
+            paragraphs.append(Paragraph(f"{option} ✓", letter, color=COMMITTED, is_bold=True))
+            reason = part.explanation
+        else:
+            paragraphs.append(Paragraph(option, letter))
+            reason = part.reasons[index]
+        if reason:
+            paragraphs.append(Paragraph(reason, label="", size=0.75, space_above=0.1, color=DIM))
+    if part.right is None:
+        paragraphs.append(Paragraph("This is a poll, with no correct answer.", color=DIM))
+    return paragraphs
+
+
+# --- the slides -----------------------------------------------------------------------------------
+
+
+def _text_slide(paragraphs: list[Paragraph]) -> Slide:
+    return _slide(_words_of(paragraphs), draw_text_block(paragraphs, TEXT_AREA, TEXT_SIZE))
+
+
+def _question_slide(paragraphs: list[Paragraph], beat: Beat) -> Slide:
+    picture = _draw_picture(beat, WIDTH - PANEL_WIDTH)
+    panel = draw_rectangle(PANEL, 0, COLORS["panel"].light, at=PANEL)
+    area = PixelBox(PANEL.x, PANEL.y, PANEL.width - 2 * MARGIN, TEXT_AREA.height)
+    words = draw_text_block(paragraphs, area, PANEL_TEXT_SIZE)
+    return _slide(_words_of(paragraphs), picture, panel, words)
+
+
+def _step_slide(beat: Beat) -> Slide:
+    return _slide(beat.caption, _draw_picture(beat, WIDTH))
+
+
+def _draw_picture(beat: Beat, width: float) -> Markup:
+    """The end of a beat, between any violation and its caption, at the left of a slide."""
+    shapes, layout = draw_beat(beat, WIDE)
+    sentence, needed = caption(beat.caption, replace(layout, width=width, height=0), CAPTION_SIZE)
+    bottom = HEIGHT - max(CAPTION_HEIGHT, needed)
+    parts = [placed(PixelBox(0, bottom), sentence)]
+    top: float = MARGIN
+    if violation := beat.after.violation:
+        banner = Paragraph(violation, color=FAULT, is_bold=True)
+        parts.append(draw_text_block([banner], BANNER, PANEL_TEXT_SIZE))
+        top += BANNER.height
+    scale = min((width - 2 * MARGIN) / layout.width, (bottom - top) / layout.height)
+    x = (width - scale * layout.width) / 2
+    y = (top + bottom - scale * layout.height) / 2
+    picture = element("g", shapes, transform=f"translate({x:.1f} {y:.1f}) scale({scale:.3f})")
+    return element("g", picture, *parts)
+
+
+def _words_of(paragraphs: list[Paragraph]) -> str:
+    return " ".join(f"{one.label or ''} {one.words}".lstrip() for one in paragraphs)
+
+
+def _slide(words: str, *parts: Markup) -> Slide:
+    svg = element(
+        "svg",
+        element("title", words),
+        element("rect", width=WIDTH, height=HEIGHT, fill=GROUND),
+        *parts,
+        xmlns="http://www.w3.org/2000/svg",
+        viewBox=f"0 0 {WIDTH} {HEIGHT}",
+        width=WIDTH,
+        height=HEIGHT,
+        role="img",
+        font_family=SANS,
+        font_size=13,
+        text_anchor="middle",
+        stroke_width=1.5,
+    )
+    return Slide(words, svg)

@@ -1,0 +1,82 @@
+"""The layout of a slide's words: paragraphs below each other, in the largest type that fits.
+
+    draw_text_block([Paragraph("Who leads?", size=1.5), Paragraph("S1", label="A")], area, 36)
+
+SVG does not wrap text, so each line is an element of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from learnetcd.stepping.labels.wrapping import break_lines
+from learnetcd.views.figures.stage.colors import INK, VOTE
+from learnetcd.views.figures.stage.stage_layout import PixelBox, prose_width
+from learnetcd.views.figures.stage.stage_sprites import BOLD, text
+from learnetcd.views.figures.svg import Markup, element
+
+# In units of the block's font size.
+INDENT = 1.5
+LINE_HEIGHT = 1.25
+NARROW_LETTER = 0.4
+
+SHRINK_FACTOR = 0.95
+
+
+class Paragraph(NamedTuple):
+    """A title, a point, an option or an explanation."""
+
+    words: str
+    label: str | None = None
+    """A bullet or a letter. Even an empty one indents the paragraph."""
+    size: float = 1
+    space_above: float = 0.6
+    """Both are relative to the block's font size."""
+    color: str = INK
+    is_bold: bool = False
+
+
+def draw_text_block(paragraphs: Sequence[Paragraph], area: PixelBox, font_size: float) -> Markup:
+    """Draw paragraphs in the middle of an area's height, at `font_size` or as large as fits."""
+    while True:
+        lines, height = _draw_paragraphs(paragraphs, area.width, font_size)
+        if height <= area.height:
+            break
+        font_size *= SHRINK_FACTOR
+    corner = f"translate({area.x - area.width / 2:.1f} {area.y - height / 2:.1f})"
+    return element("g", *lines, transform=corner, text_anchor="start")
+
+
+def _draw_paragraphs(
+    paragraphs: Sequence[Paragraph], width: float, font_size: float
+) -> tuple[list[Markup], float]:
+    """Return the lines, which start at the origin, and their height."""
+    shapes: list[Markup] = []
+    top = 0.0
+    for paragraph in paragraphs:
+        if shapes:
+            top += paragraph.space_above * font_size
+        size = paragraph.size * font_size
+        pitch = LINE_HEIGHT * size
+        left = 0 if paragraph.label is None else INDENT * font_size
+        if paragraph.label:
+            color = VOTE if paragraph.color == INK else paragraph.color
+            font = {"font_size": size, "font_weight": BOLD}
+            shapes.append(text(0, top + pitch / 2, paragraph.label, color, **font))
+        weight = BOLD if paragraph.is_bold else None
+        for line in _wrap(paragraph, width - left, size):
+            y = top + pitch / 2
+            shapes.append(text(left, y, line, paragraph.color, font_size=size, font_weight=weight))
+            top += pitch
+    return shapes, top
+
+
+def _wrap(paragraph: Paragraph, width: float, size: float) -> list[str]:
+    """Break a paragraph after as many letters as its widest line allows."""
+    columns = int(width / (NARROW_LETTER * size))
+    while True:
+        lines = break_lines(paragraph.words, columns)
+        if all(prose_width(line, size, is_bold=paragraph.is_bold) <= width for line in lines):
+            return lines
+        columns = int(columns * SHRINK_FACTOR)
