@@ -22,9 +22,9 @@ from learnetcd.stepping.stage import Beat
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.figures.stage.caption import caption
 from learnetcd.views.figures.stage.colors import COMMITTED, DIM, FAULT, GROUND
-from learnetcd.views.figures.stage.stage_layout import PixelBox
+from learnetcd.views.figures.stage.stage_layout import MIN_WIDE_WIDTH, PixelBox
 from learnetcd.views.figures.stage.stage_sprites import SANS, draw_rectangle
-from learnetcd.views.figures.stage.stage_still import WIDE, draw_beat, placed
+from learnetcd.views.figures.stage.stage_still import draw_beat, placed
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart
@@ -43,6 +43,8 @@ TEXT_AREA = PixelBox(WIDTH / 2, HEIGHT / 2, 1040, 620)
 PANEL = PixelBox(WIDTH - PANEL_WIDTH / 2, HEIGHT / 2, PANEL_WIDTH, HEIGHT)
 BANNER = PixelBox(WIDTH / 2, 44, WIDTH - 4 * MARGIN, 64)
 
+PICTURE_SCALE = 1.75
+"""A picture is laid out for this enlargement, although a tall one gets less."""
 TEXT_SIZE = 36
 PANEL_TEXT_SIZE = 26
 CAPTION_SIZE = 28
@@ -136,9 +138,11 @@ def _step_slide(beat: Beat) -> Slide:
 
 def _draw_picture(beat: Beat, width: float) -> Markup:
     """The end of a beat, between any violation and its caption, at the left of a slide."""
-    shapes, layout = draw_beat(beat, WIDE)
+    if not beat.board:  # as on the projector, where a pale entry or message cannot be read
+        beat = replace(beat, subjects=())
+    shapes, layout = draw_beat(beat, max(MIN_WIDE_WIDTH, width / PICTURE_SCALE))
     sentence, needed = caption(beat.caption, replace(layout, width=width, height=0), CAPTION_SIZE)
-    bottom = HEIGHT - max(CAPTION_HEIGHT, needed)
+    bottom = HEIGHT - (max(CAPTION_HEIGHT, needed) if beat.caption else MARGIN)
     parts = [placed(PixelBox(0, bottom), sentence)]
     top: float = MARGIN
     if violation := beat.after.violation:
