@@ -7,6 +7,7 @@ SVG does not wrap text, so each line is an element of its own.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -43,7 +44,8 @@ def draw_text_block(paragraphs: Sequence[Paragraph], area: PixelBox, font_size: 
         lines, height = _draw_paragraphs(paragraphs, area.width, font_size)
         if height <= area.height:
             break
-        font_size *= SHRINK_FACTOR
+        # Smaller type makes the lines both lower and fewer, hence the root.
+        font_size *= min(SHRINK_FACTOR, math.sqrt(area.height / height))
     corner = f"translate({area.x - area.width / 2:.1f} {area.y - height / 2:.1f})"
     return element("g", *lines, transform=corner, text_anchor="start")
 
@@ -77,6 +79,8 @@ def _wrap(paragraph: Paragraph, width: float, size: float) -> list[str]:
     columns = int(width / (NARROW_LETTER * size))
     while True:
         lines = break_lines(paragraph.words, columns)
-        if all(prose_width(line, size, is_bold=paragraph.is_bold) <= width for line in lines):
+        widths = (prose_width(line, size, is_bold=paragraph.is_bold) for line in lines)
+        widest = max(widths, default=0)
+        if widest <= width:
             return lines
-        columns = int(columns * SHRINK_FACTOR)
+        columns = int(columns * width / widest)
