@@ -123,7 +123,8 @@ function onKey(event) {
   const { key, target } = event;
   if (isShortcut(event) && key !== "Tab") return;
   const isTyping = target instanceof Element && target.matches("textarea, input:not([type=checkbox])");
-  if (key === "Backspace" && !isTyping) for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  if (key === "Backspace" && !isTyping)
+    for (const dialog of document.querySelectorAll("dialog")) dialog.close();
   if (document.querySelector("dialog[open]")) {
     isAfterDigit = false; // the counts went into their field
     return;

@@ -47,8 +47,8 @@ PICTURE_SCALE = 1.75
 """A picture is laid out for this enlargement, although a tall one gets less."""
 TEXT_SIZE = 36
 PANEL_TEXT_SIZE = 26
-CAPTION_SIZE = 28
-CAPTION_HEIGHT = 110
+CAPTION_SIZE = 26
+CAPTION_HEIGHT = 100
 """The room for two lines. A shorter caption gets it too, so that the picture does not move."""
 
 
@@ -152,6 +152,8 @@ def _draw_picture(beat: Beat, width: float) -> Markup:
     scale = min((width - 2 * MARGIN) / layout.width, (bottom - top) / layout.height)
     x = (width - scale * layout.width) / 2
     y = (top + bottom - scale * layout.height) / 2
+    if beat.board:  # it gains rows from slide to slide, and the earlier ones should stay put
+        y = top
     picture = element("g", shapes, transform=f"translate({x:.1f} {y:.1f}) scale({scale:.3f})")
     return element("g", picture, *parts)
 
