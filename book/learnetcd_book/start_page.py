@@ -185,6 +185,7 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
         meters=(),
         marks=(),
         shows_terms=False,
+        shows_client=True,
         first_index=1,
         last_index=_MAX_WRITES,
         diverges_at=0,

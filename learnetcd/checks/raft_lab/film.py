@@ -168,6 +168,8 @@ class Camera:
         if event.packet:
             self.history.moments[-1].sets_follower = any(map(_sets_follower, self.calls))
             self.arrived.add(event.packet)
+            if self.cluster.messages[event.packet].term < step.before.term:
+                self.animation.old_term_replies.update(self._draw(one).id for one in step.sent)
         if event.kind == "crash":
             self.absent.append(member.name)
         vote = self._vote(member)

@@ -19,6 +19,12 @@ from learnetcd.stepping.labels import Label, abbreviation, key_label, option, pa
 from learnetcd.stepping.stage import model
 from learnetcd.stepping.stage.meters import vote_meters, with_commit_meters
 from learnetcd.stepping.stage.model import EntryState, Fate, MessageKind, Waypoint
+from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM
+from learnetcd.stepping.stage.relevance import (
+    moved_messages,
+    with_relevant_client,
+    with_relevant_meters,
+)
 from learnetcd.stepping.stage.subjects import with_subject_entry
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
@@ -56,6 +62,8 @@ class Animation:
     def __init__(self, names: Sequence[str]) -> None:
         self.ids = {name: number for number, name in enumerate(names, start=1)}
         self.beats: list[model.Beat] = []
+        self.old_term_replies: set[str] = set()
+        """The IDs of the replies to outdated requests. A rejection does not say why it was sent."""
 
     def add(
         self,
@@ -103,7 +111,11 @@ class Animation:
             flights=(*flights, *resting),
             waypoints=(Waypoint(changed, changed),),
         )
-        beat = with_subject_entry(beat, _changed_entries(beat) or _acknowledged(beat))
+        entries = _changed_entries(beat) or _acknowledged(beat)
+        beat = with_subject_entry(beat, entries)
+        wins = [meter.id for meter in after.meters if meter.kind == "votes" and meter.reached]
+        beat = with_relevant_meters(beat, wins, entries, moved_messages(beat))
+        beat = with_relevant_client(beat, (), entries)
         self.beats.append(replace(beat, before=before))  # still the previous beat's last frame
 
     def frame(
@@ -217,6 +229,8 @@ class Animation:
         sender = self.ids[message.sender]
         receiver = self.ids[message.receiver]
         message_id = f"{sender}-{receiver}-{key}"
+        if kind == "reject" and message_id in self.old_term_replies:
+            label = OLD_TERM
         return model.Message(
             message_id,
             kind,
@@ -258,7 +272,7 @@ def _kind_and_label(body: Any) -> tuple[MessageKind, str]:  # noqa: ANN401 (a st
         case "RequestVoteReply" if body.granted:
             return "ballot", "✓ vote"
         case "RequestVoteReply":
-            return "crossed-ballot", "✗ reject"
+            return "crossed-ballot", NO_VOTE
         case "AppendEntries" if body.entries and len(body.entries) > 1:
             return "entry", f"{len(body.entries)} entries"
         case "AppendEntries" if body.entries:
@@ -269,7 +283,7 @@ def _kind_and_label(body: Any) -> tuple[MessageKind, str]:  # noqa: ANN401 (a st
             index = index_in(body)
             return "ack", f"ack {index}" if index else "ack"
         case "AppendEntriesReply":
-            return "reject", "✗ reject"
+            return "reject", MISMATCH
         case "InstallSnapshot":
             return "snapshot", "snapshot"
         case "ForwardProposal":

@@ -30,7 +30,12 @@ class BackgroundFilter:
             self._hidden = {client.id for client in beat.after.clients}
             if previous is not None and previous.last == background.after:
                 shown = previous.after
-                frame = replace(beat.after, clients=shown.clients, meters=shown.meters)
+                frame = replace(
+                    beat.after,
+                    clients=shown.clients,
+                    meters=shown.meters,
+                    shows_client=shown.shows_client,
+                )
                 return replace(previous, after=frame, board=beat.board, board_before=None)
         self._last_beat = map_frames(beat, self._without_background)
         return self._last_beat

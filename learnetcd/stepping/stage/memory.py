@@ -86,6 +86,8 @@ class Memory:
     it has crashed. None once commits may have been undone."""
     idle_rounds: int = 0
     """How many rounds of heartbeats or elections have passed since anything else happened."""
+    unstarted: frozenset[int] = frozenset()
+    """The members that a scene has kept down from its first moment."""
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
@@ -98,6 +100,7 @@ class Memory:
             read=_confirmed_read(span),
             furthest=self._furthest_after(span),
             idle_rounds=self._idle_rounds_after(span),
+            unstarted=self.unstarted.difference(span.after.alive_ids),
         )
 
     def annotate_frame(self, frame: Frame, since: int, subjects: Collection[str] = ()) -> Frame:
@@ -130,12 +133,13 @@ class Memory:
         members = tuple(map(self._annotate_member, frame.members))
         return replace(frame, members=members, meters=(*meters, *frame.meters), lost=self.lost)
 
-    def mark_commits(self, frame: Frame) -> Frame:
-        """Add only the remembered commits to a frame."""
-        members = (_mark_committed_entries(member, self.committed) for member in frame.members)
-        return replace(frame, members=tuple(members))
+    def annotate_members(self, frame: Frame) -> Frame:
+        """Add only what is remembered about the members to a frame."""
+        return replace(frame, members=tuple(map(self._annotate_member, frame.members)))
 
     def _annotate_member(self, member: Member) -> Member:
+        if member.id in self.unstarted:
+            return replace(member, is_new=True)
         winners = ((victory.leader, victory.term) for victory in self.victories)
         if member.role != "leader" and (member.id, member.term) in winners:
             member = replace(member, has_led=True)
@@ -186,16 +190,20 @@ class Memory:
 
 
 def opening_memory(timeline: Timeline, world: World) -> Memory:
-    """What the members that are down when a scene opens knew to be committed."""
+    """About the members that are down when a scene opens: whether they ran, and what they knew."""
     crashed_after = {
         decision.member: step
         for step, decision in enumerate(timeline.decisions_between(0, world.step))
         if isinstance(decision, Crash) and not world.alive(decision.member)
     }
     committed: set[_EntryCopy] = set()
-    for step in crashed_after.values():
-        committed |= _forgotten_commits(timeline.world_at(step), timeline.world_at(step + 1))
-    return Memory(committed=frozenset(committed))
+    unstarted = set()
+    for member, step in crashed_after.items():
+        before = timeline.world_at(step)
+        committed |= _forgotten_commits(before, timeline.world_at(step + 1))
+        if before.now == 0 and before.member(member).raft.term == 0:
+            unstarted.add(member)
+    return Memory(committed=frozenset(committed), unstarted=frozenset(unstarted))
 
 
 class BeatPart:

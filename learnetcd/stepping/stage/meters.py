@@ -60,7 +60,7 @@ def vote_meters(
         headings = [f"{name} counts pre-votes", f"{name}, pre-vote"]
     for group, members in voters.items():
         meter = _count("votes", owner, members, yes, group, reached=has_won)
-        meter = replace(meter, no=_voters_among(members, no, owner))
+        meter = replace(meter, no=_voters_among(members, no, owner), term=term)
         verdict = shortfall(len(meter.yes), meter.needed)
         if has_won:
             verdict = "elected"
@@ -165,7 +165,8 @@ def _commit_meters(leader: Member, copies: Copies, tile: Tile, frame: Frame) -> 
             verdict = "earlier term" if has_majorities else ""
         elif has_majorities:
             verdict = "not committed"
-        yield _with_words(replace(meter, index=tile.index), leader.name, headings, verdict)
+        meter = replace(meter, index=tile.index, term=leader.term)
+        yield _with_words(meter, leader.name, headings, verdict)
 
 
 def _commit_headings(leader: Member, tile: Tile) -> list[str]:

@@ -41,8 +41,8 @@ MIN_BOARD_LABEL_WIDTH = 14
 UNHURRIED_HOPS = 2
 """A beat with more hops plays each of them faster."""
 
-_SOURCE_FIELDS = ("copies", "occurrences", "single_steps", "partitions")
-"""A browser gets what is built from these: the meters, and the diagram's rows."""
+_SOURCE_FIELDS = ("copies", "occurrences", "single_steps", "partitions", "is_new")
+"""A browser gets what is built from these: the meters, the diagram's rows, and a status."""
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 Sides = tuple[tuple[int, ...], ...]
@@ -108,6 +108,8 @@ class Meter:
     """Who counts what: `S2 counts copies of x=1`."""
     wordings: tuple[str, ...] = ()
     """Forms of the heading and the result in one line. A view shows the first that fits."""
+    term: int = 0
+    """The term of the election, or of the leader that counts copies; otherwise 0."""
 
     @property
     def id(self) -> str:
@@ -189,6 +191,8 @@ class Member:
     """The time until a leader's next heartbeat, if that is known."""
     copies: Copies | None = None
     """None unless it leads."""
+    is_new: bool = False
+    """It has been down since the cluster was created. Unlike `NOT_STARTED`, it can be restarted."""
 
     @property
     def marked_index(self) -> int:
@@ -210,7 +214,7 @@ class Member:
         if self.membership:
             return self.membership
         if not self.up:
-            return "crashed"
+            return NOT_STARTED if self.is_new else "crashed"
         if self.paused:
             return "paused"
         if self.role == "pre-candidate":
@@ -286,9 +290,9 @@ class Frame:
     """The sides of a network partition; empty if the network is connected."""
     messages: tuple[Message, ...]
     clients: tuple[Client, ...]
-    """At most three requests, the latest last: the latest one, and earlier ones that still wait."""
+    """The requests that still wait, and last the one for the card, which is usually the latest."""
     meters: tuple[Meter, ...]
-    """The votes of each candidate, and for each leader its copies of an entry or its votes."""
+    """The counts that concern the caption, the most relevant first (see `relevance`)."""
     first_index: int
     last_index: int
     """The range of log indexes that the members' `log` covers; 0 if all logs are empty."""
@@ -310,6 +314,30 @@ class Frame:
     """In the picture of the logs, what is drawn in place of the ring."""
     is_at_risk: bool = False
     """Whether a committed entry could be lost, so that one that conflicts with it may survive."""
+    shows_client: bool = True
+    """False if none of the `clients` concerns the caption."""
+
+    @property
+    def client(self) -> Client | None:
+        """The request on the client's card."""
+        return self.clients[-1] if self.clients and self.shows_client else None
+
+    @property
+    def tally(self) -> list[Meter]:
+        """For a view that has room for one count. A joint configuration has two meters for it."""
+        return [meter for meter in self.meters if meter.id == self.meters[0].id]
+
+    @property
+    def shown_votes(self) -> tuple[int, ...]:
+        """The members whose votes are drawn: those of a tally's term, or of an open election."""
+        terms = {meter.term for meter in self.meters if meter.kind == "votes"}
+        if not terms:
+            terms = {max((member.term for member in self.members), default=0)}
+            for member in self.members:
+                if member.role == "leader" or member.has_led or member.was_leader:
+                    terms.discard(member.term)
+                terms.difference_update(tile.term for tile in member.log)
+        return tuple(one.id for one in self.members if one.voted_for and one.term in terms)
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:
@@ -545,6 +573,8 @@ def _json_names(value: object) -> list[str]:
     names = [field.name for field in fields(value) if field.name not in _SOURCE_FIELDS]
     if isinstance(value, Member | Client):
         names.append("status")
+    if isinstance(value, Frame):
+        names.append("shown_votes")
     if isinstance(value, Beat):
         names += ["sentence", "speed"]
     return names

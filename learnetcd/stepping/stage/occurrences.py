@@ -78,6 +78,11 @@ PLAIN_LABELS = {
 }
 """The words on an arrow, for the kinds of message whose label in a frame would not do."""
 
+NO_VOTE = "✗ no vote"
+OLD_TERM = "✗ old term"
+MISMATCH = "✗ mismatch"
+"""The labels of the rejections: of a candidate, of an outdated leader, and of entries."""
+
 
 class Transit(NamedTuple):
     """Something that happens to a message. A client's is sent and arrives in the same step."""
@@ -91,7 +96,7 @@ class Transit(NamedTuple):
     sender: Party
     receiver: Party
     label: str
-    """The words on its arrow: `vote?`, `✓ vote`, `x=1`, `ack 2`, `✗ reject`, `♥`, `♥ ack`."""
+    """The words on its arrow: `vote?`, `✓ vote`, `x=1`, `ack 2`, `✗ no vote`, `♥`, `♥ ack`."""
     causes: tuple[str, ...] = ()
     """Why it was sent, or why it was lost."""
     names: tuple[str, ...] = ()

@@ -25,7 +25,12 @@ from learnetcd.stepping.stage.captions.endings import ending_caption, is_unevent
 from learnetcd.stepping.stage.captions.single_step import step_text
 from learnetcd.stepping.stage.captions.text import build_text
 from learnetcd.stepping.stage.captions.written import named_event, names_topic
-from learnetcd.stepping.stage.frames import frame_from_world
+from learnetcd.stepping.stage.frames import (
+    annotate_client,
+    client_from_record,
+    client_records,
+    frame_from_world,
+)
 from learnetcd.stepping.stage.memory import BeatPart, Memory
 from learnetcd.stepping.stage.model import Beat, Client, Frame, map_frames
 from learnetcd.stepping.stage.nouns import link_words, names_on_board
@@ -158,10 +163,17 @@ class Passage:
         beat = name_clients(self._build_beat(text), self.context.client_names)
         if self.board is None:
             beat = replace(beat, after=label_members(beat.after, self._labels))
-            beat = focus_beat(beat, self._written_subjects, shows_terms=self._shows_terms)
+            requests = self._recent_requests() if self._caption else None
+            beat = focus_beat(beat, self._written_subjects, requests, shows_terms=self._shows_terms)
         else:
             beat = self._with_board(beat, self.board)
         return _with_elapsed_time(beat) if self._is_free_play else beat
+
+    def _recent_requests(self) -> list[Client]:
+        world = self.context.world
+        names = self.context.client_names
+        clients = (annotate_client(client_from_record(one), world) for one in client_records(world))
+        return [replace(client, name=names.get(client.id, client.name)) for client in clients]
 
     def _with_board(self, beat: Beat, board: Board) -> Beat:
         """Add a board to a beat, and point its caption and subjects at the board's parts."""
@@ -221,7 +233,7 @@ class Passage:
     def _build_beat(self, text: BeatText) -> Beat:
         context = self.context
         if not self.parts:
-            frame = self._opening_memory.mark_commits(frame_from_world(context.world))
+            frame = self._opening_memory.annotate_members(frame_from_world(context.world))
             return build_still_beat(frame, self.text)
         beat = build_beat(self.parts, text, has_board=self.board is not None)
         reports = (occurrences_in(part.span, context.client_names) for part in self.parts)

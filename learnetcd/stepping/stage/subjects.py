@@ -18,8 +18,24 @@ from learnetcd.etcd.tracing.elections import BecameLeader, ElectionLost, VoteCou
 from learnetcd.stepping.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stepping.stage.frames import MAX_ENTRIES, message_from_packet, message_id
 from learnetcd.stepping.stage.meters import counted_index, with_commit_meters
-from learnetcd.stepping.stage.model import CLIENT, Beat, Frame, Member, Message, Tile, map_frames
+from learnetcd.stepping.stage.model import (
+    CLIENT,
+    Beat,
+    Client,
+    Frame,
+    Member,
+    Message,
+    Tile,
+    map_frames,
+)
 from learnetcd.stepping.stage.nouns import colored, element_looks, link_words, names_in_frame
+from learnetcd.stepping.stage.occurrences import OLD_TERM
+from learnetcd.stepping.stage.relevance import (
+    moved_messages,
+    with_mentioned_client,
+    with_relevant_client,
+    with_relevant_meters,
+)
 from learnetcd.stepping.stage.sentence import Sentence
 from learnetcd.stepping.stage.spans import Span
 from learnetcd.stepping.stage.steps import KINDS, Cause
@@ -103,13 +119,19 @@ def entry_ids(members: Collection[int], first: int, last: int) -> tuple[str, ...
     return tuple(f"entry-{member}-{index}" for member in members for index in indexes)
 
 
-def focus_beat(beat: Beat, listed: Sequence[str], *, shows_terms: bool) -> Beat:
+def focus_beat(
+    beat: Beat, listed: Sequence[str], requests: Sequence[Client] | None, *, shows_terms: bool
+) -> Beat:
     """Link a beat's caption to its picture, and leave out details that no caption mentions.
 
-    `listed` has the names in the author's `*` line.
+    `listed` has the names in the author's `*` line. `requests` has the recent requests, any of
+    which a written caption may mention; it is None for a computed caption.
     """
     beat = map_frames(beat, partial(_mark_changes, before=beat.before))
-    beat = with_subject_entry(beat, _named_entries(beat, listed))
+    entries = _named_entries(beat, listed)
+    beat = with_subject_entry(beat, entries)
+    if requests is not None:
+        beat = with_mentioned_client(beat, entries, requests)
     after = replace(beat.after, arrived=_arrivals(beat, beat.after.members))
     names = names_in_frame(after, beat.subjects)
     looks = element_looks(after)
@@ -126,6 +148,14 @@ def focus_beat(beat: Beat, listed: Sequence[str], *, shows_terms: bool) -> Beat:
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [_link_id(message.sender, message.receiver) for message in lost]
     drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
+    messages = moved_messages(beat)
+    if requests is None:
+        messages = [message for message in messages if f"message-{message.id}" in subjects]
+    beat = with_relevant_meters(beat, subjects, entries, messages)
+    if requests is None:
+        beat = with_relevant_client(beat, subjects, entries)
+    elif not entries:
+        beat = with_mentioned_client(beat, _entries_at_stake(beat.after), requests)
     beat = map_frames(beat, partial(_declutter, subjects=subjects, shows_terms=shows_terms))
     return replace(
         beat,
@@ -150,6 +180,18 @@ def with_subject_entry(beat: Beat, tiles: Sequence[Tile]) -> Beat:
     index = max(indexes, default=max(tile.index for tile in tiles))
     add_meters = partial(with_commit_meters, subjects=counted, committers=set(_committers(beat)))
     return replace(map_frames(beat, add_meters), subject_index=index)
+
+
+def _entries_at_stake(frame: Frame) -> list[Tile]:
+    """The entry of an open tally, or else a committed one that may be overwritten."""
+    counted = {(meter.owner, meter.index) for meter in frame.tally if not meter.reached}
+    tiles = [(member.id, tile) for member in frame.members for tile in member.log]
+    entries = [tile for member, tile in tiles if (member, tile.index) in counted]
+    if entries or not (frame.is_at_risk or frame.violation):
+        return entries
+    return [
+        tile for _, tile in tiles if (tile.index, tile.state) == (frame.diverges_at, "committed")
+    ]
 
 
 def _committers(beat: Beat) -> Iterator[int]:
@@ -202,7 +244,7 @@ def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
     for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
         link = message.sender, message.receiver
         label = message.label or message.kind.removeprefix("heartbeat-")
-        if message.receiver in deposed:  # what matters is the term that made it step down
+        if message.receiver in deposed and label != OLD_TERM:  # the term made it step down
             label = deposed[message.receiver]
         if CLIENT not in link:
             last[link] = replace(message, label=label, position=_ARRIVED_POSITION, held=False)

@@ -7,6 +7,7 @@ import pytest
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.diagram.history import History
+from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.views.figures.stage.stage_layout import lay_out
 from tests.stepping.stage.claims.audit import Audit
 from tests.stepping.stage.claims.diagram import DiagramCheck, Witness
@@ -124,5 +125,6 @@ def test_a_rejection_says_where_the_logs_differ():
 
 def test_an_outdated_leader_counts_the_entry_that_is_still_open():
     stage = played(ELECTION, "put S2 x=1", "→", "partition 2|13", "put S2 x=2", "run 3000 ms")
-    (meter,) = (meter for meter in stage.view().beat.after.meters if meter.id == "meter-commit-2")
+    frame = frame_from_world(stage.session.history.timeline.world)
+    (meter,) = (meter for meter in frame.meters if meter.id == "meter-commit-2")
     assert (meter.index, meter.text) == (3, "1 of 3: cannot commit")

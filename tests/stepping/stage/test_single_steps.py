@@ -22,6 +22,7 @@ from learnetcd.stepping.stage.captions import details
 from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.diagram.model import Arrow, Note
 from learnetcd.stepping.stage.diagram.notes import WORDINGS
+from learnetcd.stepping.stage.frames import frame_from_world
 from learnetcd.stepping.stage.occurrences import ChangeKind
 from learnetcd.stepping.stage.steps import ACTIONS, KINDS
 from learnetcd_tui.stage.meters import meters_of
@@ -281,7 +282,7 @@ def test_a_duplicated_vote_is_not_said_to_count():
 def test_a_late_vote_is_shown_with_the_tally_of_votes(keys):
     beat = played(keys).view().beat
     assert "S2 has already won" in beat.caption
-    assert [meter.text for meter in meters_of(beat, beat.after)] == ["2 of 3: elected"]
+    assert [meter.text for meter in meters_of(beat.after)] == ["2 of 3: elected"]
 
 
 def test_the_code_of_recorded_fsyncs_is_that_of_the_first_member_named():
@@ -311,7 +312,8 @@ def test_a_new_leader_does_not_leave_out_what_its_predecessor_committed():
 
 def test_an_entry_that_a_later_leader_has_committed_needs_no_more_copies():
     stage = played(ELECTION, "put S2 x=1", "→", "partition 2|13", "run 3000 ms")
-    (meter,) = (meter for meter in stage.view().beat.after.meters if meter.id == "meter-commit-2")
+    frame = frame_from_world(stage.session.history.timeline.world)
+    (meter,) = (meter for meter in frame.meters if meter.id == "meter-commit-2")
     assert meter.text == "1 of 3: committed elsewhere"
 
 

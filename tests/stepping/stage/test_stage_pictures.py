@@ -25,10 +25,10 @@ def frame_after(*lines: str) -> Frame:
     return stage.view().beat.after
 
 
-def test_a_leader_without_entries_keeps_its_votes_until_it_crashes():
-    crash = first_beat(Stage.open("first-leader", api="scene"), "crash")
-    assert counts(crash.before) == [(2, "", (2, 1), True)]
-    assert counts(crash.after) == []
+def test_a_leaders_votes_are_shown_only_in_the_step_of_its_election():
+    stage = Stage.open("first-leader", api="scene")
+    assert counts(first_beat(stage, "elected").after) == [(2, "", (2, 1), True)]
+    assert counts(first_beat(stage, "crash").before) == []
 
 
 def test_committed_entries_keep_their_check_marks_through_a_crash_and_a_restart():
@@ -40,7 +40,7 @@ def test_committed_entries_keep_their_check_marks_through_a_crash_and_a_restart(
 
 def test_two_leaders_of_one_term_both_show_their_votes():
     stage = Stage(played(chapter_by_number(3).scene("yes-to-everybody")))
-    assert counts(stage.beats()[-1].after) == [(1, "", (1, 2), True), (3, "", (3, 2), True)]
+    assert counts(stage.beats()[-1].after) == [(3, "", (3, 2), True), (1, "", (1, 2), True)]
 
 
 def test_a_joint_configuration_has_a_meter_for_each_majority():

@@ -5,8 +5,7 @@ S2 counts copies of x=1   S2   S1   S3 (ack on the way)   2 of 3: committed
 
 from __future__ import annotations
 
-from learnetcd.stepping.stage import Beat, Frame, Meter
-from learnetcd.stepping.stage.meters import counted_index
+from learnetcd.stepping.stage import Frame, Meter
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.grid import clip_text
 
@@ -16,34 +15,9 @@ RESPONSES = {"votes": "ballot", "commit": "ack"}
 GAP = "   "
 
 
-def meters_of(beat: Beat, frame: Frame) -> list[Meter]:
-    """The one count that the caption is about. A joint configuration has two meters for it."""
-    candidates = [member.voted_for for member in frame.members if member.id in beat.focus]
-    terms = {member.id: member.term for member in frame.members}
-
-    def rank(meter: Meter) -> tuple[bool, bool, bool, int]:
-        owner = meter.owner
-        return meter.id in beat.subjects, owner in beat.focus, owner in candidates, terms[owner]
-
-    settled = [(meter.id, meter.index) for meter in beat.ready.meters if meter.reached]
-    meters = [
-        meter
-        for meter in frame.meters
-        if meter.id in beat.subjects or (meter.id, meter.index) not in settled or not meter.reached
-    ]
-    if beat.subject_index:
-        leaders = (member for member in beat.after.members if member.copies)
-        counted = {(leader.id, counted_index(leader, beat.subject_index)) for leader in leaders}
-        meters = [
-            meter
-            for meter in meters
-            if meter.index in (0, beat.subject_index) or (meter.owner, meter.index) in counted
-        ]
-    bystanders = {one.id for one in frame.members if one.outdated and one.id not in beat.focus}
-    meters = [one for one in meters if one.owner not in bystanders or one.id in beat.subjects]
-    if not meters:
-        return [frame.empty_meter] if frame.empty_meter else []
-    return [meter for meter in meters if meter.id == max(meters, key=rank).id]
+def meters_of(frame: Frame) -> list[Meter]:
+    """The one count that the caption is about, or else what an election will need."""
+    return frame.tally or ([frame.empty_meter] if frame.empty_meter else [])
 
 
 def draw_meter(meter: Meter, frame: Frame, width: int) -> Line:

@@ -98,7 +98,6 @@ def _draw_centered_board(state: StageState, width: int, height: int) -> list[Lin
 
 def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     """The parts have the heights of the beat's end, so that nothing moves during its animation."""
-    beat = state.view.beat
     frame = state.frame
     names = tuple(client.name for client in state.history.clients) or ("client",)
     lanes = Lanes(width, names, state.history.order)
@@ -114,7 +113,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
         lines += fill(draw_logs(state, width), heights.logs)
     lines += fill([], heights.gap_above_meters)
     if not state.row_caption:  # the tally belongs to the beat's own caption
-        lines += (draw_meter(meter, frame, width) for meter in meters_of(beat, frame))
+        lines += (draw_meter(meter, frame, width) for meter in meters_of(frame))
     return lines[:height]
 
 
@@ -123,7 +122,7 @@ def _prefers_logs(state: StageState, room: int) -> bool:
     beat = state.view.beat
     if not state.shows_code or state.selected_mark or not state.frame.last_index:
         return False
-    is_election = any(meter.kind == "votes" for meter in meters_of(beat, beat.after))
+    is_election = any(meter.kind == "votes" for meter in meters_of(beat.after))
     return len(beat.after.members) <= room and not is_election
 
 
@@ -132,7 +131,7 @@ def _divide_height(state: StageState, height: int) -> _Heights:
     room = height - CARD_ROWS
     if state.row_caption and room < CHAIN_ROWS:
         return _Heights(diagram=max(0, room))
-    room -= max(1, len(meters_of(beat, beat.after)))
+    room -= max(1, len(meters_of(beat.after)))
     logs = 1 + len(beat.after.members) if beat.after.last_index else 0
     if room - logs < (ROOMY_DIAGRAM_ROWS if state.shows_why else MIN_DIAGRAM_ROWS):
         logs = 0

@@ -86,6 +86,8 @@ class History:
 
     def clients_in(self, frame: Frame) -> list[Client]:
         """The latest requests as of one of the beat's frames, without those that it sends later."""
+        if not frame.shows_client:
+            return []
         sent = {client.id for client in self._view.beat.after.clients}
         sent -= {client.id for client in self._view.beat.before.clients}
         return [client for client in self.clients if client.id not in sent] + list(frame.clients)

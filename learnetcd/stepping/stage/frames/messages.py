@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from learnetcd.etcd.raft import messages as raft
 from learnetcd.etcd.raft.configuration import ConfigChange
+from learnetcd.stepping.labels import abbreviation
 from learnetcd.stepping.labels.entries import entry_label, payload_label
 from learnetcd.stepping.session.ground_truth import GroundTruth
+from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.formatting import message_name, message_text
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.simulator.world import World
 from learnetcd.stepping.stage.frames.clients import learners_in
 from learnetcd.stepping.stage.model import Message, MessageKind
+from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM
 
 MESSAGE_KINDS: dict[type[raft.Message], MessageKind] = {
     raft.RequestVote: "vote-request",
@@ -96,9 +99,13 @@ def message_kind(message: raft.Message) -> MessageKind:
 
 def message_label(message: raft.Message, world: World | None) -> str:
     """The text on a message."""
-    if message_kind(message) in ("crossed-ballot", "reject"):
-        return "✗ reject"
     match message:
+        case raft.RequestVoteReply(granted=False):
+            return NO_VOTE
+        case raft.RequestPreVoteReply(granted=False):
+            return abbreviation("✗ no pre-vote", "✗ pre-vote")
+        case raft.AppendEntriesReply(rejected=True):
+            return MISMATCH
         case raft.AppendEntries(entries=[entry]):
             if world and isinstance(entry.payload, ConfigChange):
                 return entry_label(entry, GroundTruth(world).logs.get(message.sender))
@@ -106,7 +113,8 @@ def message_label(message: raft.Message, world: World | None) -> str:
         case raft.AppendEntries() if message.entries:
             return f"{len(message.entries)} entries"
         case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
-            return f"term {message.term}"
+            is_outdated = world and world_queries.term(world, message.receiver) < message.term
+            return OLD_TERM if is_outdated else f"term {message.term}"
         case raft.AppendEntriesReply():
             return f"ack {message.index}"
         case raft.InstallSnapshot() if not message.snapshot.index:

@@ -134,18 +134,8 @@ def _describe_cuts(member: Member, frame: Frame) -> str:
 
 
 def _summary(frame: Frame) -> str:
-    """The count of the latest term's leader or candidate, and the latest request."""
-    terms = {member.id: member.term for member in frame.members}
-    parts = []
-    if frame.meters:
-        owner = max((meter.owner for meter in frame.meters), key=lambda owner: terms[owner])
-        meters = [meter for meter in frame.meters if meter.owner == owner]
-        parts += [
-            Label(meter.heading, f" ({meter.text})")
-            for meter in meters
-            if meter.kind == meters[0].kind
-        ]
-    if frame.clients:
-        client = frame.clients[-1]
+    """The count and the request that the caption is about."""
+    parts = [Label(meter.heading, f" ({meter.text})") for meter in frame.tally]
+    if client := frame.client:
         parts.append(Label(f"{client.name}: ", brief_label(client.request), ", ", client.status))
     return join_labels(parts, "  |  ")

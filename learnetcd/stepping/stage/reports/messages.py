@@ -10,7 +10,7 @@ from learnetcd.stepping.labels import Label, abbreviation
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.network import Packet
 from learnetcd.stepping.stage.frames.messages import message_id, message_kind, message_label
-from learnetcd.stepping.stage.occurrences import Phase, Transit
+from learnetcd.stepping.stage.occurrences import MISMATCH, OLD_TERM, Phase, Transit
 from learnetcd.stepping.stage.reports.report import Report, entry_names
 from learnetcd.stepping.stage.steps import Step
 
@@ -77,11 +77,11 @@ def _label(report: Report, packet: Packet) -> str:
         return Label("♥", abbreviation(" leader?", "?"))
     if _corrects_term(report.step, message):
         if report.step.has(elections.OldTermIgnored):
-            return abbreviation("✗ rejects old term", "✗ reject")
+            return OLD_TERM
         return Label(abbreviation("reply: term ", "term "), str(message.term))
     if isinstance(message, raft.AppendEntriesReply):
         if message.rejected:
-            return abbreviation(f"✗ mismatch at {message.index}", "✗ reject")
+            return abbreviation(f"{MISMATCH} at {message.index}", MISMATCH)
         return f"ack {message.index}"
     if isinstance(message, raft.ForwardProposal):
         return Label(abbreviation("forward ", "fwd "), message_label(message, report.span.after))

@@ -120,9 +120,13 @@ def with_timers_run_down(beat: stage.Beat, names: Sequence[str]) -> stage.Beat:
     """Start a beat with the timers running down, until those of some members expire."""
     members = []
     for old, new in zip(beat.before.members, beat.after.members, strict=True):
-        has_expired = old.timer is not None and new.name in names
-        members.append(replace(old, timer=0.0 if has_expired else new.timer))
-    return replace(beat, ready=replace(beat.before, members=tuple(members)))
+        if old.timer is not None and new.name in names:
+            members.append(replace(old, timer=0.0, timer_ms=0))
+        else:
+            members.append(
+                replace(old, timer=new.timer, timer_ms=new.timer_ms, timeout_ms=new.timeout_ms)
+            )
+    return replace(beat, ready=replace(beat.ready, members=tuple(members)))
 
 
 def _client(request: Request) -> stage.Client:

@@ -65,6 +65,8 @@ class Stepper:
                 step.failures[name] = machine.failure
         for packet in step.sent:
             classify(packet, step, world)
+            if _answers_old_term(packet, step):
+                self.animation.old_term_replies.add(self._id(packet))
         if step.failures or step.cause == "tick":
             changed = [name for name in NAMES if step.before[name] != step.after[name]]
             senders = sorted(step.sent, key=lambda packet: packet.is_routine)
@@ -134,6 +136,16 @@ class Stepper:
 
     def _risk(self, name: str) -> str:
         return self.world.machines[name].disk.risk() if name else ""
+
+
+def _answers_old_term(packet: Packet, step: Step) -> bool:
+    """Whether a reply goes to a member that its sender has not heard from as this term's leader."""
+    reply = packet.message
+    cause = step.packet.message if step.packet else None
+    if cause and (cause.sender, cause.term) == (reply.receiver, reply.term):
+        return False
+    states = step.before[reply.sender], step.after[reply.sender]
+    return all((state.leader, state.term) != (reply.receiver, reply.term) for state in states)
 
 
 def _status(state: State) -> Status:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from learnetcd.stepping.labels import fit_label
 from learnetcd.stepping.labels.wrapping import break_lines
 from learnetcd.stepping.stage.sentence import Noun, Sentence
 from learnetcd.util.text import split_at_spaces
@@ -15,6 +18,7 @@ from learnetcd.views.figures.svg import Markup, element
 LINE_SPACING = 1.45
 AVERAGE_LETTER_EM = 0.56
 PADDING = 4
+MARK_HEIGHT = 20
 CHIPS = {
     "plain": (colors.WHITE, colors.INK),
     "member": (colors.FOLLOWER, colors.INK),
@@ -28,9 +32,12 @@ CHIPS = {
 
 
 def caption(
-    sentence: str, layout: RingLayout | SvgBoardLayout | LogLayout, size: int
+    sentence: str,
+    layout: RingLayout | SvgBoardLayout | LogLayout,
+    size: int,
+    marks: Sequence[str] = (),
 ) -> tuple[Markup, float]:
-    """Draw a sentence below the picture, and also return the height of both together."""
+    """Draw a sentence and a frame's marks below the picture, and return the height of it all."""
     columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
     lines = break_lines(" ".join(split_at_spaces(sentence)), columns)
     rows = []
@@ -38,6 +45,10 @@ def caption(
         y = layout.height + size * (1.1 + LINE_SPACING * number)
         rows.append(_draw_row(parts, layout.width / 2, y, size))
     height = layout.height + size * (0.9 + LINE_SPACING * len(lines))
+    for mark in marks:
+        y = height + MARK_HEIGHT / 4
+        rows.append(text(layout.width / 2, y, fit_label(mark, columns), colors.FAULT))
+        height += MARK_HEIGHT
     return Markup("".join(rows)), height
 
 

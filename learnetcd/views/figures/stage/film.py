@@ -72,7 +72,7 @@ class KeyframeAnimation:
         self, beat: Beat, layout: RingLayout | SvgBoardLayout | LogLayout, ends: float
     ) -> None:
         """Show a beat's caption until there has been time to read it, and advance `now` to then."""
-        markup, _ = caption(beat.caption, layout, CAPTION_SIZE)
+        markup, _ = caption(beat.caption, layout, CAPTION_SIZE, beat.after.marks)
         sprite = Sprite(Layer.CAPTION, markup)
         appears_ms = self.now + FADE_MS if self.now else 0  # the first caption does not fade in
         self._fade_in(sprite, appears_ms, sprite.at)

@@ -18,7 +18,7 @@ from learnetcd.stepping.stage import Beat, Flight, Frame, Stage
 from learnetcd.stepping.stage.animation.journeys import LOST_AT
 from learnetcd.stepping.stage.model import Hop
 from learnetcd.views.figures.stage.board_animation import BoardAnimationBuilder
-from learnetcd.views.figures.stage.caption import caption
+from learnetcd.views.figures.stage.caption import MARK_HEIGHT, caption
 from learnetcd.views.figures.stage.colors import DARK
 from learnetcd.views.figures.stage.entry_sprites import entry_sprites
 from learnetcd.views.figures.stage.film import (
@@ -107,11 +107,12 @@ def animate_beats(
         poster = poster or min(reversed(beats), key=lambda beat: kind_rank(beat.kind))
         frame = picture(poster.after, film.layout, poster.subjects, poster.subject_index)
     layout = film.layout
-    poster_caption, _ = caption(poster.caption, layout, CAPTION_SIZE)
+    poster_caption, _ = caption(poster.caption, layout, CAPTION_SIZE, poster.after.marks)
     rules, shapes = film.finish()
+    marks_height = MARK_HEIGHT * max(len(beat.after.marks) for beat in beats)
     return image(
         layout.width,
-        layout.height + 68,  # room for the captions
+        layout.height + 68 + marks_height,  # room for the captions
         " ".join(beat.caption for beat in beats),
         element("style", _style_sheet(rules, light=light)),
         element("g", frame, poster_caption, class_="still"),
@@ -151,7 +152,7 @@ class AnimationBuilder(KeyframeAnimation):
         """Where each member's log ends on the screen."""
         self.messages: dict[str, Sprite] = {}
         """The messages that rest on their links."""
-        resting = layout.resting_positions(opening.after)
+        resting = layout.resting_positions(opening.after, opening.subjects)
         for message in opening.after.messages:
             if message.id in resting:
                 sprite = self._make_unique(draw_message(message, layout))
@@ -210,7 +211,7 @@ class AnimationBuilder(KeyframeAnimation):
             self.messages[message.id] = sprite
             self._fade_in(sprite, begins, layout.position_on_link(message, flight.start))
         keys = self.tracks[self.messages[message.id]]
-        rests = layout.resting_positions(beat.after).get(message.id)
+        rests = layout.resting_positions(beat.after, beat.subjects).get(message.id)
         is_stopped = flight.fate != "arrives" and beat.after.is_blocked(message)
         end = min(flight.end, LOST_AT) if is_stopped else flight.end
         goal = rests or layout.position_on_link(message, end)

@@ -127,35 +127,49 @@ class RingLayout:
             dots += [start.toward(self.positions[link.b], n / 12) for n in range(12)]
         return dots
 
-    def resting_positions(self, frame: Frame) -> dict[str, PixelBox]:
-        """Where each message rests on its link. One for which there is no room is left out."""
+    def resting_positions(
+        self, frame: Frame, subjects: Collection[str] = ()
+    ) -> dict[str, PixelBox]:
+        """Where each message rests on its link. One for which there is no room is left out.
+
+        The `subjects` choose first. No label rests ahead of one that will arrive before it.
+        """
         taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
         crowded = self._crosses(frame)
         placed: dict[str, PixelBox] = {}
-        for message in self._in_placement_order(frame):
+        traveled: dict[str, int] = {}
+        for message in self._in_placement_order(frame, subjects):
             start = self.position_on_link(message, 0)
             goal = self.positions[message.receiver]
             # Try percentages of the way that are clear of both ends, nearest to the true one first.
             stop = 50 if frame.is_blocked(message) else 79  # a cut is in the middle of its link
-            parts = sorted(range(22, stop, 2), key=lambda part: abs(part - 100 * message.position))
-            boxes = (start.toward(goal, part / 100) for part in parts)
+            ahead, behind = _queue_around(message, frame)
+            wanted = 100 * message.position
+            if ahead or behind:
+                wanted = 22 + (stop - 22) * len(behind) / (len(ahead) + len(behind))
+            parts = sorted(range(22, stop, 2), key=lambda part: abs(part - wanted))
+            low = max((traveled[id_] for id_ in behind if id_ in traveled), default=0)
+            high = min((traveled[id_] for id_ in ahead if id_ in traveled), default=100)
+            boxes = {start.toward(goal, part / 100): part for part in parts if low < part < high}
             free = [box for box in boxes if not any(map(box.overlaps, taken))]
             choices = [box for box in free if not any(map(box.overlaps, crowded))]
             if message.label:  # unlike a dot, it is worth a tight place
                 choices += sorted(free, key=lambda box: math.dist(box.center, start.center))
             if choices:
                 box = placed[message.id] = choices[0]
+                traveled[message.id] = boxes[box]
                 taken.append(box.padded(10))
                 crowded.append(box.padded(25))
         return placed
 
-    def _in_placement_order(self, frame: Frame) -> list[Message]:
-        """Labeled messages come first, starting with those on short links, which have less room."""
+    def _in_placement_order(self, frame: Frame, subjects: Collection[str]) -> list[Message]:
+        """Labeled messages come first: the subjects, then those on short links, with less room."""
 
-        def rank(message: Message) -> tuple[bool, int]:
+        def rank(message: Message) -> tuple[bool, bool, int]:
             start = self.positions[message.sender].center
             goal = self.positions[message.receiver].center
-            return not message.label, round(math.dist(start, goal))
+            is_subject = f"message-{message.id}" in subjects
+            return not message.label, not is_subject, round(math.dist(start, goal))
 
         known = self.positions.keys()
         messages = (one for one in frame.drawn_messages if {one.sender, one.receiver} <= known)
@@ -180,6 +194,16 @@ class RingLayout:
         size = (width + 14, 26) if label else (DOT, DOT)
         start = PixelBox(*self.positions[message.sender].center, *size)
         return start.toward(self.positions[message.receiver], part)
+
+
+def _queue_around(message: Message, frame: Frame) -> tuple[list[str], list[str]]:
+    """The IDs of the labeled messages that arrive before and after one, on its link."""
+    link = message.sender, message.receiver
+    ids = [one.id for one in frame.messages if one.label and (one.sender, one.receiver) == link]
+    if message.id not in ids:
+        return [], []
+    turn = ids.index(message.id)
+    return ids[:turn], ids[turn + 1 :]
 
 
 def _note_candidates(

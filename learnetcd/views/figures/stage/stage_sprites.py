@@ -108,7 +108,7 @@ def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -
     for owner, (box, rows) in layout.notes(frame).items():
         yield Sprite(Layer.NOTE, draw_notes(rows, box), box, owner)
     if CLIENT in layout.positions:
-        latest = frame.clients[-1] if frame.clients else None
+        latest = frame.client
         request_id = latest.id if latest else None
         markup = in_focus(client(latest, layout), f"client-{request_id}", subjects)
         yield Sprite(Layer.CLIENT, markup, layout.positions[CLIENT])
@@ -116,13 +116,13 @@ def build_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -
 
 
 def _meter_sprites(frame: Frame, layout: RingLayout, subjects: Collection[str]) -> Iterator[Sprite]:
-    """Stack as many meters (counts toward a majority) as fit: subjects, then the latest term."""
-    terms = {member.id: member.term for member in frame.members}
+    """Stack as many meters (counts toward a majority) as fit, the most relevant first."""
+    ids = [count.id for count in frame.meters]
 
-    def rank(count: Meter) -> tuple[bool, int, bool]:
+    def rank(count: Meter) -> tuple[int, bool]:
         # If only one meter of a joint configuration fits, it is the one that lacks a majority.
         is_complete_half = bool(count.group) and len(count.yes) >= count.needed
-        return count.id not in subjects, -terms[count.owner], is_complete_half
+        return ids.index(count.id), is_complete_half
 
     ranked = sorted(frame.meters, key=rank)
     pitch = stage_layout.METER_PITCH
@@ -158,7 +158,7 @@ def draw_link(link: Link, layout: RingLayout) -> Markup:
 def draw_member(member: Member, radius: float, *, shows_term: bool, is_subject: bool) -> Markup:
     """A member in the color of its role. A subject has a heavy ring, and never another color."""
     role = member.role if member.up and not member.paused else ""
-    is_crashed = not (member.up or member.membership)
+    is_crashed = member.status == "crashed"
     fill = colors.FOLLOWER
     ink = outline = INK
     dashes = None
@@ -166,7 +166,7 @@ def draw_member(member: Member, radius: float, *, shows_term: bool, is_subject: 
         fill = GROUND
         ink = outline = FAULT
         dashes = "6 5"
-    elif member.membership:
+    elif member.membership or not member.up:
         fill = GROUND
         dashes = "2 4"
     if role in ROLE_COLORS:

@@ -61,7 +61,7 @@ def thumbnail(stage: Stage) -> Markup:
 def captioned_frame(beat: Beat, width: float) -> Markup:
     """The end of a beat above its caption, for print."""
     markup, layout = draw_beat(beat, width)
-    below, height = caption(beat.caption, layout, 15)
+    below, height = caption(beat.caption, layout, 15, beat.after.marks)
     return image(layout.width, height, beat.caption, markup, below)
 
 
@@ -73,7 +73,7 @@ def still_image(frame: Frame, sentence: str) -> Markup:
         if waiting:
             times = ", ".join(f"{member.name} {member.timer_ms:,} ms" for member in waiting)
             sentence = f"Election timers: {times}. {sentence}"
-    below, height = caption(sentence, layout, 16)
+    below, height = caption(sentence, layout, 16, frame.marks)
     return image(WIDE, height, sentence, picture(frame, layout, subjects=()), below)
 
 
@@ -85,7 +85,7 @@ def film_strip(stage: Stage) -> Markup:
     if beats[0].after.log_grid:
         return log_strip(beats)
     layout = lay_out([beat.after for beat in beats], NARROW)
-    captions = [caption(beat.caption, layout, 14) for beat in beats]
+    captions = [caption(beat.caption, layout, 14, beat.after.marks) for beat in beats]
     height = max(layout.height + 80, *(bottom for _, bottom in captions))
     panels = []
     for index, beat in enumerate(beats):
@@ -105,7 +105,7 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
     for beat, board, shared in zip(beats, boards, layouts, strict=True):
         bottom = max((row.bottom for row in shared.rows.values()), default=shared.height)
         layout = replace(shared, height=bottom + 4)
-        below, height = caption(beat.caption, layout, 16)
+        below, height = caption(beat.caption, layout, 16, beat.after.marks)
         divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
         shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
         panels.append(placed(PixelBox(0, top), divider, shapes, below))
@@ -119,7 +119,7 @@ def log_strip(beats: Sequence[Beat]) -> Markup:
     top = 0.0
     for beat in beats:
         shapes, layout = draw_beat(beat, WIDE)
-        below, height = caption(beat.caption, layout, 16)
+        below, height = caption(beat.caption, layout, 16, beat.after.marks)
         divider = element("path", d=f"M0,0H{WIDE}", stroke=RULE) if top else Markup()
         panels.append(placed(PixelBox(0, top), divider, shapes, below))
         top += height
@@ -159,7 +159,7 @@ def picture(
     """Draw a frame, in which the elements whose IDs are among `subjects` stand out."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
     shapes += entry_sprites(frame, layout, subjects, subject_index)
-    resting = layout.resting_positions(frame)
+    resting = layout.resting_positions(frame, subjects)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
     cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
     for message in frame.drawn_messages:

@@ -15,9 +15,10 @@ export const members = (moment) =>
     return member ? [disc(moment, member)] : [];
   });
 
-/** A member that is not part of the cluster has not crashed. @type {(member: Member) => string} */
-export const roleOf = ({ up, paused, role, membership }) =>
-  up ? (paused ? "paused" : role) : membership ? "stopped" : "crashed";
+/** A member outside the cluster, or one that never ran, has not crashed.
+ * @type {(member: Member) => string} */
+export const roleOf = ({ up, paused, role, status }) =>
+  up ? (paused ? "paused" : role) : status === "crashed" ? "crashed" : "stopped";
 
 /** @type {(moment: Moment, member: Member) => Shape} */
 function disc(moment, member) {
@@ -28,8 +29,7 @@ function disc(moment, member) {
   const change = progress(time, schedule.changes, 2 * CHANGE_MS);
   const isNew = before !== undefined && roleOf(before) !== role;
   const voted = member.up && member.voted_for !== 0 && member.voted_for !== member.id;
-  const { meters } = frameOf(moment);
-  const isElecting = meters.some(({ kind, owner }) => kind === "votes" && owner === member.voted_for);
+  const isElecting = frameOf(moment).shown_votes.includes(member.id);
   const isTiny = radius < 30; // it has no room for the name of the role
   const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
   const hasStarted = member.membership !== "not started";
@@ -67,7 +67,7 @@ function disc(moment, member) {
     member.outdated === true && tag("outdated", radius + 8, "outdated"),
     showsVote
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
-      : milliseconds !== false && tag(milliseconds, radius + 8, "milliseconds"),
+      : milliseconds !== false && tag(timeLeft(moment, member), radius + 8, "milliseconds"),
   ]);
 }
 
@@ -79,7 +79,7 @@ const term = ({ term: now, was_term: was }, isTiny) =>
 
 /** What notes and messages keep clear of, besides the members. @type {(frame: Frame, layout: Layout) => Box[]} */
 export const obstacles = (frame, layout) => [
-  ...(layout.showsClient(frame) ? [clientBox(layout, frame.clients.at(-1)).box] : []),
+  ...(layout.showsClient(frame) ? [clientBox(layout, requestOf(frame)).box] : []),
   { x: layout.cluster.width - 58, y: 18, width: 116, height: 24 }, // the button for the other picture
   ...frame.links
     .filter((link) => !link.a_to_b || !link.b_to_a)
@@ -109,6 +109,10 @@ export function timerLeft({ beat, schedule, time, longestTimeout }, member) {
   if (time >= schedule.drained) return mix(ready, after, progress(time, schedule.changes, CHANGE_MS));
   return mix(before, ready, (time - schedule.begins) / (schedule.drained - schedule.begins));
 }
+
+/** The same in words. @type {(moment: Moment, member: Member) => string} */
+export const timeLeft = (moment, member) =>
+  `${Math.round(timerLeft(moment, member) * moment.longestTimeout).toLocaleString("en-US")} ms`;
 
 /** The election timer: it drains while the member waits, and a message from the leader refills it.
  * @type {(moment: Moment, member: Member) => Shape | undefined} */
@@ -166,6 +170,9 @@ export function arrow(at, goal) {
   return shape("path", { class: "arrow", d: "M0,-6L10,0L0,6Z", transform });
 }
 
+/** The request on the client's card. @type {(frame: Frame) => StageClient | undefined} */
+const requestOf = ({ clients, shows_client }) => (shows_client ? clients.at(-1) : undefined);
+
 /** The client's text, in rows, and a box that grows to fit them. @param {Layout} layout
  * @param {StageClient} [latest] */
 export function clientBox({ client: least }, latest) {
@@ -201,8 +208,7 @@ function wire({ client: start, at, ids, radius, reach }, id) {
  * @type {(moment: Moment) => Shape[]} */
 export function client(moment) {
   const { beat, layout, schedule, time } = moment;
-  const { clients } = time >= schedule.drained ? beat.after : beat.ready;
-  const latest = clients.at(-1);
+  const latest = requestOf(time >= schedule.drained ? beat.after : beat.ready);
   const isKnown = time >= schedule.changes;
   const shown = isKnown ? latest : beat.ready.clients.find((one) => one.id === latest?.id);
   const state = latest ? (shown?.state ?? "waiting") : "idle";

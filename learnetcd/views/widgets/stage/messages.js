@@ -11,7 +11,7 @@ import { widthOf } from "./typesetting.js";
 const DOT = 12;
 /** The room for a label, and for its brief form in a crowded ring. */
 const LABEL = 112;
-const BRIEF_LABEL = 72;
+const BRIEF_LABEL = 80;
 const BRIEF_HEIGHT = 20;
 const NARROWEST = 56;
 /** The room that an arrowhead needs, in any direction. */
@@ -23,8 +23,9 @@ const ALONG = 13;
  * @type {(moment: Moment, schedule: Schedule) => Shape[]} */
 export function messages(moment, { flights, effect }) {
   const { beat, layout, time } = moment;
+  const sent = flights.filter(({ start }) => start === 0).map(({ message }) => `message-${message.id}`);
   const [before, after] = [beat.ready, beat.after].map((frame) =>
-    restingPlaces(frame, layout, beat.subjects),
+    restingPlaces(frame, layout, [...sent, ...(beat.subjects ?? [])]),
   );
   const unfinished = flights.filter(({ moves }) => moves.some(({ until }) => time < until));
   const moving = new Set(unfinished.map(({ message }) => message.id));
@@ -123,7 +124,8 @@ const known = new WeakMap();
 
 /**
  * Where each message of a frame rests: at the free place that is nearest to its position on its link.
- * The caption's messages choose first. One for which even a brief label has no room becomes a dot.
+ * The beat's messages choose first. One for which even a brief label has no room becomes a dot.
+ * On a link, no label rests ahead of one that will arrive before it.
  * @type {(frame: Frame, layout: Layout, subjects?: string[]) => Map<string, Box>}
  */
 function restingPlaces(frame, layout, subjects = []) {
@@ -150,13 +152,27 @@ function restingPlaces(frame, layout, subjects = []) {
   /** @param {Message} message */
   const rank = ({ id, label }) => (label ? 1 + Number(subjects.includes(`message-${id}`)) : 0);
   for (const message of visible(frame).sort((a, b) => rank(b) - rank(a))) {
-    const points = candidates(message, layout, isBlocked(message, frame));
+    const queue = frame.messages.filter(
+      ({ label, sender, receiver }) => label && sender === message.sender && receiver === message.receiver,
+    );
+    const turn = queue.indexOf(message);
+    const position =
+      turn < 0 || queue.length < 2 ? message.position : 0.9 - (0.8 * turn) / (queue.length - 1);
+    /** @param {Point} point */
+    const left = (point) => distance(point, layout.at(message.receiver));
+    /** @param {Point} point */
+    const keepsOrder = (point) =>
+      queue.every((other, index) => {
+        const box = places.get(other.id);
+        return turn < 0 || !box || (index < turn ? left(box) < left(point) : left(point) < left(box));
+      });
+    const points = candidates({ ...message, position }, layout, isBlocked(message, frame));
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
       points
         .slice(0, count)
         .map((point) => ({ ...point, ...size }))
-        .find((box) => isFree(box, gap) && isFree(headOf(message, box, layout), 0));
+        .find((box) => keepsOrder(box) && isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
     const way = labelOf(message, false) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };

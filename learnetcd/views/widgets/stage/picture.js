@@ -200,7 +200,7 @@ export class Picture {
     ]);
     const ids = [...new Set([...after.members, ...everyState].map((member) => member.id))];
     const { width, height } = this.#clusterSize(ids.length);
-    const timeouts = everyState.map(({ timer, timer_ms }) => (timer && timer_ms ? timer_ms / timer : 0));
+    const timeouts = everyState.map(({ timeout_ms }) => timeout_ms);
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
     this.logsWidth = Math.max(this.logsWidth, wholeWidth(after));
     this.element.classList.toggle("long-logs", this.logsWidth > LONG_LOGS);
@@ -222,8 +222,7 @@ export class Picture {
       layout,
       button: this.#button,
     };
-    const hasTally = this.layers.includes("votes") && after.members.some(({ term }) => term > 0);
-    const timers = this.#steadyWidth && !layout.hasLogs && !hasTally ? timerRace(moment) : [];
+    const timers = this.#steadyWidth && !layout.hasLogs ? timerRace(moment) : [];
     const parts = [
       sides(moment),
       links(moment),

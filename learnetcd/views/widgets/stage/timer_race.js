@@ -1,7 +1,7 @@
 // The race between the election timers: a bar for each member, all on one scale. It stands where a projector
 // has neither logs nor meters to show.
 
-import { timerLeft } from "./members.js";
+import { timeLeft, timerLeft } from "./members.js";
 import { frameOf } from "./schedule.js";
 import { group, shape, text } from "./shapes.js";
 
@@ -34,12 +34,11 @@ function bar(moment, member, width) {
   const left = timerLeft(moment, member);
   const length = width - NAME - TIME;
   const box = { x: NAME, y: -BAR / 2, height: BAR, rx: 4 };
-  const milliseconds = Math.round(left * moment.longestTimeout).toLocaleString("en-US");
   return [
     name,
     shape("rect", { ...box, width: length, class: "spent" }),
     shape("rect", { ...box, width: (length * left).toFixed(1), class: left < 0.2 ? "left low" : "left" }),
-    text(width - 8, 0, `${milliseconds} ms`, "remaining"),
+    text(width - 8, 0, timeLeft(moment, member), "remaining"),
     member.role === "candidate" && text(NAME, BAR, "ran out, and started again", "restarted"),
   ];
 }

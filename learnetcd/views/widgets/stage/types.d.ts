@@ -42,6 +42,7 @@ interface Member {
   voted_for: number;
   timer: number | null;
   timer_ms: number | null;
+  timeout_ms: number;
   log: Tile[];
   last_index: number;
   commit_index: number;
@@ -92,6 +93,8 @@ interface Frame {
   marks?: string[];
   diverges_at: number;
   shows_terms?: boolean;
+  shows_client: boolean;
+  shown_votes: number[];
   log_grid?: LogGrid | null;
   lost?: Message[];
   arrived?: Message[];

@@ -82,7 +82,7 @@ def check_tallies(beat, expect):
     entries = [id_.split("-") for id_ in Sentence(beat.caption).elements if id_.startswith("entry")]
     indexes = {int(index) for _, _, index in entries}
     check_commit_rule(frame, expect)
-    for meter in meters_of(beat, frame):
+    for meter in meters_of(frame):
         if not meter.owner:
             continue
         owner = members[meter.owner]

@@ -148,13 +148,7 @@ def _vote_text(member: Member, frame: Frame) -> str:
     """A vote matters only until its term's election is over."""
     if member.was_leader or member.has_led:
         return "was leader"
-    has_leader = any(
-        other.role == "leader" and other.term >= member.term for other in frame.members
-    )
-    has_entries = any(tile.term == member.term for tile in member.log)
-    if (has_leader or has_entries) and not any(meter.kind == "votes" for meter in frame.meters):
-        return ""
-    return f"voted {frame.name(member.voted_for)}" if member.voted_for else ""
+    return f"voted {frame.name(member.voted_for)}" if member.id in frame.shown_votes else ""
 
 
 def _draw_foot(grid: Grid, box: Box, member: Member, frame: Frame, edge: str) -> None:

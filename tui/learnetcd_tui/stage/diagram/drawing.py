@@ -71,14 +71,17 @@ class Viewport:
         return lines[: self._height]
 
     def _fit_pending(self, rows: Sequence[DiagramRow]) -> list[DiagramRow]:
-        """The line, and as many of the messages below it as fit around the selected one."""
+        """The line, and as many of the messages below it as fit. Older ones are hidden first."""
         if not rows:
             return []
+        own = _sent_in(self._state, rows)
+        own_past = sum(row.step >= self._state.view.beat.first for row in self._past)
+        share = max(RESERVED_ROWS, self._height // 2) - 1
+        spare = self._height - 1 - own_past
+        room = max(1, min(share, len(own)), min(max(share, len(own)), spare))
         selected = self._state.selected_mark
-        position = next((y for y, row in enumerate(rows) if selected in _ids(row)), 0)
-        room = max(RESERVED_ROWS, self._height // 2) - 1
-        first = max(0, position - room + 1)
-        visible = rows[first : first + room]
+        ranked = sorted(rows, key=lambda row: (selected not in _ids(row), row not in own))
+        visible = [row for row in rows if row in ranked[:room]]
         hidden = sum(len(row.marks) for row in rows) - sum(len(row.marks) for row in visible)
         title = f"{PENDING} (↑↓ for {hidden} more)" if hidden else PENDING
         return [_line_with(title, rows[0]), *visible]
@@ -139,8 +142,10 @@ class Viewport:
 
 
 def _sent_in(state: StageState, pending: Sequence[DiagramRow]) -> list[DiagramRow]:
-    """The rows of the messages that the current beat has sent."""
-    return [row for row in pending if row.step >= state.view.beat.first]
+    """The rows of the messages that the current beat has sent, or that its caption is about."""
+    beat = state.view.beat
+    subjects = {subject.removeprefix("message-") for subject in beat.subjects}
+    return [row for row in pending if row.step >= beat.first or _ids(row) & subjects]
 
 
 def _ids(row: DiagramRow) -> set[str]:

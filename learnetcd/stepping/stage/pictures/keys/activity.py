@@ -131,13 +131,19 @@ class ClientActivityDrawing:
         self._draw_arrows(read.seen, label, tone, is_outgoing=False)
 
     def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
-        """Spell out a transaction that is new, wrote nothing, or made the latest one fail."""
+        """Spell out a transaction that is new, the latest to fail, or the cause of that failure."""
         run = self._run
-        self._evidence += [version.id for version in failed_on(run, exchange)]
-        reasons = {version.id for version in failed_on(run, run.exchanges[-1])}
+        latest = run.exchanges[-1]
+        reasons = {version.id for version in failed_on(run, latest)}
         has_won = any(version.id in reasons for version in exchange.written)
-        is_current = run.exchanges[-1].revision == run.store.revision  # nothing has expired since
-        if run.is_new(exchange) or (has_won and is_current) or not exchange.written:
+        has_lost = exchange == latest and not exchange.written
+        is_current = latest.revision == run.store.revision  # nothing has expired since
+        if (
+            run.is_new(exchange)
+            or exchange.record.is_open
+            or (is_current and (has_won or has_lost))
+        ):
+            self._evidence += [version.id for version in failed_on(run, exchange)]
             self._notes += transaction_notes(run, exchange, txn)
 
     def _draw_write(self, write: Exchange) -> None:

@@ -1,0 +1,168 @@
+"""Relevance: which tallies and which client's request are shown beside a caption.
+
+    S2 writes x=1 to disk and acknowledges it.
+
+Beside this caption, a frame keeps the leader's count of x=1, and the card of `put x=1`. It drops
+the count of an outdated leader's entry, and the votes of a candidate beyond a partition. Both
+editions apply these rules to their frames, so that no view has to choose.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from learnetcd.stepping.labels import Label
+from learnetcd.stepping.labels.requests import message_label
+from learnetcd.stepping.stage.model import Beat, Client, Frame, Message, Meter, Tile, map_frames
+
+COUNTED_MESSAGES = {
+    "votes": ("vote-request", "ballot", "crossed-ballot"),
+    "commit": ("entry", "ack", "reject"),
+    "read": (),
+}
+"""The kinds of message that belong to each kind of meter."""
+
+
+def with_relevant_meters(
+    beat: Beat, subjects: Collection[str], entries: Collection[Tile], messages: Collection[Message]
+) -> Beat:
+    """Keep the meters that concern a caption, the most relevant first.
+
+    The caption is about its `subjects`, the beat's `focus`, and some entries and messages.
+    """
+    named = {member.id for member in beat.after.members if f"member-{member.id}" in subjects}
+    named.update(beat.focus)
+    earlier_wins = [one for one in beat.before.meters if one.kind == "votes" and one.reached]
+    is_election = any(subject.startswith("meter-votes") for subject in subjects)
+    new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
+
+    def is_relevant(meter: Meter, frame: Frame) -> bool:
+        if meter.id in subjects or meter.kind == "read" or _has_rival(meter, frame):
+            return True
+        if meter in earlier_wins:
+            return False
+        if meter.kind == "commit" and entries:
+            return _has_any(meter.owner, entries, beat.after)
+        if meter.kind == "commit" and is_election:
+            return False
+        if meter.kind == "votes" and (meter.owner, meter.term) in new_votes:
+            return True
+        return meter.owner in named or _has_traffic(meter, messages)
+
+    def rank(meter: Meter) -> tuple[bool, bool, bool, int]:
+        is_focus = meter.owner in beat.focus
+        return meter.id in subjects, is_focus, _has_traffic(meter, messages), meter.term
+
+    def select(frame: Frame) -> Frame:
+        is_overview = beat.first > beat.last or (beat.kind == "violation" and not is_election)
+        meters = (meter for meter in frame.meters if is_overview or is_relevant(meter, frame))
+        return replace(frame, meters=tuple(sorted(meters, key=rank, reverse=True)))
+
+    return map_frames(beat, select)
+
+
+def moved_messages(beat: Beat) -> list[Message]:
+    """The messages that leave, arrive or are lost in a beat."""
+    return [one.message for one in beat.flights if one.start == 0 or one.fate != "travels"]
+
+
+def _votes(frame: Frame, voters: Collection[int]) -> set[tuple[int, int]]:
+    """The candidate and the term of each of some members' votes."""
+    return {(member.voted_for, member.term) for member in frame.members if member.id in voters}
+
+
+def _has_rival(meter: Meter, frame: Frame) -> bool:
+    """Whether these are the votes of one of two leaders in the same term."""
+    leaders = [one for one in frame.members if one.role == "leader" and one.term == meter.term]
+    return meter.kind == "votes" and len(leaders) > 1
+
+
+def _has_any(owner: int, entries: Collection[Tile], frame: Frame) -> bool:
+    """Whether a member's log has any of some entries. Another term makes it another entry."""
+    logs = (member.log for member in frame.members if member.id == owner)
+    own = {(tile.index, tile.term) for log in logs for tile in log}
+    return any((tile.index, tile.term) in own for tile in entries)
+
+
+def _has_traffic(meter: Meter, messages: Collection[Message]) -> bool:
+    """Whether a meter's owner has sent or received any of the messages that it counts."""
+    own = (one for one in messages if meter.owner in (one.sender, one.receiver))
+    return any(message.kind in COUNTED_MESSAGES[meter.kind] for message in own)
+
+
+def with_relevant_client(beat: Beat, subjects: Collection[str], entries: Collection[Tile]) -> Beat:
+    """Put the request that a computed caption is about on the card, or else one that waits.
+
+    An earlier response is not shown, and neither is a request beside another request's entry.
+    """
+    writes = {text for text in _texts(entries) if text.pairs}
+    active = _active_requests(beat)
+
+    def rank(client: Client) -> tuple[bool, bool, bool, bool]:
+        is_named = f"client-{client.id}" in subjects
+        is_open = client.state == "watching" or (client.state == "waiting" and not writes)
+        return is_named, client.id in active, _entry_text(client) in writes, is_open
+
+    def select(frame: Frame) -> Frame:
+        client = max(reversed(frame.clients), key=rank, default=None)
+        if client and any(rank(client)):
+            return _with_card(frame, client)
+        return replace(frame, shows_client=False)
+
+    return map_frames(beat, select) if beat.first <= beat.last else beat
+
+
+def with_mentioned_client(
+    beat: Beat, entries: Collection[Tile], requests: Sequence[Client]
+) -> Beat:
+    """Put the request that a written caption mentions on the card, however old it is.
+
+    An author may refer to a response in any words, so the card is otherwise left as it is.
+    """
+    if not beat.after.clients:
+        return beat
+    shown = beat.after.clients[-1]
+    words = re.findall(r"\w+", beat.caption)
+    texts = _texts(entries)
+    active = _active_requests(beat)
+
+    def rank(client: Client) -> tuple[bool, bool, bool]:
+        is_named = client.name in words and client.name != "client"
+        is_write = _entry_text(client) in texts and Label(shown.request).verb != "get"
+        return is_named, client.id in active, is_write
+
+    mentioned = max([shown, *reversed(requests)], key=rank)
+    if mentioned.id == shown.id:
+        return beat
+    if mentioned.id in active:  # the earlier frames cannot have its response yet
+        return replace(beat, after=_with_card(beat.after, mentioned))
+    return map_frames(beat, lambda frame: _with_card(frame, mentioned))
+
+
+def _with_card(frame: Frame, client: Client) -> Frame:
+    others = (other for other in frame.clients if other.id != client.id)
+    return replace(frame, clients=(*others, client), shows_client=True)
+
+
+def _active_requests(beat: Beat) -> set[int]:
+    """The requests that are sent, or get a response, in a beat."""
+    traveling = {flight.message.id for flight in beat.flights}
+    earlier = {client.id: client.status for client in beat.before.clients}
+    return {
+        client.id
+        for hop in beat.hops
+        for client in hop.after.clients
+        if earlier.get(client.id, client.status) != client.status
+        or {f"request-{client.id}", f"response-{client.id}"} & traveling
+    }
+
+
+def _texts(entries: Collection[Tile]) -> set[Label]:
+    return {Label(tile.text).without_options for tile in entries}
+
+
+def _entry_text(client: Client) -> str:
+    """The text of a request's entry: `x=1` for `put x=1`."""
+    return message_label(client.request)

@@ -1,0 +1,176 @@
+"""What is drawn beside a caption is about that caption, and timers are true, in both editions."""
+
+from collections import Counter
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from learnetcd.stepping.labels import fit_label
+from learnetcd.stepping.session.opening import new_cluster
+from learnetcd.stepping.session.session import Session
+from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.stage import Frame, Stage, subjects
+from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM, Transit
+from learnetcd.stepping.tiny_cluster.beats import frames
+from learnetcd.stepping.tiny_cluster.run import open_run
+from learnetcd.views.figures.stage.stage_still import captioned_frame
+from tests.lectures.helpers import rehearsed_lecture
+from tests.stepping.stage.claims.frames import assert_claim
+from tests.stepping.stage.claims.reader import Reader
+from tests.stepping.stage.claims.screen import check_screen
+from tests.stepping.stage.claims.stepper import Stepper
+from tests.stepping.tiny_cluster.copies import act, play_until
+
+
+def full_screens(seed):
+    reader = (Reader, Stepper)[seed % 2](seed)
+    for _ in reader.play():
+        yield reader.stage
+
+
+def tiny_screens(seed):
+    random = Random(seed)
+    run = open_run(seed=seed)
+    for _ in range(50):
+        if random.random() < 0.15:
+            action = random.choice(run.actions())
+            action.perform(action.default)
+        else:
+            run.next()
+        yield run
+
+
+@pytest.mark.parametrize(
+    ("screens", "seed"), [(full_screens, 0), (full_screens, 1), (tiny_screens, 2)]
+)
+def test_a_generated_run_has_no_leftovers_and_true_timers(screens, seed):
+    counts = Counter()
+
+    def expect(kind, *claim):
+        counts[kind] += 1
+        assert_claim(kind, *claim)
+
+    for run in screens(seed):
+        check_screen(run, expect)
+    assert counts["a ring has the timer"] > 0
+    assert counts["an election starts on time"] > 0
+
+
+def unchanged(beat, *_):
+    return beat
+
+
+def with_empty_rings(beat, names):
+    members = tuple(replace(member, timer=0.01) for member in beat.before.members)
+    return replace(beat, ready=replace(beat.before, members=members))
+
+
+EVERY_VOTE = property(lambda frame: [member.id for member in frame.members if member.voted_for])
+
+FAULTS = {
+    "has no tally": (full_screens, subjects, "with_relevant_meters", unchanged),
+    "old response is gone": (full_screens, subjects, "with_relevant_client", unchanged),
+    "the tally's term": (full_screens, Frame, "shown_votes", EVERY_VOTE),
+    "timer has one value": (tiny_screens, frames, "with_timers_run_down", with_empty_rings),
+}
+
+
+@pytest.mark.parametrize("kind", FAULTS)
+def test_the_check_finds_a_leftover_of_each_kind(kind, monkeypatch):
+    screens, *fault = FAULTS[kind]
+
+    def expect(found, *claim):
+        if kind in found:
+            assert_claim(found, *claim)
+
+    def search():
+        for seed in range(10):
+            for run in screens(seed):
+                check_screen(run, expect)
+
+    monkeypatch.setattr(*fault)
+    with pytest.raises(AssertionError, match=kind):
+        search()
+
+
+def test_a_commit_has_no_tally_of_the_outdated_leaders_entry():
+    session = Session(new_cluster(default_setup(5, seed=1)))
+    for command in ("elect S1", "settle", "cut 1|2345", "put S1 x=2", "elect S2", "settle"):
+        session.act(command)
+    session.act("put S2 x=3")
+    stage = Stage(session)
+    beats = [stage.next().beat for _ in range(4)]
+    about_write = [beat for beat in beats if "x=3" in beat.caption]
+    assert any("commit" in beat.caption for beat in about_write)
+    assert {meter.owner for beat in about_write for meter in beat.after.meters} == {2}
+
+
+@pytest.mark.parametrize("width", range(4, 11))
+def test_the_rejections_differ_at_every_width(width):
+    assert len({fit_label(label, width) for label in (NO_VOTE, OLD_TERM, MISMATCH)}) == 3
+
+
+def test_the_tiny_edition_tells_an_old_term_from_a_mismatch():
+    run = open_run()
+    play_until(run, "Only heartbeats")
+    old_leader = run.moment.leader
+    act(run, f"Isolate {old_leader}")
+    play_until(run, "Only heartbeats")
+    act(run, "Heal the network")
+    play_until(run, "Only heartbeats")
+    act(run, f"Crash {old_leader}")
+    act(run, f"Write to {run.moment.leader}")
+    play_until(run, "Only heartbeats")
+    (follower,) = {"S1", "S2", "S3"} - {old_leader, run.moment.leader}
+    act(run, f"Time out {follower}")
+    play_until(run, "Only heartbeats")
+    act(run, f"Restart {old_leader}")
+    play_until(run, "Only heartbeats")
+    transits = (one for beat in run.beats() for one in beat.occurrences if isinstance(one, Transit))
+    rejections = {(f"S{one.receiver}", one.label) for one in transits if one.kind == "reject"}
+    assert rejections == {(old_leader, OLD_TERM), (follower, MISMATCH)}
+
+
+def test_a_written_caption_has_the_card_of_the_write_that_it_mentions():
+    cards = {
+        str(beat.caption): beat.after.client
+        for run in rehearsed_lecture("majority").runs
+        for beat in Stage(run).beats()
+    }
+    about_b = [client for caption, client in cards.items() if "majority has b" in caption]
+    about_ann = [client for caption, client in cards.items() if "Ann" in caption]
+    assert about_b
+    assert {client.name for client in about_b + about_ann} == {"Ann"}
+
+
+def test_a_comparison_is_shown_only_in_the_step_of_its_transaction():
+    stage = Stage.open("v3-lease", api="scene")
+    stage.seek(0)
+    session = stage.session
+    session.act("Ann: v3 txn S1 if create(lock)=9 then put file=ann")
+    session.act("settle")
+
+    def notes():
+        return " ".join(note.text for row in stage.view().beat.board.rows for note in row.notes)
+
+    assert "(no such key)" in notes()
+    session.act("Bob: v3 put S1 lock=bob")
+    session.act("settle")
+    assert "(no such key)" not in notes()
+
+
+def test_a_still_says_that_a_rule_is_off():
+    assert "rule off: own-term" in captioned_frame(Stage.open("fig8").beats()[-1], 720)
+
+
+def test_a_member_that_a_scene_has_not_started_has_not_crashed(tmp_path):
+    scene = tmp_path / "first.txt"
+    scene.write_text(
+        "claim: S3 is new.\npicture: raft\nstart: crash S3\n\ncrash S2\nrestart S3\ncrash S3\n"
+    )
+    stage = Stage.open(str(scene))
+    statuses = [[member.status for member in beat.after.members[1:]] for beat in stage.beats()]
+    assert statuses[0] == ["follower", "not started"]
+    assert statuses[1] == ["crashed", "not started"]
+    assert statuses[-1] == ["crashed", "crashed"]
