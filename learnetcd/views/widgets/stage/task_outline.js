@@ -15,6 +15,9 @@ export function renderOutline({ title, rows, selected, waiting }, select) {
     span("task-name", task),
     div("task-calls", ...calls.map(callButton)),
   ]);
-  const waits = waiting.flatMap(([task, label]) => [span("task-name waiting", task), span("task-wait", label)]);
+  const waits = waiting.flatMap(([task, label]) => [
+    span("task-name waiting", task),
+    span("task-wait", label),
+  ]);
   return [html("strong", {}, title), ...cells, ...waits];
 }
