@@ -74,7 +74,8 @@ def test_the_code_is_one_click_away_and_follows_the_beats(page, width):
     view.type("ArrowRight")
     expect(view.stage.locator(".code-title")).to_contain_text("handle_vote_request")
     expect(view.panel.locator(".decisive").first).to_contain_text("it has not voted in this term")
-    expect(view.panel.locator(".decisive").last).to_be_in_viewport()
+    for text in ("can_vote", "up_to_date", "raft.vote ="):
+        expect(view.panel.locator(".decisive", has_text=text)).to_be_in_viewport()
     is_below = view.panel.bounding_box()["y"] > view.button("Next").bounding_box()["y"]
     assert is_below == (width == 390)
     view.type("Escape")

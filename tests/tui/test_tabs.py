@@ -247,7 +247,7 @@ def test_code_is_colored_and_follows_the_run_to_the_decisive_line():
     async def scenario(user):
         await user.type("j", "right")
         assert "advance_commit" in user.screen
-        assert "facts.index <= facts.quorum_index" in user.screen
+        assert "raft.log.commit_to(on_majority)" in user.screen
         assert "▶" in user.screen
         await user.type("home")
         assert "def advance_commit" in user.screen

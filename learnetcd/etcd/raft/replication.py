@@ -433,7 +433,7 @@ def advance_commit(raft: Raft) -> bool:
     on_majority = quorum_index(raft, stored_by_member)
     if on_majority <= committed:
         return False
-    # An entry of an earlier term could still be overwritten (Figure 8).
+    # Figure 8: an earlier term's entry could still be overwritten.
     verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, on_majority))
     if not verdict.allowed:
         raft.trace(CommitHeldBack(on_majority, verdict))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import count
 
@@ -28,6 +28,7 @@ class ProposalHeld(TraceEvent):
     """A client's request cannot be proposed yet."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.proposals:propose"
+    work: ClassVar[Work] = ("hold_reason",)
     citation: ClassVar[str] = "etcd/raft node.go: no proposals without a leader; Thesis §10.2.2"
     request_id: int
     reason: str
@@ -58,6 +59,7 @@ class RequestAnswered(TraceEvent):
     """A response was sent to a client."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.clients:reply"
+    work: ClassVar[Work] = ("read", "reply")
     citation: ClassVar[str] = "Raft §5.3: the result is returned once the entry is applied"
     request_id: int
     request: object
@@ -73,6 +75,7 @@ class LocalReadAnswered(RequestAnswered):
     """A read was served from this member's local store, without contacting other members."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.clients:submit"
+    work: ClassVar[Work] = ("read", "reply")
     citation: ClassVar[str] = "etcd v2: a local read may be stale"
 
 
@@ -81,6 +84,7 @@ class WatchBegan(TraceEvent):
     """A client started watching a key."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.clients:watch"
+    work: ClassVar[Work] = ("watchers.watch", "register_watcher")
     citation: ClassVar[str] = "etcd v2: wait=true"
     request_id: int
     request: object
@@ -94,6 +98,7 @@ class WatcherTold(TraceEvent):
     """A watcher was notified of an event."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.watches:notify_watcher"
+    work: ClassVar[Work] = ("NotifyWatcher",)
     citation: ClassVar[str] = "etcd v2: a watch returns one event, unless it is a stream"
     request_id: int
     action: str
@@ -158,6 +163,7 @@ class RequestTimedOut(TraceEvent):
     """A client's request timed out."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.clients:expire"
+    work: ClassVar[Work] = ("timeout_error", "Reply")
     citation: ClassVar[str] = "etcd: error 300, request timed out"
     request_id: int
     request: object

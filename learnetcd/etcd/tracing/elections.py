@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, join_member_names, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names, member_name
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import count
@@ -15,6 +15,7 @@ class ElectionTimerDrawn(TraceEvent):
     """A member will start an election unless it hears from a leader before this timeout."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:draw_timeout"
+    work: ClassVar[Work] = ("election_timeout",)
     citation: ClassVar[str] = "Raft §5.2: randomized election timeouts"
     aside: ClassVar[bool] = True
     ticks: int
@@ -28,6 +29,7 @@ class ElectionStarted(TraceEvent):
     """A member started an election and requested votes."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:campaign"
+    work: ClassVar[Work] = ("send_promise", "raft.send")
     citation: ClassVar[str] = "Raft §5.2; Figure 2, rules for candidates"
     term: int
     pre_vote: bool
@@ -47,6 +49,7 @@ class BecameCandidate(TraceEvent):
     """A follower became a candidate."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:become_candidate"
+    work: ClassVar[Work] = ("enter_term", "vote", "enter_role")
     citation: ClassVar[str] = "Raft §5.2"
     landmark: ClassVar[bool] = True
     term: int
@@ -72,6 +75,7 @@ class VoteGranted(TraceEvent):
     """A member granted its vote. The response is sent once the vote is durable."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:handle_vote_request"
+    work: ClassVar[Work] = ("vote", "send_promise")
     citation: ClassVar[str] = "Raft §5.2, §5.4.1"
     candidate: int
     term: int
@@ -89,6 +93,7 @@ class VoteRefused(TraceEvent):
     """A member rejected a vote request."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:handle_vote_request"
+    work: ClassVar[Work] = ("send_promise",)
     citation: ClassVar[str] = "Raft §5.2, §5.4.1"
     candidate: int
     term: int
@@ -105,6 +110,7 @@ class VoteCounted(TraceEvent):
     """A candidate received a voter's response."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:count_vote"
+    work: ClassVar[Work] = ("votes.setdefault", "tally_votes")
     citation: ClassVar[str] = "Raft §5.2"
     voter: int
     granted: bool
@@ -127,6 +133,7 @@ class BecameLeader(TraceEvent):
     """A candidate won the election."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:become_leader"
+    work: ClassVar[Work] = ("become_leader", "tally_votes")
     citation: ClassVar[str] = "Raft §5.2; Figure 2, rules for candidates"
     term: int
     voters: tuple[int, ...]
@@ -143,6 +150,7 @@ class ElectionLost(TraceEvent):
     """A candidate received too many rejections to win."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:count_vote"
+    work: ClassVar[Work] = ("become_follower", "tally_votes")
     citation: ClassVar[str] = "etcd/raft stepCandidate"
     term: int
     pre_vote: bool
@@ -157,6 +165,7 @@ class TermRaised(TraceEvent):
     """A member saw a higher term than its own."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:become_follower"
+    work: ClassVar[Work] = ("become_follower",)
     citation: ClassVar[str] = "Raft §5.1; Figure 2, rules for all servers"
     old: int
     new: int
@@ -172,6 +181,7 @@ class CandidateGaveUp(TraceEvent):
     """A candidate reverted to follower."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:become_follower"
+    work: ClassVar[Work] = ("become_follower",)
     citation: ClassVar[str] = "Raft §5.2"
     term: int
 
@@ -184,6 +194,7 @@ class LeaderSteppedDown(TraceEvent):
     """A leader stepped down and became a follower."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:become_follower"
+    work: ClassVar[Work] = ("become_follower",)
     citation: ClassVar[str] = "Raft §5.1"
     old_term: int
     term: int
@@ -199,6 +210,7 @@ class LeaderLearned(TraceEvent):
     """A member learned who the leader of its term is."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:follow"
+    work: ClassVar[Work] = ("role.leader", "become_follower")
     citation: ClassVar[str] = "Raft §5.2"
     leader: int
     term: int
@@ -225,6 +237,7 @@ class CandidateIgnored(TraceEvent):
     """A vote request was ignored, because it would only disrupt an active leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.raft:Raft.step"
+    work: ClassVar[Work] = ("ignores_candidate",)
     citation: ClassVar[str] = "Raft §6; Thesis §4.2.3"
     candidate: int
     leader: int
@@ -243,6 +256,7 @@ class OldTermIgnored(TraceEvent):
     """A message from an earlier term was ignored or rejected."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.raft:Raft.handle_stale_term"
+    work: ClassVar[Work] = ("handle_stale_term",)
     citation: ClassVar[str] = "Raft §5.1"
     sender: int
     what: str
@@ -266,6 +280,7 @@ class QuorumChecked(TraceEvent):
     """A leader counted the members that responded during the last election timeout."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.election:check_quorum"
+    work: ClassVar[Work] = ("tally_votes",)
     citation: ClassVar[str] = "Thesis §6.2"
     heard: tuple[int, ...]
     needed: int
@@ -281,6 +296,7 @@ class TransferStarted(TraceEvent):
     """A leader started a leadership transfer."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.transfer:transfer_to"
+    work: ClassVar[Work] = ("transfer_target", "send_append")
     citation: ClassVar[str] = "Thesis §3.10"
     target: int
 
@@ -306,6 +322,7 @@ class TimeoutNowSent(TraceEvent):
     """The target of a leadership transfer is up to date, so the leader sent it TimeoutNow."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.transfer:send_timeout_now"
+    work: ClassVar[Work] = ("send_timeout_now",)
     citation: ClassVar[str] = "Thesis §3.10"
     target: int
 

@@ -26,6 +26,9 @@ from learnetcd.util.text import join_with_and
 Name = Callable[[int], str]
 """Returns the name of the member with an ID."""
 
+Work = tuple[str, ...]
+"""Functions and attributes, each by the end of its dotted name: `log.append`, `vote`."""
+
 
 def member_name(member: int) -> str:
     """Name a member as the simulator and the lessons do: S1, S2, ...
@@ -50,6 +53,12 @@ class TraceEvent:
 
     source: ClassVar[str]
     """The code that emits the event, as `module:qualified.name`."""
+
+    work: ClassVar[Work] = ()
+    """What the code calls or sets to do what the event reports. The Code tab marks those lines.
+
+    It shows the function that ran the first of these, or else the second, and so on.
+    """
 
     citation: ClassVar[str]
     """The part of the paper, the thesis or etcd's behavior that the event illustrates."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
 
@@ -14,6 +14,7 @@ class ChangeProposed(TraceEvent):
     """A membership change was appended to the log. It takes effect when it is applied."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.membership:check_change"
+    work: ClassVar[Work] = ("pending_change_index",)
     citation: ClassVar[str] = "etcd/raft: takes effect when applied; Thesis §4.1: when appended"
     index: int
     text: str
@@ -41,6 +42,7 @@ class ConfigurationChanged(TraceEvent):
     """A membership change was applied."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.membership:handle_change_applied"
+    work: ClassVar[Work] = ("raft.configuration",)
     citation: ClassVar[str] = "etcd/raft applyConfChange"
     old: str
     new: str
@@ -67,6 +69,7 @@ class ReadForwarded(TraceEvent):
     """A follower requested a read index from its leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.reads:request_read_index"
+    work: ClassVar[Work] = ("raft.send",)
     citation: ClassVar[str] = "Thesis §6.4"
     leader: int
 
@@ -90,6 +93,7 @@ class ReadWaits(TraceEvent):
     """The leader cannot provide a read index yet."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.reads:handle_read_request"
+    work: ClassVar[Work] = ("broadcast_heartbeat", "early_reads.append")
     citation: ClassVar[str] = "Raft §8; Thesis §6.4"
     verdict: Verdict[Any]
     read_round: int
@@ -104,6 +108,7 @@ class ReadIndexGiven(TraceEvent):
     """A read may be served once this index has been applied."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.reads:send_read_index"
+    work: ClassVar[Work] = ("send_read_index",)
     citation: ClassVar[str] = "Thesis §6.4"
     member: int
     read_index: int

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, join_member_names, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names, member_name
 from learnetcd.etcd.tracing.rule import Verdict
 from learnetcd.util.fast_dataclass import fast_dataclass
 
@@ -21,6 +21,7 @@ class LeaderAppended(TraceEvent):
     """A leader appended entries to its own log."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:append_as_leader"
+    work: ClassVar[Work] = ("log.append",)
     citation: ClassVar[str] = "Raft §5.3; Figure 2, rules for leaders"
     first: int
     last: int
@@ -40,6 +41,7 @@ class ProposalForwarded(TraceEvent):
     """A follower forwarded a proposal to its leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:propose"
+    work: ClassVar[Work] = ("raft.send",)
     citation: ClassVar[str] = "etcd/raft stepFollower; Thesis §6.2"
     leader: int
     count: int
@@ -53,6 +55,7 @@ class ProposalDropped(TraceEvent):
     """A proposal was dropped and will never be committed."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:propose"
+    work: ClassVar[Work] = ("drop_proposal",)
     citation: ClassVar[str] = "etcd/raft ErrProposalDropped"
     reason: str
 
@@ -65,6 +68,7 @@ class AppendSent(TraceEvent):
     """A leader sent AppendEntries: new entries, a probe, or an updated commit index."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:send_append"
+    work: ClassVar[Work] = ("raft.send",)
     citation: ClassVar[str] = "Raft §5.3"
     member: int
     first: int
@@ -87,6 +91,7 @@ class HeartbeatsSent(TraceEvent):
     """A leader sent a heartbeat to every other member."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:broadcast_heartbeat"
+    work: ClassVar[Work] = ("raft.send",)
     citation: ClassVar[str] = "Raft §5.2"
     members: tuple[int, ...]
     read_round: int
@@ -103,6 +108,7 @@ class HeartbeatHeard(TraceEvent):
     """A follower received a heartbeat from its leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_heartbeat"
+    work: ClassVar[Work] = ("election_started_at",)
     citation: ClassVar[str] = "Raft §5.2"
     leader: int
     commit_index: int
@@ -115,7 +121,8 @@ class HeartbeatHeard(TraceEvent):
 class EntriesAccepted(TraceEvent):
     """The previous entry matched. The acknowledgment is sent once the entries are durable."""
 
-    source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append"
+    source: ClassVar[str] = "learnetcd.etcd.raft.replication:append_entries"
+    work: ClassVar[Work] = ("log.append", "send_promise")
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries"
     leader: int
     first: int
@@ -139,7 +146,8 @@ class EntriesAccepted(TraceEvent):
 class EntriesRemoved(TraceEvent):
     """A follower removed entries that conflicted with its leader's log."""
 
-    source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append"
+    source: ClassVar[str] = "learnetcd.etcd.raft.replication:truncate_on_conflict"
+    work: ClassVar[Work] = ("remove_from",)
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 3"
     first: int
     last: int
@@ -154,7 +162,8 @@ class EntriesRemoved(TraceEvent):
 class AppendRefused(TraceEvent):
     """A follower rejected AppendEntries because the previous entry did not match."""
 
-    source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append"
+    source: ClassVar[str] = "learnetcd.etcd.raft.replication:reject_append"
+    work: ClassVar[Work] = ("reject_append",)
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 2"
     leader: int
     verdict: Verdict[Any]
@@ -172,6 +181,7 @@ class AppendNotNeeded(TraceEvent):
     """AppendEntries was ignored because it started before the follower's commit index."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append"
+    work: ClassVar[Work] = ("send_promise",)
     citation: ClassVar[str] = "etcd/raft handleAppendEntries"
     leader: int
     commit_index: int
@@ -184,7 +194,8 @@ class AppendNotNeeded(TraceEvent):
 class NextIndexMovedBack(TraceEvent):
     """A leader lowered a follower's next index to find the point where their logs match."""
 
-    source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append_response"
+    source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append_rejection"
+    work: ClassVar[Work] = ("handle_rejection", "send_append")
     citation: ClassVar[str] = "Raft §5.3"
     member: int
     previous_index: int
@@ -202,6 +213,7 @@ class MatchAdvanced(TraceEvent):
     """A member acknowledged that it has stored entries durably."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:handle_append_response"
+    work: ClassVar[Work] = ("acknowledge",)
     citation: ClassVar[str] = "Raft §5.3; Figure 2, matchIndex"
     member: int
     match_index: int
@@ -239,6 +251,7 @@ class EntryCommitted(TraceEvent):
     """A leader committed entries that a quorum has stored. They can no longer be lost."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:advance_commit"
+    work: ClassVar[Work] = ("commit_to", "match_indexes", "quorum_index")
     citation: ClassVar[str] = "Raft §5.3, §5.4.2"
     first: int
     last: int
@@ -255,6 +268,7 @@ class CommitHeldBack(TraceEvent):
     """A quorum has stored an entry, but the leader cannot commit it yet."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:advance_commit"
+    work: ClassVar[Work] = ("quorum_index", "match_indexes")
     citation: ClassVar[str] = "Raft §5.4.2, Figure 8"
     index: int
     verdict: Verdict[Any]
@@ -269,6 +283,7 @@ class CommitLearned(TraceEvent):
     """A follower learned a new commit index from its leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.replication:update_commit_index"
+    work: ClassVar[Work] = ("commit_to",)
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 5"
     first: int
     last: int
@@ -283,6 +298,7 @@ class EntriesDurable(TraceEvent):
     """Entries became durable and will now survive a crash of this member."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.send_after_sync:handle_saved"
+    work: ClassVar[Work] = ("mark_durable_to", "release_promises")
     citation: ClassVar[str] = "Raft Figure 2: log[] is persistent"
     first: int
     last: int
@@ -296,6 +312,7 @@ class SnapshotSent(TraceEvent):
     """A leader sent a snapshot, because it has compacted entries that a follower needs."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.compaction:send_snapshot"
+    work: ClassVar[Work] = ("raft.send",)
     citation: ClassVar[str] = "Raft §7"
     member: int
     index: int
@@ -336,6 +353,7 @@ class SnapshotAccepted(TraceEvent):
     """A follower replaced its entire log with a snapshot from the leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.raft.compaction:handle_snapshot"
+    work: ClassVar[Work] = ("log.restore",)
     citation: ClassVar[str] = "Raft §7; Figure 13"
     leader: int
     index: int

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
 from learnetcd.etcd.tracing.replication import describe_entries
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import count, join_with_and
@@ -15,6 +15,7 @@ class MemberStarted(TraceEvent):
     """A member started and loaded its persistent state from disk."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.member:Member.__init__"
+    work: ClassVar[Work] = ("Raft",)
     citation: ClassVar[str] = "Raft Figure 2, persistent state"
     snapshot_index: int
     last_index: int
@@ -35,6 +36,7 @@ class LogWritten(TraceEvent):
     """Records were written to the write-ahead log. They are not durable until they are synced."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.persistence:save"
+    work: ClassVar[Work] = ("WriteWal", "SyncWal")
     citation: ClassVar[str] = "Raft Figure 2, persistent state; etcd wal.Save"
     batch: int
     first: int
@@ -65,6 +67,7 @@ class LogSynced(TraceEvent):
     """Everything written up to and including this batch is now durable."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.persistence:handle_synced"
+    work: ClassVar[Work] = ("raft.saved",)
     citation: ClassVar[str] = "Raft Figure 2: updated on stable storage before responding to RPCs"
     aside: ClassVar[bool] = True
     batch: int
@@ -78,6 +81,16 @@ class EntryApplied(TraceEvent):
     """A committed entry was applied to the store."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.apply:apply_entry"
+    work: ClassVar[Work] = (
+        "keys.put",
+        "keys.delete",
+        "leases.grant",
+        "result_of",
+        "change_applied",
+        "_execute",
+        "_check_access",
+        "member.applied_index",
+    )
     citation: ClassVar[str] = "Raft Figure 2: rules for all servers, lastApplied"
     index: int
     term: int
@@ -112,6 +125,7 @@ class KeysExpired(TraceEvent):
     """Keys expired according to the leader's clock, unless that rule is disabled."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.expiry:apply"
+    work: ClassVar[Work] = ("expire_next", "notify_watchers")
     citation: ClassVar[str] = "etcd v2: expiry goes through the log, so all members agree"
     keys: tuple[str, ...]
     etcd_index: int
@@ -149,6 +163,7 @@ class StoreRestored(TraceEvent):
     """The store was replaced by a snapshot from the leader."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.snapshots:restore"
+    work: ClassVar[Work] = ("store",)
     citation: ClassVar[str] = "Raft §7; Figure 13, step 8"
     index: int
     etcd_index: int
@@ -167,6 +182,7 @@ class SnapshotTaken(TraceEvent):
     """A member took a snapshot of its own store."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.snapshots:take_if_due"
+    work: ClassVar[Work] = ("capture_snapshot", "SaveSnapshot")
     citation: ClassVar[str] = "Raft §7; etcd --snapshot-count"
     index: int
     term: int
@@ -183,6 +199,7 @@ class SnapshotSaved(TraceEvent):
     """A snapshot that the member took is now durable."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.snapshots:handle_saved"
+    work: ClassVar[Work] = ("raft.compact",)
     citation: ClassVar[str] = "Raft §7"
     index: int
     landmark: ClassVar[bool] = True
@@ -196,6 +213,7 @@ class LogCompacted(TraceEvent):
     """A member discarded log entries that a snapshot covers."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.snapshots:handle_saved"
+    work: ClassVar[Work] = ("raft.compact",)
     citation: ClassVar[str] = "Raft §7"
     first_index: int
     """The index of the first remaining entry."""

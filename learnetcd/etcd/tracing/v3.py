@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.etcd.tracing.event import Name, TraceEvent, member_name
+from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, member_name
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import count, format_lease_id, join_truncated, join_with_and, printable
 
@@ -23,6 +23,7 @@ class BranchTaken(TraceEvent):
     """A transaction evaluated its comparisons and selected a branch."""
 
     source: ClassVar[str] = "learnetcd.etcd.store_v3.transaction:choose_branch"
+    work: ClassVar[Work] = ("COMPARE.verdict",)
     citation: ClassVar[str] = "etcd 3.4 etcdserver/apply.go, compareToPath"
     comparisons: tuple[tuple[bool, str], ...]
     """For each comparison, whether it was true, and a description."""
@@ -43,6 +44,7 @@ class KeysCompacted(TraceEvent):
     """The history of all keys was compacted up to a revision."""
 
     source: ClassVar[str] = "learnetcd.etcd.store_v3.mvcc:Mvcc.compact"
+    work: ClassVar[Work] = ("begin_compaction",)
     citation: ClassVar[str] = "etcd 3.4 mvcc/kvstore.go, Compact"
     revision: int
     current: int
@@ -96,6 +98,7 @@ class LeaseEnded(TraceEvent):
     """A lease was revoked, and its keys were deleted."""
 
     source: ClassVar[str] = "learnetcd.etcd.store_v3.mvcc:Mvcc.revoke"
+    work: ClassVar[Work] = ("leases.remove", "delete")
     citation: ClassVar[str] = "etcd 3.4 lease/lessor.go, Revoke"
     lease: int
     keys: tuple[bytes, ...]
@@ -116,6 +119,7 @@ class V3WatcherTold(TraceEvent):
     """A notification was sent to a v3 watcher."""
 
     source: ClassVar[str] = "learnetcd.etcd.member.api_v3.v3_watches:notify_watcher"
+    work: ClassVar[Work] = ("NotifyV3Watcher",)
     citation: ClassVar[str] = "etcd 3.4 mvcc/watchable_store.go, notify"
     request_id: int
     told: str

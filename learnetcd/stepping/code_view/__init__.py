@@ -7,8 +7,9 @@
 The code runs under a tracer, so it needs no annotations, and the view cannot differ from what ran.
 
 Modules, in reading order: `view` (what a pane draws), `tracer` (records calls), `values` (reads the
-values in a statement without running it again), `replay` (the full edition's code for an event),
-`task_outline` (the calls of one step, by task).
+values in a statement without running it again), `abridging` (what a pane leaves out), `conditions`
+(a rule's condition as one line), `replay` (the full edition's code for an event), `task_outline`
+(the calls of one step, by task).
 """
 
 from learnetcd.stepping.code_view.tracer import Call, call_of, record

@@ -1,5 +1,11 @@
 """The full edition's code for a trace event, from replaying its step on a copy of the world.
 
+    class EntryCommitted(TraceEvent):
+        work = ("commit_to",)           shows `advance_commit`, and marks `raft.log.commit_to(...)`
+
+An event names its *work*: the functions that are called, or the attributes that are set, to do what
+it reports. The replay finds the call that ran those statements, so code can move freely.
+
 The full edition is `learnetcd.etcd`, as opposed to `learnetcd.tiny`. A *symbol* names one of its
 functions as `module:function`.
 """
@@ -7,90 +13,121 @@ functions as `module:function`.
 from __future__ import annotations
 
 import ast
+import sys
+from collections.abc import Iterator, Sequence
+from traceback import walk_stack
+from types import CodeType
+from typing import NamedTuple
 
-from learnetcd.etcd.tracing import (
-    TraceEvent,
-    clients,
-    elections,
-    member_name,
-    membership,
-    replication,
-    storage,
-)
-from learnetcd.stepping.code_view.tracer import Call, record
-from learnetcd.stepping.code_view.view import CodeLine, CodeView, view_of
+from learnetcd.etcd.tracing import TraceEvent, member_name
+from learnetcd.stepping.code_view.tracer import Call, Selection, call_of, record
+from learnetcd.stepping.code_view.view import CodeLine, CodeView, view_of, view_of_work
 from learnetcd.stepping.simulator.timeline import Timeline
 from learnetcd.util import compiled
 from learnetcd.util.source_lookup import source_of
 
 COMPILED = "The compiled core cannot be traced. To see which lines ran, set LEARNETCD_COMPILED=0."
 
-DECIDED_IN: dict[type[TraceEvent], str] = {
-    elections.BecameLeader: "learnetcd.etcd.raft.election:count_vote",
-    replication.EntriesAccepted: "learnetcd.etcd.raft.replication:append_entries",
-    replication.AppendRefused: "learnetcd.etcd.raft.replication:append_entries",
-    replication.EntriesRemoved: "learnetcd.etcd.raft.replication:append_entries",
-    replication.NextIndexMovedBack: "learnetcd.etcd.raft.replication:handle_append_rejection",
-    storage.EntryApplied: "learnetcd.etcd.store_v3.mutations:put",
-    storage.MemberStarted: "learnetcd.etcd.member.recovery:recover",
-    membership.ReadIndexGiven: "learnetcd.etcd.raft.reads:release_reads",
-    clients.RequestAnswered: "learnetcd.etcd.member.clients:respond_if_waiting",
-    clients.LocalReadAnswered: "learnetcd.etcd.member.api_v3.v3_reads:submit",
-}
-"""The functions that decide events whose `source` is another function."""
+
+class _Emission(NamedTuple):
+    """The moment at which a member emitted an event."""
+
+    event: TraceEvent
+    running: dict[Call, ast.AST]
+    """The calls on the stack, innermost first, each with the statement that it was running."""
+    call_count: int
+    """How many calls the step had made by then."""
 
 
 def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent) -> CodeView:
-    """The call that led a member to emit an event in a step."""
+    """The call that did the work of an event, or else the one that emitted it."""
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
-    for symbol in (DECIDED_IN.get(type(event)), event.source):
-        if not symbol:
+    names = {work.rpartition(".")[2] for work in event.work}
+
+    def is_wanted(code: CodeType) -> bool:
+        return not names.isdisjoint(code.co_names) or event.source.endswith(f":{code.co_qualname}")
+
+    calls, emissions = _replay(timeline, step, member, is_wanted)
+    # A step may apply several entries, and only one of them is wanted.
+    start = 0
+    for emission in emissions:
+        if type(emission.event) is not type(event):
             continue
-        if calls := _replay(timeline, step, member, event, symbol):
-            call, effect = calls[0]
-            return view_of(call, name, effect=effect)
+        if repr(emission.event) == repr(event):  # an error in an event equals only itself
+            finished = reversed(calls[start : emission.call_count])
+            if view := _view_of_emission(emission, [*finished], name):
+                return view
+        start = emission.call_count
     return listing(name, event.source, reason="")
 
 
-def code_of_call(timeline: Timeline, step: int, member: int, symbol: str) -> CodeView:
+def _view_of_emission(emission: _Emission, finished: list[Call], member: str) -> CodeView | None:
+    """Search for the event's first work, then for its second: on the stack, then earlier."""
+    event = emission.event
+    verdict = getattr(event, "verdict", None)
+    for work in event.work:
+        for call in (*emission.running, *finished):
+            if _statements_doing(call, [work]):
+                return view_of_work(call, member, _statements_doing(call, event.work), verdict)
+    for call, statement in emission.running.items():
+        return view_of_work(call, member, [statement], verdict)
+    return None
+
+
+def code_of_call(timeline: Timeline, step: int, member: int, symbol: str, *work: str) -> CodeView:
     """A member's first call of a function in a step, which need not have emitted an event."""
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, symbol, COMPILED)
-    for call, _ in _replay(timeline, step, member, None, symbol):
-        return view_of(call, name)
+    module, _, function = symbol.partition(":")
+    calls, _ = _replay(timeline, step, member, function)
+    for call in calls:
+        if call.path.endswith(module.replace(".", "/") + ".py"):
+            statements = _statements_doing(call, work)
+            return view_of_work(call, name, statements) if statements else view_of(call, name)
     return listing(name, symbol, reason="")
 
 
 def _replay(
-    timeline: Timeline, step: int, member: int, wanted: TraceEvent | None, symbol: str
-) -> list[tuple[Call, ast.AST]]:
-    """Replay a step, and return its calls of `symbol`, each with the last statement that it ran.
-
-    The calls that led to the event come first, with the statement that was running at that moment.
-    """
-    candidates: list[tuple[Call, ast.AST]] = []
+    timeline: Timeline, step: int, member: int, only: Selection
+) -> tuple[list[Call], list[_Emission]]:
+    """Replay a step. Return its calls of the chosen functions, and a member's events."""
+    emissions = []
 
     def on_event(emitter: int, event: TraceEvent) -> None:
         # This runs during `world.decide` below, while `record` is filling `calls`.
-        if calls and emitter == member and type(event) is type(wanted):
-            # A step may apply several entries, and only one of them is wanted.
-            position = 0 if event == wanted else len(candidates)
-            candidates.insert(position, (calls[-1], _latest_statement(calls[-1])))
+        if emitter == member:
+            stack = [call_of(frame) for frame, _ in walk_stack(sys._getframe())]
+            running = {call: next(reversed(call.ran)) for call in stack if call}
+            emissions.append(_Emission(event, running, len(calls)))
 
     world = timeline.world_at(step - 1).fork(tracer=on_event)
-    module, _, function = symbol.partition(":")
-    with record([compiled.SOURCE / "etcd"], only=function) as calls:
+    with record([compiled.SOURCE / "etcd"], only) as calls:
         world.decide(timeline.decision(step))
-    candidates += [(call, _latest_statement(call)) for call in calls]
-    file = module.replace(".", "/") + ".py"
-    return [(call, statement) for call, statement in candidates if call.path.endswith(file)]
+    return calls, emissions
 
 
-def _latest_statement(call: Call) -> ast.AST:
-    return list(call.ran)[-1]
+def _statements_doing(call: Call, work: Sequence[str]) -> list[ast.AST]:
+    """The statements of a call that ran, and that call or set one of these names."""
+    endings = tuple(f".{name}" for name in work)
+    return [
+        statement
+        for statement in call.ran
+        if any(f".{name}".endswith(endings) for name in names_called_or_set(statement))
+    ]
+
+
+def names_called_or_set(node: ast.AST) -> Iterator[str]:
+    """Such as `raft.log.append` or `raft.vote`. A statement's blocks are left out."""
+    if isinstance(node, ast.Call):
+        yield ast.unparse(node.func)
+    elif isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+        yield ast.unparse(node)
+    for child in ast.iter_child_nodes(node):
+        if not isinstance(child, ast.stmt):
+            yield from names_called_or_set(child)
 
 
 def listing(member: str, symbol: str, reason: str) -> CodeView:

@@ -14,15 +14,17 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from inspect import CO_OPTIMIZED, isfunction, ismethod
 from pathlib import Path
-from types import FrameType, SimpleNamespace
+from types import CodeType, FrameType
 from typing import Any
 
-from learnetcd.etcd.tracing import Clause, Rule, Verdict
+from learnetcd.etcd.tracing import Rule, Verdict
 from learnetcd.stepping.code_view.values import Reader, ValueNote, short
 from learnetcd.util.trace_function import set_trace
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 TraceFunction = Callable[[FrameType, str, Any], Any]
+Selection = str | Callable[[CodeType], bool]
+"""The name of the functions to record, or a test for them. An empty name selects all."""
 
 
 class TracedSource:
@@ -100,11 +102,13 @@ class Call:
 
 
 @contextmanager
-def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> Iterator[list[Call]]:
+def record(
+    files: Iterable[str | Path] | Mapping[str, str], only: Selection = ""
+) -> Iterator[list[Call]]:
     """Trace the calls in some files or folders, and list them in the order of their starts.
 
     For code that was compiled from a string, pass `{file name: text}`. With `only`, record just the
-    functions of that name. An earlier tracer is restored afterward; if it is written in Python, as
+    selected functions. An earlier tracer is restored afterward; if it is written in Python, as
     a guard against endless loops is, it also keeps running.
     """
     outer = sys.gettrace()
@@ -124,33 +128,12 @@ def call_of(frame: FrameType) -> Call | None:
     return tracer.call if isinstance(tracer, _FrameTracer) else None
 
 
-def comparison(clause: Clause[Any], facts: object) -> tuple[str, str]:
-    """The expression that decides a clause, and its values. A student's clause has only a name."""
-    holds = clause.holds
-    if not isfunction(holds) or not holds.__module__.startswith("learnetcd.etcd."):
-        return clause.name, ""
-    path = holds.__code__.co_filename
-    line = holds.__code__.co_firstlineno
-    with record([path], only=holds.__name__) as calls:
-        outcome = holds(facts)
-    if calls:
-        for statement, note in reversed(calls[0].ran.items()):
-            if note and isinstance(statement, ast.If | ast.Return):
-                first_line, _, _ = ast.unparse(statement).partition("\n")
-                return first_line, note.text
-    # A lambda has no statements to record, so read its expression directly.
-    source = parse_source(Path(path).read_text("utf-8"))
-    for node in ast.walk(source.statements[line]):
-        if isinstance(node, ast.Lambda) and node.lineno == line:
-            frame: Any = SimpleNamespace(f_locals={"facts": facts}, f_globals=holds.__globals__)
-            return ast.unparse(node.body), Reader(frame, {}).condition(node.body, outcome).text
-    return clause.name, ""
-
-
 class _Recorder:
     """The global trace function's state. It decides which frames to follow."""
 
-    def __init__(self, files: Iterable[str | Path], only: str, outer: TraceFunction | None) -> None:
+    def __init__(
+        self, files: Iterable[str | Path], only: Selection, outer: TraceFunction | None
+    ) -> None:
         self.texts = dict(files) if isinstance(files, Mapping) else {}
         self.names = {str(file) for file in files}
         self.folders = tuple(f"{name}/" for name in self.names)
@@ -182,6 +165,11 @@ class _Recorder:
         tracer = frame.f_trace if frame else None
         return tracer if isinstance(tracer, _FrameTracer) and tracer.recorder is self else None
 
+    def _is_selected(self, code: CodeType) -> bool:
+        if callable(self.only):
+            return self.only(code)
+        return self.only in ("", code.co_name, code.co_qualname)
+
     def _is_recorded(self, frame: FrameType) -> bool:
         code = frame.f_code
         if not code.co_flags & CO_OPTIMIZED or code.co_name.startswith("<"):
@@ -192,7 +180,7 @@ class _Recorder:
         """Add a `Call` for this frame, and return it. Return None if it is not to be recorded."""
         code = frame.f_code
         path = frame.f_code.co_filename
-        if self.only not in ("", code.co_name, code.co_qualname) or not self._is_recorded(frame):
+        if not self._is_selected(code) or not self._is_recorded(frame):
             return None
         if path not in self.texts:
             self.texts[path] = Path(path).read_text(encoding="utf-8")

@@ -12,6 +12,7 @@ import ast
 import operator
 from collections import Counter
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum
 from inspect import getattr_static
@@ -90,15 +91,14 @@ class Reader:
         """The part of a condition that decided it, with its values filled in."""
         try:
             match test:
-                case ast.BoolOp(op=op, values=parts) if isinstance(op, ast.Or) == outcome:
-                    # A true `or` and a false `and` stop at the first part with that value.
-                    for part in parts:
-                        if bool(self._read_plain(part)) == outcome:
-                            return self.condition(part, outcome)
+                case ast.BoolOp(op=op) if isinstance(op, ast.Or) == outcome:
+                    if (part := self.deciding_part(test, outcome)) is not test:
+                        return self.condition(part, outcome)
                 case ast.BoolOp(op=op, values=parts):
                     if all(isinstance(part, ast.Compare) for part in parts):
                         word = " and " if isinstance(op, ast.And) else " or "
-                        text = word.join(map(self._filled_in, parts))
+                        compared = [part for part in parts if not _tests_for_none(part)] or parts
+                        text = word.join(map(self._filled_in, compared))
                         return ValueNote(f"{text} is {outcome}", is_comparison=True)
                     return ValueNote(str(outcome), self.condition(parts[-1], outcome).depends_on)
                 case ast.UnaryOp(op=ast.Not(), operand=operand):
@@ -113,6 +113,15 @@ class Reader:
         except UNREADABLE:
             pass  # show the outcome alone
         return ValueNote(str(outcome))
+
+    def deciding_part(self, test: ast.expr, outcome: bool) -> ast.expr:
+        """The part at which a true `or` or a false `and` stopped, or else the whole condition."""
+        if isinstance(test, ast.BoolOp) and isinstance(test.op, ast.Or) == outcome:
+            with suppress(*UNREADABLE):
+                for part in test.values:
+                    if bool(self._read_plain(part)) == outcome:
+                        return part
+        return test
 
     def _filled_in(self, test: ast.expr) -> str:
         """Format a comparison with values in place of its operands: `2 == 3`."""
@@ -182,6 +191,13 @@ class Reader:
         return value
 
 
+def _tests_for_none(test: ast.expr) -> bool:
+    match test:
+        case ast.Compare(ops=[ast.Is() | ast.IsNot()], comparators=[ast.Constant(value=None)]):
+            return True
+    return False
+
+
 def _is_literal(node: ast.expr) -> bool:
     """Whether an expression is a constant, or a tuple, list or set of constants."""
     parts = node.elts if isinstance(node, ast.Tuple | ast.List | ast.Set) else [node]
@@ -204,6 +220,8 @@ def short(value: object) -> str:
         return ", ".join(f"{count} × {name}" for name, count in counts.items())
     for depth in range(MAX_DEPTH, 0, -1):
         text = _format(value, depth)
+        if len(text) > MAX_WIDTH and is_dataclass(type(value)) and depth > 1:
+            text = _format_dataclass(value, depth, omits_defaults=True)
         if len(text) <= MAX_WIDTH:
             return "" if text == "…" else text
     return _truncate(text)
@@ -234,7 +252,7 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
     return "…"
 
 
-def _format_dataclass(value: Any, depth: int) -> str:  # noqa: ANN401
+def _format_dataclass(value: Any, depth: int, *, omits_defaults: bool = False) -> str:  # noqa: ANN401
     kind = type(value)
     name: str = kind.__name__
     if not depth:
@@ -243,7 +261,8 @@ def _format_dataclass(value: Any, depth: int) -> str:  # noqa: ANN401
     for field in fields(kind):
         item = getattr(value, field.name, ...)  # an object under construction lacks some fields
         text = _format(item, depth - 1)
-        if text != "…":
+        is_omitted = omits_defaults and text == _format(field.default, depth - 1)
+        if text != "…" and not is_omitted:
             parts.append(f"{field.name}={text}")
     return f"{name}({', '.join(parts)})" if parts else name
 

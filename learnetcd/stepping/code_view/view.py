@@ -4,7 +4,8 @@
     if is_newer:
 
 The *deciding* statements are the condition that settled the call, followed by the assignments from
-which its outcome came. The last of them is the *decisive* one, which the pane emphasizes.
+which its outcome came. The last of them is the *decisive* one, which the pane emphasizes. If it is
+known which statements did a call's *work*, those are decisive, with the condition that led to them.
 """
 
 from __future__ import annotations
@@ -12,18 +13,19 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from typing import Any
 
-from learnetcd.stepping.code_view.tracer import Call, Function, TracedSource, comparison, own_lines
+from learnetcd.etcd.tracing import Verdict
+from learnetcd.stepping.code_view.abridging import FOLDED, abridge, omitted_statements
+from learnetcd.stepping.code_view.conditions import describe_condition
+from learnetcd.stepping.code_view.tracer import Call, own_lines
 from learnetcd.stepping.code_view.values import ValueNote
 
 MAX_VALUES = 4
 MAX_CALLERS = 2
 MAX_ARGUMENTS_WIDTH = 72
-CLAUSE_INDENT = 8
+CLAUSE_INDENT = 4
 """How far a rule's clauses are indented from the statement that evaluates it."""
-TEACHING_BRANCHES = ("exercise :=", "planted_bugs.")
-"""The condition of a branch that exists only for an exercise or a lesson has one of these."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,20 +72,42 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
     return max(calls, key=rank, default=None)
 
 
-def view_of(
-    call: Call, member: str, decisive: str = "", *, effect: ast.AST | None = None, line: int = 0
-) -> CodeView:
-    """The view of a call. Below a line that evaluates a rule, it lists the rule's comparisons.
+def view_of(call: Call, member: str, decisive: str = "", *, line: int = 0) -> CodeView:
+    """The view of a call. Below a line that evaluates a rule, it lists the rule's conditions.
 
-    A caller that knows more can pass text from the `decisive` line, the number of that `line`, or
-    the statement whose `effect` is to be explained by the condition that led to it.
+    A caller that knows more can pass text from the `decisive` line, or the number of that `line`.
     """
     if line and call.source.statement_at(line) in call.ran:
         deciding = [call.source.statement_at(line)]
     elif statements := _statements_with(call, decisive):
         deciding = [statements[-1]]
     else:
-        deciding = _deciding_statements(call, effect)
+        deciding = _deciding_statements(call)
+    return _build_view(call, member, deciding, marked=deciding[-1:])
+
+
+def view_of_work(
+    call: Call, member: str, work: list[ast.AST], verdict: Verdict[Any] | None = None
+) -> CodeView:
+    """Mark the statements that did the work, and their reason: a verdict, or else a comparison."""
+    reasons = [node for node, verdicts in call.verdicts.items() if verdict in verdicts]
+    deciding = (reasons or _guards_of(call, work[0]))[-1:]
+    return _build_view(call, member, deciding, marked=[*deciding, *work])
+
+
+def _guards_of(call: Call, statement: ast.AST) -> list[ast.AST]:
+    """The comparisons that led into the blocks around a statement, outermost first."""
+    guards = []
+    for node, note in _notes(call).items():
+        is_branch = isinstance(node, ast.If | ast.While) and note.is_comparison
+        if is_branch and any(statement in ast.walk(part) for part in getattr(node, "body", ())):
+            guards.append(node)
+    return guards
+
+
+def _build_view(
+    call: Call, member: str, deciding: list[ast.AST], marked: list[ast.AST]
+) -> CodeView:
     docstring = ast.get_docstring(call.definition) or ""
     first_paragraph, _, _ = docstring.partition("\n\n")
     return CodeView(
@@ -91,7 +115,7 @@ def view_of(
         path=_short_path(call.path),
         callers=call.callers[-MAX_CALLERS:],
         function=call.function,
-        lines=_code_lines(call, deciding),
+        lines=_code_lines(call, deciding, marked),
         summary=" ".join(first_paragraph.split()),
     )
 
@@ -102,55 +126,32 @@ def _short_path(path: str) -> str:
     return package + inside if package else path.rpartition("/")[2]
 
 
-def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
-    """The function without its docstring and unused teaching branches. A comment is one line."""
-    definition = call.definition
-    values = _chosen_values(call, deciding)
+def _code_lines(call: Call, deciding: list[ast.AST], marked: list[ast.AST]) -> tuple[CodeLine, ...]:
+    """The function without the statements that a reader can skip. A comment is one line."""
+    values = _chosen_values(call, deciding, marked)
     ran = _lines_taken(call)
-    decisive = deciding[-1] if deciding else None
     clauses = {
-        _last_line(node): _clause_lines(call, node, node is decisive) for node in call.verdicts
+        _last_line(node): _clause_lines(call, node, node in marked) for node in call.verdicts
     }
-    emphasized = range(0)
-    if decisive and not clauses.get(_last_line(decisive)):  # or else its clauses are emphasized
-        emphasized = own_lines(decisive)
-    omitted = set(own_lines(definition.body[0]) if ast.get_docstring(definition) else ())
-    for branch in _unused_teaching_branches(call):
-        omitted.update(range(branch.lineno, (branch.end_lineno or 0) + 1))
-    indent = call.source.lines[definition.lineno - 1][: definition.col_offset]
+    emphasized: set[int] = set()
+    for node in marked:
+        if not clauses.get(_last_line(node)):  # or else its clauses are emphasized
+            emphasized.update(own_lines(node))
     lines: list[CodeLine] = []
-    for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
-        text = call.source.lines[number - 1].removeprefix(indent)
-        if number in omitted:
-            continue
+    for numbers, text in abridge(call, marked):
         if lines and _is_comment(text) and _is_comment(lines[-1].text):
             comment = lines[-1].text + text.strip().removeprefix("#")  # a pane wraps it
             lines[-1] = replace(lines[-1], text=comment)
         else:
+            number = numbers[0]
             # `else:` is not a statement, so the tracer never sees it run.
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
-            value = values.get(number, "")
-            is_decisive = number in emphasized
-            lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive))
-            lines += clauses.get(number, ())
+            value = values.get(numbers[-1], "")
+            if text.endswith(FOLDED) and number not in emphasized:
+                value = ""  # its condition is evidently false
+            lines.append(CodeLine(number, text, has_run, value, number in emphasized))
+            lines += clauses.get(numbers[-1], ())
     return tuple(lines)
-
-
-def _unused_teaching_branches(call: Call) -> list[ast.If]:
-    branches = _teaching_branches(call.source, call.definition)
-    return [branch for branch in branches if branch.body[0] not in call.ran]
-
-
-@lru_cache(maxsize=256)
-def _teaching_branches(source: TracedSource, definition: Function) -> tuple[ast.If, ...]:
-    """A function's branches for exercises and lessons. None of them has an `else`."""
-    branches = []
-    for node in ast.walk(definition):
-        if isinstance(node, ast.If) and not node.orelse:
-            condition = source.lines[node.lineno - 1]
-            if any(marker in condition for marker in TEACHING_BRANCHES):
-                branches.append(node)
-    return tuple(branches)
 
 
 def _last_line(statement: ast.AST) -> int:
@@ -171,7 +172,7 @@ def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[Cod
     lines = []
     for verdict in call.verdicts[statement]:
         for clause, (holds, reason) in zip(verdict.evaluated, verdict.reasons(), strict=False):
-            text, value = comparison(clause, verdict.facts)
+            text, value = describe_condition(clause, verdict.facts)
             decides = is_decisive and holds == verdict.allowed
             line = CodeLine(
                 number=0,
@@ -204,9 +205,8 @@ def _statements_with(call: Call, text: str) -> list[ast.AST]:
 def _notes(call: Call) -> dict[ast.AST, ValueNote]:
     """The statements' values. A condition that has gone both ways in a loop has none."""
     notes = {}
-    omitted = _unused_teaching_branches(call)
     for node, note in call.ran.items():
-        if note is None or not note.text or node in omitted:
+        if note is None or not note.text:
             continue
         was_entered = isinstance(node, ast.If) and node.body[0] in call.ran
         if not (was_entered and note.text.endswith("False")):
@@ -214,23 +214,16 @@ def _notes(call: Call) -> dict[ast.AST, ValueNote]:
     return notes
 
 
-def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
+def _deciding_statements(call: Call) -> list[ast.AST]:
     """The condition that settled the call, then the assignments that its outcome came from."""
     ran = list(call.ran)
-    notes = _notes(call)
-    if effect:
-        ran = ran[: ran.index(effect) + 1]
     if call.raised_at:
         return [call.raised_at]
     if rules := [node for node in ran if node in call.verdicts]:
         return [rules[-1]]
-    if effect is None:
-        return _last_condition_and_inputs(ran, notes)
-    for node in reversed(ran):
-        is_guard = node in notes and effect in ast.walk(node)
-        if is_guard and (notes[node].is_comparison or isinstance(node, ast.Match)):
-            return [node]
-    return []
+    skipped = omitted_statements(call)
+    notes = {node: note for node, note in _notes(call).items() if node not in skipped}
+    return _last_condition_and_inputs(ran, notes)
 
 
 def _last_condition_and_inputs(
@@ -255,22 +248,23 @@ def _last_condition_and_inputs(
     return chain
 
 
-def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
+def _chosen_values(call: Call, deciding: list[ast.AST], marked: list[ast.AST]) -> dict[int, str]:
     """By line: the arguments, and the values that have the most to do with the decision."""
-    used = {name for node in deciding for name in _names(getattr(node, "test", node))}
-    notes = _notes(call)
-    decisive = deciding[-1] if deciding else None
-    if decisive:
+    used = {name for node in (*deciding, *marked) for name in _names(getattr(node, "test", node))}
+    skipped = omitted_statements(call, marked)
+    notes = {node: note for node, note in _notes(call).items() if node not in skipped}
+    if marked:
+        first = min(marked, key=lambda node: own_lines(node).start)
         order = list(call.ran)
-        for node in order[order.index(decisive) :]:
-            if own_lines(node).start < own_lines(decisive).start:
+        for node in order[order.index(first) :]:
+            if own_lines(node).start < own_lines(first).start:
                 notes.pop(node, None)  # its value is from a later pass through a loop
 
     def rank(node: ast.AST) -> tuple[bool, bool, bool]:
         is_used = any(used & _names(target) for target in _targets(node))
-        return node is decisive, is_used, notes[node].is_comparison
+        return node in marked, is_used, notes[node].is_comparison
 
-    texts = _informative_texts(call, notes, decisive)
+    texts = _informative_texts(call, notes, deciding[-1] if deciding else None)
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]
     values = {_last_line(node): texts[node] for node in chosen}
     return {_last_line(call.definition): _format_arguments(call), **values}
@@ -305,8 +299,12 @@ def _targets(statement: ast.AST) -> list[ast.expr]:
 
 
 def _format_arguments(call: Call) -> str:
-    """The call's arguments. If they do not fit, the longest are left out."""
-    arguments = [f"{name} = {text}" for name, text in call.argument_texts.items() if text]
+    """The call's arguments. If they do not fit, the longest are left out.
+
+    `effects` is only the list in which a member collects its output.
+    """
+    texts = call.argument_texts.items()
+    arguments = [f"{name} = {text}" for name, text in texts if text and name != "effects"]
     while len(", ".join(arguments)) > MAX_ARGUMENTS_WIDTH:
         arguments.remove(max(arguments, key=len))
     return ", ".join(arguments)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from learnetcd.etcd.member.request import V3MemberResponse
 from learnetcd.etcd.raft import messages
@@ -31,9 +32,24 @@ from learnetcd.stepping.stage.model import Beat
 from learnetcd.stepping.stage.steps import KINDS, RANKS, Step
 
 NO_CODE = CodeView("", "", (), "", (), "No member runs any code in this step.")
+LOST = replace(NO_CODE, summary="No member runs any code for a message that does not arrive.")
+
+PROPOSAL_EVENTS = (
+    replication.LeaderAppended,
+    replication.ProposalForwarded,
+    replication.ProposalDropped,
+    clients.ProposalHeld,
+)
 
 TOPIC_EVENTS: dict[str, tuple[type[TraceEvent], ...]] = {
-    "request": (replication.LeaderAppended, replication.ProposalForwarded),
+    "timeout": (elections.ElectionStarted,),
+    "log-behind": (elections.VoteRefused,),
+    "follow": (elections.LeaderLearned,),
+    "heartbeat": (replication.HeartbeatHeard,),
+    "request": PROPOSAL_EVENTS,
+    "quorum-read": PROPOSAL_EVENTS,
+    "watch": (clients.WatchBegan,),
+    "apply": (storage.EntryApplied,),
     "read": (clients.RequestAnswered, membership.ReadForwarded, membership.ReadWaits),
     "resend": (replication.EntriesAccepted, replication.AppendSent),
     "local-read": (clients.LocalReadAnswered,),
@@ -50,28 +66,35 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
     v3.BranchTaken: 0,
     v3.KeysCompacted: 0,
     v3.LeaseEnded: 0,
+    storage.KeysExpired: 0,
     storage.EntryApplied: 1,
 }
 """In a picture other than Raft's, these events come first."""
 
-AFTER_FSYNC = "learnetcd.etcd.raft.send_after_sync:handle_saved"
+AFTER_FSYNC = ("learnetcd.etcd.raft.send_after_sync:handle_saved", *replication.EntriesDurable.work)
 LEARNER_CHECK = "learnetcd.etcd.api_v3.state:needs_voter"
 
-HANDLERS: dict[type[messages.Message], str] = {
-    messages.RequestVoteReply: "raft.election:count_vote",
-    messages.RequestPreVoteReply: "raft.election:count_vote",
-    messages.AppendEntriesReply: "raft.replication:handle_append_response",
-    messages.Heartbeat: "raft.election:follow",
-    messages.HeartbeatReply: "raft.replication:handle_heartbeat_response",
-    messages.ForwardReadReply: "raft.reads:handle_read_response",
-    messages.ForwardTransfer: "raft.transfer:transfer",
-    messages.TimeoutNow: "raft.transfer:handle_timeout_now",
-}
-"""In `learnetcd.etcd`, the functions that decide about a message that deserves no beat."""
+FOLLOW = ("raft.election:follow", "election_started_at")
 
-SILENT_HANDLERS: dict[type[messages.Message], str] = {
-    messages.AppendEntries: "raft.election:follow",
-    messages.ForwardProposal: "member.proposals:handle_forwarded",
+HANDLERS: dict[type[messages.Message], tuple[str, ...]] = {
+    messages.RequestVoteReply: ("raft.election:count_vote",),
+    messages.RequestPreVoteReply: ("raft.election:count_vote",),
+    messages.AppendEntriesReply: ("raft.replication:handle_append_response", "acknowledge"),
+    messages.Heartbeat: FOLLOW,
+    messages.HeartbeatReply: (
+        "raft.replication:handle_heartbeat_response",
+        "recent_active",
+        "send_append",
+    ),
+    messages.ForwardReadReply: ("raft.reads:handle_read_response", "ready_reads.append"),
+    messages.ForwardTransfer: ("raft.transfer:transfer", "transfer_to"),
+    messages.TimeoutNow: ("raft.transfer:handle_timeout_now", "start_election"),
+}
+"""For a message that deserves no beat: its handler in `learnetcd.etcd`, followed by its work."""
+
+SILENT_HANDLERS: dict[type[messages.Message], tuple[str, ...]] = {
+    messages.AppendEntries: FOLLOW,
+    messages.ForwardProposal: ("member.proposals:handle_forwarded", "held_for_others"),
 }
 """The same for messages that usually cause a trace event, when they cause none."""
 
@@ -85,18 +108,22 @@ def code_of_beat(
     """
     if code := _code_of_noted_snapshot(timeline, beat, steps):
         return code
-    is_routine = beat.kind in ("routine", "heartbeat") and beat.topic not in ("", "resend")
+    packets = [step for step in steps if step.packet]
+    if beat.kind == "lost" and packets and packets[-1].is_lost:
+        return LOST
+    reported = TOPIC_EVENTS.get(beat.topic, ())
+    has_reported = any(step.has(kind) for step in steps for kind in reported)
+    is_routine = beat.kind in ("routine", "heartbeat") and beat.topic and not has_reported
     if steps and (is_routine or not any(step.events for step in steps)):
         if beat.kind == "routine":
             steps = [step for step in steps if member_of(step.decision) in beat.focus] or steps
         step = leading_step(steps)
         if step.packet and (handler := _handler_of(step)):
-            symbol = f"learnetcd.etcd.{handler}"
-            return code_of_call(timeline, step.number, step.packet.receiver, symbol)
+            function, *work = handler
+            symbol = f"learnetcd.etcd.{function}"
+            return code_of_call(timeline, step.number, step.packet.receiver, symbol, *work)
         if beat.kind == "routine":
             steps = [step]
-
-    reported = TOPIC_EVENTS.get(beat.topic, ())
 
     def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
         """A sort key. Each element is a reason to pass over an event, the strongest first."""
@@ -108,10 +135,12 @@ def code_of_beat(
         return (
             pictured not in (0, member) and member_name(member) not in beat.caption,
             type(event) not in reported,
+            member_name(member) not in beat.caption,
             store_rank,
             KINDS.get(type(event)) != beat.kind,
             not is_cause,
             event.source in HOUSEKEEPING,
+            not event.work,
             RANKS.get(type(event), len(RANKS)),
             member not in beat.focus,
         )
@@ -126,7 +155,7 @@ def code_of_beat(
         return NO_CODE
     step, member, event = min(events, key=rank)
     if isinstance(event, storage.LogSynced):  # what the fsync allows, and not how it is reported
-        return code_of_call(timeline, step.number, member, AFTER_FSYNC)
+        return code_of_call(timeline, step.number, member, *AFTER_FSYNC)
     if _is_rejection_by_learner(event):  # the server rejects it before the member sees it
         return code_of_call(timeline, step.number, member, LEARNER_CHECK)
     return code_of_event(timeline, step.number, member, event)
@@ -154,17 +183,17 @@ def _code_of_noted_snapshot(
     return None
 
 
-def _handler_of(step: Step) -> str:
+def _handler_of(step: Step) -> tuple[str, ...]:
     """The function that has handled a step's packet, unless a trace event leads to a better one."""
     if step.packet is None or step.is_lost:
-        return ""
+        return ()
     if step.has(elections.OldTermIgnored) or step.has(elections.TermRaised):
-        return ""
+        return ()
     message = step.packet.message
     if isinstance(message, messages.Heartbeat) and message.read_round:
-        return ""
+        return ()
     handlers = HANDLERS if step.events else HANDLERS | SILENT_HANDLERS
-    return handlers.get(type(message), "")
+    return handlers.get(type(message), ())
 
 
 def code_of_sentence(session: ReadableSession, sentence: Narration) -> CodeView:

@@ -25,10 +25,12 @@ V2_HANDLER = "learnetcd.etcd.api_v2.api:Api.handle"
 V2_KEYS_HANDLER = "learnetcd.etcd.api_v2.keys:parse_request"
 V3_HANDLER = "learnetcd.etcd.server.v3.handlers:V3Api._execute"
 V3_READ_HANDLER = "learnetcd.etcd.server.v3.handlers:V3Api._execute_read"
+READ_WORK = ("store.range", "store.txn", "result_of")
+"""What reads the store, in the one other stage that has no trace event."""
 
 SKIPS_HTTP = (
-    "A real member parses the HTTP request here. The simulator skips this code, and hands the "
-    "request straight to the member, so no line is marked."
+    "A real member parses the HTTP request here. The simulator skips that, and hands the "
+    "request straight to the member."
 )
 UNTRACED_HTTP = "The member has parsed the HTTP request here. This code is not traced."
 SKIPS_FILE = "A real member then writes its file and calls fsync, which the simulator skips."
@@ -67,11 +69,13 @@ def code_of_selected_stage(subject: Subject) -> CodeView | None:
         timeline = session.history.timeline
         if not isinstance(stage.source, str):
             code = code_of_event(timeline, stage.step, stage.member, stage.source)
-        elif stage.name == "receive":
-            skipped = f"{SKIPS_HTTP} {subject.offer_tiny_edition('an HTTP handler')}"
-            code = listing("", stage.source, UNTRACED_HTTP if session.is_live else skipped)
+        elif stage.name != "receive":
+            code = code_of_call(timeline, stage.step, stage.member, stage.source, *READ_WORK)
+        elif session.is_live:
+            code = listing("", stage.source, UNTRACED_HTTP)
         else:
-            code = code_of_call(timeline, stage.step, stage.member, stage.source)
+            offer = subject.offer_tiny_edition("an HTTP handler")
+            code = replace(NO_CODE, summary=f"{SKIPS_HTTP} {offer}")
     if stage.part == WAL and not session.is_live:
         offer = subject.offer_tiny_edition("that")
         return replace(code, summary=f"{code.summary} {SKIPS_FILE} {offer}")

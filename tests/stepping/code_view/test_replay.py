@@ -1,8 +1,11 @@
 """The full edition's code, on the stage and in the widgets."""
 
+import ast
+
 import pytest
 
-from learnetcd.stepping.code_view.replay import code_of_call
+from learnetcd.etcd.tracing import TraceEvent
+from learnetcd.stepping.code_view.replay import code_of_call, names_called_or_set
 from learnetcd.stepping.simulator.decisions import PassTime
 from learnetcd.stepping.stage import Stage
 from learnetcd.util import compiled
@@ -16,8 +19,8 @@ def code_of_first(stage, kind):
     return stage.code(next(beat for beat in stage.beats() if beat.kind == kind))
 
 
-def decisive_line(view):
-    return next(line for line in reversed(view.lines) if line.is_decisive)
+def marked(view):
+    return [(line.text.strip(), line.value) for line in view.lines if line.is_decisive]
 
 
 def test_a_rule_appears_as_its_clauses():
@@ -27,22 +30,46 @@ def test_a_rule_appears_as_its_clauses():
         (True, "it has not voted in this term"),
         (True, "both logs are empty"),
     ]
-    assert decisive_line(view).value == "(0, 0) >= (0, 0) is True"
-    assert not next(line for line in view.lines if "VoteRefused" in line.text).ran
-
-
-def test_a_commit_is_decided_by_the_comparisons_of_its_rule():
-    view = code_of_first(Stage.open("one-write", api="scene"), "commit")
-    assert [line.text.strip() for line in view.lines if line.is_decisive] == [
-        "facts.index <= facts.quorum_index",
-        "facts.entry_term == facts.current_term",
+    assert [(line.text.strip(), line.value) for line in view.lines if line.clauses] == [
+        ("can_vote: vote == NO_MEMBER and leader == NO_MEMBER or …", ""),
+        (
+            "up_to_date: (candidate_last_term, candidate_last_index) >= (last_term, last_index)",
+            "(0, 0) >= (0, 0) is True",
+        ),
     ]
-    assert decisive_line(view).value == "1 == 1 is True"
+    assert not any("trace(" in line.text or "granted=False" in line.text for line in view.lines)
+
+
+def test_a_commit_shows_the_majority_being_counted():
+    view = code_of_first(Stage.open("one-write", api="scene"), "commit")
+    assert marked(view) == [
+        ("stored_by_member = match_indexes(raft)", "{1: 1, 2: 1, 3: 0}"),
+        ("on_majority = quorum_index(raft, stored_by_member)", "1"),
+        ("on_quorum", ""),
+        ("from_current_term: entry_term == current_term", "1 == 1 is True"),
+        ("raft.log.commit_to(on_majority)", ""),
+    ]
 
 
 def test_an_election_is_decided_where_the_votes_are_counted():
     view = code_of_first(Stage.open("first-leader", api="scene"), "elected")
-    assert (view.function, decisive_line(view).value) == ("count_vote", "WON")
+    assert view.function == "count_vote"
+    assert marked(view) == [
+        ("match tally_votes(raft, candidate.votes):", "WON"),
+        ("become_leader(raft)", ""),
+    ]
+
+
+def test_the_work_of_every_event_is_in_the_source():
+    names = set()
+    for package in ("raft", "member", "store_v3"):
+        for path in (compiled.SOURCE / "etcd" / package).rglob("*.py"):
+            for node in ast.walk(ast.parse(path.read_text("utf-8"))):
+                if isinstance(node, ast.stmt):
+                    names.update(f".{name}" for name in names_called_or_set(node))
+    work = {name for event in TraceEvent.__subclasses__() for name in event.work}
+    assert "commit_to" in work
+    assert [name for name in work if not any(one.endswith(f".{name}") for one in names)] == []
 
 
 @pytest.mark.parametrize("scene", ["one-write", "fig8", "v3-lock-lost"])
@@ -55,7 +82,7 @@ def test_tracing_marks_lines_in_each_beat_and_leaves_the_run_alone(scene):
         if beat.first == beat.last and isinstance(timeline.decision(beat.last), PassTime):
             continue  # only the clock moves, as under a scene's closing remark
         lines = stage.code(beat).lines
-        assert any(line.ran for line in lines) or beat.kind in ("start", "crash", "action")
+        assert any(line.ran for line in lines) or beat.kind in ("start", "crash", "action", "lost")
     after = timeline.step, timeline.world.digest(), timeline.world_at(timeline.length).digest()
     assert after == before
 

@@ -108,6 +108,11 @@ def test_a_small_value_looks_as_it_does_in_python(value):
     assert view.lines[0].value == f"value = {value!r}"
 
 
+def test_tabs_are_expanded():
+    view = view_of_text("def main(x):\n\tif x:\n\t\treturn 1\n", 1)
+    assert [line.text for line in view.lines] == ["def main(x):", "    if x:", "        return 1"]
+
+
 def test_the_line_that_raises_is_decisive():
     text = "def main(table):\n    value = table['x']\n    return value\n"
     with pytest.raises(KeyError), record({"edited.py": text}) as calls:

@@ -30,14 +30,18 @@ def code_of(controller):
 
 
 def follow(controller):
-    """The word on each stage's tile, with the member and the function behind it."""
+    """The word on each stage's tile, with the member and the function behind it, after HTTP."""
     tiles = {tile.id: tile.text for tile in controller.stage.view().beat.board.tiles}
     found = []
-    for row in rows_of(controller):
+    receipt, *rows = rows_of(controller)
+    controller.select(receipt.target)
+    (offer,) = catalog.build("code", Subject.of(controller)).blocks
+    assert "tiny edition" in offer.text
+    for row in rows:
         if row.target:
             controller.select(row.target)
             code = code_of(controller)
-            assert any(line.ran for line in code.lines) == bool(code.member)
+            assert any(line.is_decisive for line in code.lines)
             found.append((tiles.get(row.target.name), code.member, code.function))
     return found
 
@@ -46,7 +50,6 @@ def test_a_write_passes_through_all_five_parts():
     controller = after("put S1 color=green", "settle")
     controller.do("more", "take snapshot")
     assert follow(controller) == [
-        ("receive", "", "V3Api._execute"),
         ("append", "S1", "append_as_leader"),
         ("fsync", "S1", "save"),
         ("commit", "S1", "advance_commit"),
@@ -65,7 +68,7 @@ def test_a_write_passes_through_all_five_parts():
 @pytest.mark.parametrize("api", ["v2", "v3"])
 def test_a_forwarded_write_is_appended_and_committed_by_the_leader(api):
     stages = follow(after("put S3 color=green", "settle", api=api))
-    assert [f"{member} {tile}" for tile, member, _ in stages[1:]] == [
+    assert [f"{member} {tile}" for tile, member, _ in stages] == [
         "S3 forward",
         "S1 append",
         "S3 fsync",
@@ -85,7 +88,7 @@ def test_a_forwarded_write_is_appended_and_committed_by_the_leader(api):
 )
 def test_a_read_has_no_entry_and_no_record(read, tiles):
     stages = follow(after("put S1 x=1", "settle", f"v3 {read}", "run 100 ms"))
-    assert [tile for tile, _, _ in stages] == ["receive", *tiles, "respond"]
+    assert [tile for tile, _, _ in stages] == [*tiles, "respond"]
 
 
 def test_a_rewound_request_has_only_the_stages_that_it_had_reached():

@@ -31,13 +31,15 @@ TOKEN_STYLES = {
 GUTTER = 7
 HANGING_INDENT = 4
 BREAK = re.compile(r"(?<= )")
+LONG_WORD = 40
+"""A row may also end after a parenthesis, in a word that is longer than this."""
 
 
 class DrawnCode(NamedTuple):
     """The rows of a function."""
 
     lines: list[Line]
-    decisive: range
+    decisive: list[int]
     """The rows of the lines that decided."""
     ran: list[int]
     """The rows of the lines that ran, and of a comment on the decisive one."""
@@ -67,8 +69,7 @@ def draw_code(code: CodeView, width: int, *, shows_callers: bool = True) -> Draw
             ran += range(start, len(lines))
         if line.is_decisive:
             decisive += range(start, len(lines))
-    span = range(decisive[0], decisive[-1] + 1) if decisive else range(0)
-    return DrawnCode(lines, span, ran, continued)
+    return DrawnCode(lines, decisive, ran, continued)
 
 
 def _is_comment(line: CodeLine) -> bool:
@@ -94,13 +95,14 @@ def _draw_line(line: CodeLine, width: int, *, is_dim: bool) -> list[Line]:
         for span in word.spans:
             fits = rows[-1].width + width_of(span.text) <= width
             rows[-1].add(span.text if fits else span.text.rstrip(), span.style)
-    if not line.value:
+    value = line.value or "; ".join(reason for _, reason in line.clauses)
+    if not value:
         return rows
     style = "key" if line.is_decisive else "warn"
-    if rows[-1].width + width_of(f"  ← {line.value}") <= width:
-        rows[-1].add(f"  ← {line.value}", style)
+    if rows[-1].width + width_of(f"  ← {value}") <= width:
+        rows[-1].add(f"  ← {value}", style)
         return rows
-    return rows + item(f"{indent}  ← ", line.value, width, style)
+    return rows + item(f"{indent}  ← ", value, width, style)
 
 
 def _words(pieces: list[tuple[str, str]], width: int) -> list[Line]:
@@ -109,7 +111,9 @@ def _words(pieces: list[tuple[str, str]], width: int) -> list[Line]:
     for text, style in pieces:
         for chunk in filter(None, BREAK.split(printable(text))):
             for part in split_to_width(chunk, width):
-                if words[-1].text.endswith(" ") or words[-1].width + width_of(part) > width:
+                word = words[-1]
+                is_long = word.text.endswith("(") and word.width + width_of(part) > LONG_WORD
+                if word.text.endswith(" ") or is_long or word.width + width_of(part) > width:
                     words.append(Line())
                 words[-1].add(part, style)
     return words

@@ -42,7 +42,7 @@ class PageLayout:
     anchor: int | None = None
     """The line to bring into sight when the run moves. Without one, the page stays where it is."""
     is_anchor_at_top: bool = False
-    decisive: range = range(0)
+    decisive: set[int] = field(default_factory=set)
     """In code, the rows that must be in sight."""
     ran: set[int] = field(default_factory=set)
     continued: set[int] = field(default_factory=set)
@@ -59,13 +59,19 @@ class PageLayout:
     def _first_row_of_code(self, height: int) -> int:
         """Show the decisive rows and the next one, with as many rows that ran as possible."""
 
+        def count_visible(rows: set[int], top: int) -> int:
+            return len(rows.intersection(range(top, top + height)))
+
         def count_ran(top: int) -> int:
-            return len(self.ran.intersection(range(top, top + height)))
+            return count_visible(self.ran, top)
+
+        def rank(top: int) -> tuple[int, int, int]:
+            following = {max(self.decisive) + 1}
+            return count_visible(self.decisive, top), count_visible(following, top), count_ran(top)
 
         if self.decisive:
-            tops = range(max(0, self.decisive.stop + 1 - height), self.decisive.start + 1)
-            starts = [top for top in tops if top not in self.continued]
-            return max(starts, key=count_ran, default=self.decisive.start)
+            tops = range(max(self.decisive) + 1)
+            return max((top for top in tops if top not in self.continued), key=rank)
         if 3 * count_ran(0) >= 2 * len(self.ran):
             return 0  # the summary is worth more than the last few lines
         return max(range(len(self.lines)), key=count_ran)
@@ -113,9 +119,9 @@ def _add_block(block: Block, layout: PageLayout, page: Page) -> None:
         case Code():
             code = draw_code(block.code, width, shows_callers=page.outline is None)
             top = len(lines)
-            layout.decisive = range(top + code.decisive.start, top + code.decisive.stop)
+            layout.decisive = {top + row for row in code.decisive}
             layout.ran = {top + row for row in code.ran}
-            layout.continued = {top + row for row in code.continued}
+            layout.continued = {*range(1, top), *(top + row for row in code.continued)}
             lines += code.lines
         case Table():
             _add_table(block, layout)

@@ -18,6 +18,7 @@ export function codePage(view) {
 export function codeListing(view) {
   const lines = div("code-lines", ...view.lines.map(row));
   const anchor = [...lines.querySelectorAll(".ran"), ...lines.querySelectorAll(".decisive")].at(-1);
+  lines.querySelector(".decisive")?.setAttribute("data-anchor", "start");
   anchor?.setAttribute("data-anchor", "bottom");
   return lines;
 }

@@ -184,8 +184,11 @@ export class Pane {
     if (!anchor) return;
     const [area, box] = [body, anchor].map((element) => element.getBoundingClientRect());
     if (anchor.matches("[data-anchor=top]")) body.scrollTop += box.top - area.top;
-    else if (box.top < area.top || box.bottom > area.top + 0.9 * area.height)
-      body.scrollTop += box.bottom - area.top - 0.8 * area.height;
+    else if (box.top < area.top || box.bottom > area.top + 0.9 * area.height) {
+      // Leave room below the anchor, unless that would hide the start of what leads to it.
+      const start = body.querySelector("[data-anchor=start]")?.getBoundingClientRect().top ?? Infinity;
+      body.scrollTop += Math.min(box.bottom - 0.8 * area.height, start) - area.top;
+    }
   }
 
   /** @param {KeyboardEvent} event */
