@@ -44,7 +44,7 @@ def _outline(outline: TaskOutline, member: str) -> Outline:
         row.calls.append((item.label, Target("call", index=position)))
     selected = Target("call", index=outline.position)
     title = f"{member}'s tasks take turns"
-    return Outline(title, list(rows.values()), selected, outline.selected.sentence)
+    return Outline(title, list(rows.values()), selected, outline.selected.sentence, outline.waiting)
 
 
 def _code_of(subject: Subject) -> CodeView:
