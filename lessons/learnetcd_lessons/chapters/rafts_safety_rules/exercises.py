@@ -67,11 +67,12 @@ Predict what becomes of that entry. These leaders append no no-op entry.
             why="S3's last term, 2, beats S2's last term, 1, so S3 wins",
         ),
         Round(
-            "The same, except that S1 has also replicated z=3 to S2 in term 3. Next, S1 is "
+            "The same, except that S1 first replicates a new write, z=3, to S2. Then S1 is "
             "partitioned, and S3 times out, followed by S2.",
             ENTRY_OUTCOMES,
-            start=FIGURE_8 + "put S1 z=3; settle",
-            then="cut 1|23; run until S3 term 3; time out S3; settle; time out S2; settle",
+            start=FIGURE_8,
+            then="put S1 z=3; settle; cut 1|23; run until S3 term 3; time out S3; settle; "
+            "time out S2; settle",
             why="S2's log now ends in term 3, so S3 can no longer win",
         ),
         Round(
