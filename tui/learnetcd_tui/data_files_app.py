@@ -130,7 +130,7 @@ class DataFilesApplication(StageApp[DataFilesPlayer]):
         if self._is_value_beside:
             width -= VALUE_WIDTH
         self.player.columns = max(2, min(min(width, 130) // TILE_WIDTH, height - 12))
-        state = replace(self.player.state(), keys=self._footer_keys())
+        state = replace(self.player.state(), keys=self._footer_keys(), help_key="? ")
         is_covered = self.player.topic and not self._is_value_beside
         return replace(state, hint="") if is_covered else state
 

@@ -11,6 +11,9 @@ TERMINAL = 2
 BROWSER = 1
 """The file descriptors that Textual draws on: stderr for a terminal, stdout for a browser."""
 
+FULL_HEIGHT = 16
+"""A terminal with fewer rows, such as an editor's panel, gets a layout of its own."""
+
 
 def has_screen() -> bool:
     """Whether there is a terminal, or a program that displays the TUI elsewhere.

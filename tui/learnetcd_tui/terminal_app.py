@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from typing import TypeVar
 
+from rich.console import Console
 from rich.control import Control
 from rich.segment import Segment
 from textual import events
@@ -39,6 +40,8 @@ class TerminalApp(App[Result]):
     def __init__(self, *, light: bool = False, ascii_only: bool = False) -> None:
         self._ascii_filters = [AsciiFilter()] if ascii_only else []
         super().__init__()
+        if self.console.color_system == "standard" and "TEXTUAL_COLOR_SYSTEM" not in os.environ:
+            self.console = _console_with_256_colors(self.console)
         self.type_ahead = TypeAhead(self, self.deliver_input)
         self.long_work = LongWork(self._show_progress)
         self.register_theme(build_theme("light"))
@@ -119,6 +122,23 @@ class AsciiFilter(LineFilter):
     def apply(self, segments: list[Segment], background: Color) -> list[Segment]:
         """Translate one row."""
         return [segment._replace(text=segment.text.translate(ASCII)) for segment in segments]
+
+
+def _console_with_256_colors(console: Console) -> Console:
+    """Replace Textual's console for a `TERM` such as `xterm`, which promises only eight colors.
+
+    Today's terminals all take 256, whereas the nearest of eight would be gray for most of ours.
+    """
+    return Console(
+        color_system="256",
+        file=console.file,
+        force_terminal=True,
+        legacy_windows=False,
+        no_color=False,  # Textual's filter handles NO_COLOR
+        highlight=False,
+        emoji=False,
+        safe_box=False,
+    )
 
 
 def build_theme(name: str) -> Theme:

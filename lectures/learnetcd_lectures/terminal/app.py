@@ -30,7 +30,7 @@ from learnetcd_tui.stage.state import StageState
 POLL_S = 1.0
 
 QUIT_NOTICE = "Press q again to end the lecture."
-STRAY_NOTICE = "That key does nothing here. F1 lists the keys."
+STRAY_NOTICE = "That key does nothing here. / lists the keys."
 NO_VOTE_NOTICE = "No vote is open, so there is nothing to count."
 
 
@@ -146,7 +146,7 @@ class LectureApp(Application):
             self.controller.notice = NO_VOTE_NOTICE  # these keys would advance
         elif name == "q":
             self._quit_if_meant(was_warned=was_warned)
-        elif name == "f1":
+        elif name == "f1" or (name == "slash" and self.view.shown != "picture"):
             self._show_help()
         elif name == "t":
             self.toggle_theme()

@@ -17,12 +17,12 @@ from learnetcd_lectures.presentation import LEFT_LECTURE_NOTICE
 from learnetcd_lectures.terminal import notes, slides
 from learnetcd_lectures.terminal.page import Page, Wrap, no_lines
 from learnetcd_tui.canvas import Line, prose
-from learnetcd_tui.stage.keys import BACK, NEXT, QUIT
+from learnetcd_tui.stage.keys import BACK, MENU, NEXT, QUIT
 from learnetcd_tui.stage.state import KeyHint, StageState
 
 BLANK = KeyHint("b", "b", "blank")
 QR_CODE = KeyHint("Q", "Q", "QR code")
-HELP = KeyHint("f1", "F1", "keys")
+HELP = KeyHint("slash", "/", "keys")
 PROJECTOR = KeyHint("J", "J", "projector page")
 RETURN = KeyHint("backspace", "Backspace", "return")
 WHY = KeyHint("question_mark", "?", "why")
@@ -96,6 +96,8 @@ class LectureView:
         state = replace(state, view=view, history=history, hides_future=False)
         if not is_typing:
             state = replace(state, keys=self._keys(state))
+        if HELP in state.keys:  # `/` then opens the help itself, instead of the menu
+            state = replace(state, help_key="/ ")
         if self.hides_picture:
             return replace(state, notice="", hint="")
         marks = (*state.marks, self._mark())
@@ -138,7 +140,8 @@ class LectureView:
         if not (presentation.is_voting or self.hides_picture):
             keys.append(WHY)
         keys.append(NOTES if self._window.state == "connected" else PROJECTOR)
-        return (*keys, HELP, BLANK, QR_CODE, QUIT)
+        keys.append(MENU if self.shown == "picture" else HELP)
+        return (*keys, BLANK, QR_CODE, QUIT)
 
     def question_page(self) -> Page | None:
         """The question or the answer that is below the picture."""

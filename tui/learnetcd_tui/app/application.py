@@ -113,7 +113,7 @@ class Application(StageApp[SessionPlayer]):
         self.player.is_guided = self.is_guided
         state = super().screen_state()
         if self.is_console_open:
-            state = replace(state, hint="")
+            state = replace(state, hint="", help_key="F1 ")
         elif self.guide is not None and not self.shows_page:
             state = replace(state, hint=self.guide.verdict.partition("\n")[0] or state.hint)
         return replace(state, keys=footer_keys(self, state), has_answer=self._answer is not None)

@@ -68,6 +68,7 @@ class Incident:
             notice=self.app.controller.notice,
             aside=aside,
             keys=self._footer_keys(on_call),
+            help_key="F1 ",
         )
 
     def screen_parts(self, parts: Parts, console: Console) -> Parts:

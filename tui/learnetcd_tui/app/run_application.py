@@ -13,6 +13,7 @@ from learnetcd.views.controller.menu.item import MenuItem
 from learnetcd.views.controller.run_controller import RunController
 from learnetcd.views.controller.run_menu import NEXT_CALL, Definition, RunMenu
 from learnetcd_tui.app.footer import run_footer_keys
+from learnetcd_tui.app.screen import WIDE_PANEL_WIDTH
 from learnetcd_tui.app.stage_app import COMMON_KEYS, StageApp
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.saved_state import Preferences
@@ -45,6 +46,11 @@ class RunApplication(StageApp[RunPlayer]):
         self._is_touring = preferences is not None and not preferences.get(tiny_tour.PREFERENCE)
         if not self.controller.is_film or any(beat.code for beat in run.beats()):
             self.open_tab("code")
+
+    def on_mount(self) -> None:
+        """Start with the picture if the code would take its place."""
+        if self.main_screen.is_panel and self.size.width < WIDE_PANEL_WIDTH:
+            self.close_pane()
 
     @property
     def controller(self) -> RunController:

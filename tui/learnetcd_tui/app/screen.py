@@ -8,7 +8,8 @@
 
 On a short screen, a text below the picture leaves it only its cards. Why also leaves it the rows
 that it explains, and Code the logs. A pane that needs less room leaves the rest to the picture.
-Once `j` has entered it, Code takes the picture's rows too.
+Once `j` has entered it, Code takes the picture's rows too. In an editor's panel, so does anything
+else that goes below the picture.
 """
 
 from __future__ import annotations
@@ -34,19 +35,23 @@ from learnetcd_tui.stage.picture import brief_height, draw_picture, shows_rows_a
 from learnetcd_tui.stage.state import KeyHint, StageState
 from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.title import draw_title
+from learnetcd_tui.terminal import FULL_HEIGHT
 
 if TYPE_CHECKING:
     from learnetcd_tui.console import Console
     from learnetcd_tui.tabs.pane import DetailsPane
 
 MIN_WIDTH = 60
-MIN_HEIGHT = 16
+MIN_HEIGHT = 10
 TALL_HEIGHT = 30
 ROWS_AROUND_MIDDLE = 5
 """The usual rows of the title, the caption and the footer."""
 
 WIDE_WIDTH = 160
 """From this width on, the pane starts open, and every page goes beside the picture."""
+
+WIDE_PANEL_WIDTH = 2 * MIN_WIDTH
+"""In an editor's panel of this width, the picture shrinks to make room for any tab beside it."""
 
 MIN_PICTURE_WIDTH = 72
 PAGE_WIDTHS = range(38, 65)
@@ -70,7 +75,7 @@ class MainScreen(Screen[None]):
     """Shows a `StageState`, and leaves every key to the application's `press`."""
 
     AUTO_FOCUS = ""
-    VERTICAL_BREAKPOINTS = [(0, "-short"), (TALL_HEIGHT, "-tall")]
+    VERTICAL_BREAKPOINTS = [(0, "-panel"), (FULL_HEIGHT, "-short"), (TALL_HEIGHT, "-tall")]
     BINDINGS = [
         Binding(name, f"app.press({name!r})", show=False, priority=name in STEP_KEYS)
         for name in KEYS_BY_NAME
@@ -113,6 +118,11 @@ class MainScreen(Screen[None]):
         width, height = self.app.size
         return height < TALL_HEIGHT and width < MIN_PICTURE_WIDTH + PAGE_WIDTHS.start
 
+    @property
+    def is_panel(self) -> bool:
+        """Whether the terminal has only a few rows."""
+        return self.app.size.height < FULL_HEIGHT
+
     def on_mount(self) -> None:
         """The parts that are always there now have their places."""
         self._is_composed.set()
@@ -153,7 +163,7 @@ class MainScreen(Screen[None]):
         lines = draw_caption(state)
         rows = sum(len(wrap(line.text, self.app.size.width - 2)) for line in lines)
         has_spare_row = rows <= 2 and not self.caption.has_class("-brief")
-        if has_spare_row and self.app.size.height < TALL_HEIGHT:
+        if has_spare_row and FULL_HEIGHT <= self.app.size.height < TALL_HEIGHT:
             lines.insert(0, Line())  # it sets the caption apart from the meter
         text = to_text(lines, light=not self.app.current_theme.dark)
         if text != self.caption.content:
@@ -184,6 +194,9 @@ class MainScreen(Screen[None]):
             pane_width = parts.pane.wanted_width
             if width - page_width >= WIDE_WIDTH:
                 pane_width = min(max(pane_width, width // 3), spare - page_width)
+            elif self.is_panel and width - page_width >= WIDE_PANEL_WIDTH:
+                spare = width - MIN_WIDTH
+                pane_width = min(pane_width, spare - page_width)
             if pane_width + page_width > spare:
                 pane_width = 0
             below = _place(parts.pane, pane_width, below)
@@ -198,15 +211,18 @@ class MainScreen(Screen[None]):
         is_crowded = has_text_below and height < TALL_HEIGHT
         is_short = False
         if pane := parts.pane:
-            pane.set_class(is_crowded and below is pane and state.shows_code, "-compact")
+            is_code_below = is_crowded and below is pane and state.shows_code
+            pane.set_class(is_code_below or self.is_panel, "-compact")
             is_short = below is pane and 0 < pane.wanted_height < self._rows_for_pane(state)
             pane.styles.height = pane.wanted_height if is_short else None
         covers = is_crowded and not is_short
-        self.is_picture_covered = covers and not shows_rows_above_why(state)
+        self.is_picture_covered = covers and (self.is_panel or not shows_rows_above_why(state))
         self.picture.styles.height = brief_height(state, height) if covers else "1fr"
-        if covers and below is parts.pane and state.shows_code and self.is_pane_entered:
+        is_reading_code = below is parts.pane and state.shows_code and self.is_pane_entered
+        if covers and (is_reading_code or self.is_panel):
             self.picture.styles.height = 0
-        self.middle.display = parts.cover is None
+        is_prompt_alone = self.is_panel and parts.console is not None
+        self.middle.display = parts.cover is None and not is_prompt_alone
         self.caption.display = parts.cover is None or bool(state.notice or state.hint)
         self.caption.set_class(below is not None, "-brief")
         self.timeline.set_class(below is None and parts.cover is None, "-wanted")
@@ -215,7 +231,7 @@ class MainScreen(Screen[None]):
         if console := parts.console:
             console.display = True
             rows = max(height * 3 // 10, min(console.wanted_rows, height // 2 + 3))
-            console.styles.height = "1fr" if parts.cover else rows
+            console.styles.height = "1fr" if parts.cover or is_prompt_alone else rows
 
     def _rows_for_pane(self, state: StageState) -> int:
         """The height below which a pane leaves rows to the picture."""
@@ -223,7 +239,7 @@ class MainScreen(Screen[None]):
         room = height - ROWS_AROUND_MIDDLE
         if height >= TALL_HEIGHT:
             return room // 2
-        if state.selected_stage:  # a part of its picture would be of no use
+        if state.selected_stage or self.is_panel:  # a part of its picture would be of no use
             return 0
         return room - brief_height(state, height)
 

@@ -290,7 +290,7 @@ class StageApp(TerminalApp[int], Generic[PlayerType]):
         if name in actions:
             actions[name]()
         elif len(name) == 1:
-            player.notice = f"{name!r} does nothing here. F1 lists the keys."
+            player.notice = f"{name!r} does nothing here. To list the keys, type /help."
 
     def move_selection(self, by: int) -> None:
         """Select the next member or message, or scroll a pane that has the focus or hides them."""

@@ -11,6 +11,7 @@ from textual.content import Content
 from textual.screen import ModalScreen
 
 from learnetcd.util.text import printable
+from learnetcd_tui.terminal import FULL_HEIGHT
 
 Result = TypeVar("Result")
 
@@ -30,6 +31,8 @@ class Dialog(ModalScreen[Result | None]):
         background: $background;  /* to dim the screen behind would double the cost */
         &.-floating { align: center bottom; background: $background 30%; }
         &.-floating > #frame { max-height: 80%; }
+        &.-floating.-panel > #frame { max-height: 100%; }
+        &.-panel #detail { display: none; }
         & > #frame {
             height: auto;
             max-height: 100%;
@@ -44,6 +47,7 @@ class Dialog(ModalScreen[Result | None]):
         * { scrollbar-size-vertical: 1; }
     }
     """
+    VERTICAL_BREAKPOINTS = [(0, "-panel"), (FULL_HEIGHT, "-full")]
     BINDINGS = [Binding("escape", "dismiss")]
 
     def __init__(self, title: str, hint: str, max_width: int = 100) -> None:

@@ -69,7 +69,7 @@ class DataFilesPlayer(Player):
         elif key == "v":
             browser.redaction.shows_values = not browser.redaction.shows_values
         elif key != "escape":
-            raise UserError(f"{key!r} does nothing here. F1 lists all keys.")
+            raise UserError(f"{key!r} does nothing here. ? lists all keys.")
         elif self.topic:
             self.topic = ""
         elif browser.filter:

@@ -65,6 +65,8 @@ class StageState:
     card: PredictionCard | None = None
     keys: tuple[KeyHint, ...] = ()
     """The footer, with the most important keys first."""
+    help_key: str = "/"
+    """What precedes "help" in the title. It is F1 only at a prompt, as terminals may take it."""
 
     @property
     def selected_message(self) -> str:
