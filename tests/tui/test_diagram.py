@@ -437,3 +437,12 @@ def test_the_timeline_does_not_announce_a_leader_in_the_middle_of_its_beat():
         role = state.view.beat.after.members[2].role
         _, labels = draw_timeline(state, 200, 2)
         assert (" S3 leads " in labels.text) == (role == "leader")
+
+
+def test_rows_that_the_user_scrolls_back_to_are_not_faint():
+    def faint_text(lines):
+        return [span.text for line in lines for span in line.spans if "faint" in span.style]
+
+    stage = played(7, *["put S2 x=1", 4] * 3)
+    assert faint_text(lines_of(stage, (80, 40)))
+    assert faint_text(lines_of(stage, scrolled=1000)) == []

@@ -303,7 +303,7 @@ LEARNING = (
         description="""\
 Opens a simulated cluster in the terminal. Nothing happens until you press a key:
 the right arrow shows what happens next, and ? explains why. Press / to search
-everything that you can do, and F1 for the keys.
+everything that you can do, and /help for the keys.
 """,
         examples="""\
   learnetcd tui                              three members, before the first election

@@ -31,7 +31,12 @@ from learnetcd_tui.canvas import Line, prose, wrap
 from learnetcd_tui.drawing import Drawing, to_text
 from learnetcd_tui.stage.caption import draw_caption
 from learnetcd_tui.stage.keys import fit_keys
-from learnetcd_tui.stage.picture import brief_height, draw_picture, shows_rows_above_why
+from learnetcd_tui.stage.picture import (
+    brief_height,
+    draw_panel_picture,
+    draw_picture,
+    shows_rows_above_why,
+)
 from learnetcd_tui.stage.state import KeyHint, StageState
 from learnetcd_tui.stage.timeline import draw_timeline
 from learnetcd_tui.stage.title import draw_title
@@ -156,6 +161,8 @@ class MainScreen(Screen[None]):
         width, height = self.app.size
         if width < MIN_WIDTH or height < MIN_HEIGHT:
             self.picture.show(_draw_too_small)
+        elif self.is_panel:
+            self.picture.show(partial(draw_panel_picture, state))
         else:
             self.picture.show(partial(draw_picture, state))
 

@@ -10,7 +10,7 @@ from learnetcd_tui.stage.diagram.cards import CARD_ROWS, draw_cards
 from learnetcd_tui.stage.diagram.drawing import Viewport
 from learnetcd_tui.stage.diagram.lanes import Lanes
 from learnetcd_tui.stage.log_grid import draw_log_grid
-from learnetcd_tui.stage.logs import draw_logs
+from learnetcd_tui.stage.logs import WIDTH_WITH_INDEXES, draw_logs
 from learnetcd_tui.stage.meters import draw_meter, meters_of
 from learnetcd_tui.stage.state import StageState
 from learnetcd_tui.stage.timing import duration_s
@@ -56,6 +56,23 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
             logs = beat.verdicts
         return draw_log_grid(logs, width, height, beat.subjects, state.selected_member)
     return _draw_cluster(state, width, height)
+
+
+def draw_panel_picture(state: StageState, width: int, height: int) -> list[Line]:
+    """The same in an editor's panel, where the logs replace the diagram, except in an election."""
+    beat = state.view.beat
+    lines = draw_picture(state, width, height)
+    room = height - CARD_ROWS
+    if beat.board or state.frame.log_grid or not _prefers_logs(state, room):
+        return lines
+    if state.scrolled or _divide_height(state, height).logs:
+        return lines
+    logs = draw_logs(state, width)
+    meters = [draw_meter(meter, state.frame, width) for meter in meters_of(state.frame)]
+    if len(logs) + max(1, len(meters)) > room:
+        # Without their headings, the commit and match indexes would be bare numbers.
+        _headings, *logs = draw_logs(state, min(width, WIDTH_WITH_INDEXES - 1))
+    return [*lines[:CARD_ROWS], *logs, *meters][:height]
 
 
 def scrolled_rows(state: StageState, height: int) -> int:
@@ -104,7 +121,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     clients = state.history.clients_in(frame)
     cards = draw_cards(frame, clients, lanes, state.selected_member)
     heights = _divide_height(state, height)
-    if not heights.logs and _prefers_logs(state, height - CARD_ROWS):
+    if not heights.logs and state.shows_code and _prefers_logs(state, height - CARD_ROWS):
         _indexes, *logs = draw_logs(state, width)
         return [*cards, *Viewport(state, height - CARD_ROWS - len(logs)).draw(lanes), *logs]
     lines = [*cards, *Viewport(state, heights.diagram).draw(lanes)]
@@ -118,9 +135,9 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def _prefers_logs(state: StageState, room: int) -> bool:
-    """Whether the logs take the place of the tally and of the diagram, above the code."""
+    """Whether the logs take the place of the diagram, if only one of them fits."""
     beat = state.view.beat
-    if not state.shows_code or state.selected_mark or not state.frame.last_index:
+    if state.selected_mark or not state.frame.last_index:
         return False
     is_election = any(meter.kind == "votes" for meter in meters_of(beat.after))
     return len(beat.after.members) <= room and not is_election

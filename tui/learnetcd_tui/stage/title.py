@@ -16,8 +16,8 @@ def draw_title(state: StageState, width: int, *, offers_help: bool = True) -> li
     """One row, and more only for marks that do not fit and for goals."""
     corner = _draw_corner(state)
     if offers_help:
-        help_key = Target("press", name="f1")
-        corner.add(" ").add("F1", "key", help_key).add(" help ", "dim", help_key)
+        target = Target("press", name="f1")
+        corner.add(" ").add(state.help_key, "key", target).add("help ", "dim", target)
     marks = _draw_marks(state)
     room = width - corner.width - 1
     has_marks_row = marks.width + MIN_NAME_WIDTH > room or bool(state.frame.violation)

@@ -23,7 +23,8 @@ RESERVED_ROWS = 2
 """The history leaves this much room for pending messages, so that it seldom has to move."""
 
 READABLE_BEATS = 2
-"""This many beats before the current one are easy to read. Older ones are faint."""
+"""This many beats before the current one are easy to read. Older ones are faint, unless the
+user has scrolled back to read them."""
 
 SHORT_LABEL = 6
 """A label of this length is not shortened, so its row does not depend on the other labels."""
@@ -109,10 +110,11 @@ class Viewport:
         if self._lit:
             lit = self._lit & _ids(row)
             selected = state.selected_mark if state.selected_mark in lit else ""
-            return Emphasis("faint", selected=selected, lit=lit)
+            return Emphasis("past" if state.scrolled else "faint", selected=selected, lit=lit)
         if row.step < view.beat.first and not _is_pending(row):
             last_faint = view.stops[max(0, view.number - READABLE_BEATS - 1)].step
-            return Emphasis("faint" if 0 < row.step <= last_faint else "past")
+            is_faint = 0 < row.step <= last_faint and not state.scrolled
+            return Emphasis("faint" if is_faint else "past")
         progress = 1.0
         if state.hops_played is not None:
             progress = min(1.0, state.hops_played - self._hop_of(row))
