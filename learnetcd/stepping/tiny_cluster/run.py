@@ -22,13 +22,13 @@ from learnetcd.stepping.stage.code import NO_CODE
 from learnetcd.stepping.stage.model import Beat, Layer, Member, StageView, Stop, partitions_in
 from learnetcd.stepping.stage.run import Action, Bookmark, Run, Topic
 from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
+from learnetcd.stepping.tiny_cluster.beats.stops import with_stops
 from learnetcd.stepping.tiny_cluster.guard import Place
 from learnetcd.stepping.tiny_cluster.host import THREAD_NAME, BlockedError, Host
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command, Moment
 from learnetcd.stepping.tiny_cluster.rewind import rebuild
 from learnetcd.stepping.tiny_cluster.sources import Sources, read_sources
-from learnetcd.stepping.tiny_cluster.stops import with_stops
 from learnetcd.stepping.tiny_cluster.world import Hook
 
 TITLE = "The tiny edition"

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from learnetcd.stepping.code_view.task_outline import TaskOutline
 from learnetcd.stepping.stage import Beat, StageView
-from learnetcd.stepping.stage.partial_beat import beat_until
+from learnetcd.stepping.stage.animation.partial_beat import beat_until
 from learnetcd.stepping.stage.run import Run
 
 

@@ -1,4 +1,5 @@
 """The animation of a beat: which messages fly when, and the states between them.
 
-Modules, in reading order: `journeys`, `hops`, `waypoints`; and `journal`, for the tiny edition.
+Modules, in reading order: `journeys`, `hops`, `waypoints`; and for the tiny edition, `journal`
+and `partial_beat`.
 """

@@ -1,4 +1,4 @@
 """From a command to a beat: the steps that it takes, and their pictures.
 
-Modules, in reading order: `step`, `routine`, `cards`, `frames`, `stepper`, `recorder`.
+Modules, in reading order: `step`, `routine`, `cards`, `frames`, `stepper`, `recorder`, `stops`.
 """
