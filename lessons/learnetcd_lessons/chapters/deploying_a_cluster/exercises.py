@@ -33,8 +33,7 @@ DOES_IT_WORK = Predict(
     optional=True,  # retired: chapter 4 asks this
     task="""
 Each cluster is configured correctly, but some hosts or links are missing. It has three members
-unless the question says otherwise, and one that has not started is drawn as crashed. Ten seconds
-later, can it commit a write?
+unless the question says otherwise. Ten seconds later, can it commit a write?
 """,
     hints=Hints(
         question="How many members are configured, and how many of them can one leader reach?",
