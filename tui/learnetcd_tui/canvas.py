@@ -90,6 +90,12 @@ class Line:
         self.width += other.width
         return self
 
+    def trim(self) -> Line:
+        """Remove the blank spans at the end."""
+        while self.spans and not self.spans[-1].text.strip():
+            self.width -= width_of(self.spans.pop().text)
+        return self
+
     def fit(self, width: int) -> Line:
         """Pad or truncate the line to exactly `width` columns."""
         if self.width <= width:

@@ -45,7 +45,7 @@ def with_relevant_meters(
             return False
         if meter.kind == "commit" and entries:
             return _has_any(meter.owner, entries, beat.after)
-        if meter.kind == "commit" and is_election:
+        if meter.kind == "commit" and (is_election or beat.kind == "request"):
             return False
         if meter.kind == "votes" and (meter.owner, meter.term) in new_votes:
             return True

@@ -26,6 +26,7 @@ from learnetcd.stepping.stage.frames.log_columns import (
     named_indexes,
     tiles_by_index,
 )
+from learnetcd.stepping.stage.occurrences import Transit
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 from learnetcd_tui.stage.grid import Grid, center_text, clip_text
 from learnetcd_tui.stage.state import StageState
@@ -37,6 +38,8 @@ MIN_LOSS_WIDTH = len(" entry 1 was ") + READABLE_COMMAND_WIDTH
 MAX_EVEN_LENGTH = 8
 """Commands up to this length get cells of one width."""
 EVEN_PADDING = 2
+
+MIN_DEPARTURES_WIDTH = 16
 
 INDEX_NAMES = ("commit", "match", "next")
 INDEX_WIDTH = 7
@@ -82,6 +85,25 @@ def draw_logs(state: StageState, width: int) -> list[Line]:
     for line, (commit, *progress) in zip(lines, rows, strict=True):
         line.fit(room).add(str(commit).rjust(commit_width), "dim")
         line.add("".join(str(cell).rjust(INDEX_WIDTH) for cell in progress), "dim")
+    return lines
+
+
+def draw_logs_with_departures(state: StageState, width: int) -> list[Line]:
+    """Each log, followed by what its member sends in this step, for a picture without a diagram."""
+    # Without their headings, the commit and match indexes would be bare numbers.
+    _headings, *lines = draw_logs(state, min(width, WIDTH_WITH_INDEXES - 1))
+    members = sorted(state.frame.members, key=lambda one: lane_of(one.id, state.history.order))
+    for member, line in zip(members, lines, strict=True):
+        receivers: dict[str, list[str]] = {}
+        for sent in state.view.beat.occurrences:
+            if not isinstance(sent, Transit) or sent.phase != "sent" or sent.is_routine:
+                continue
+            if sent.sender == member.id and isinstance(sent.receiver, int):
+                receivers.setdefault(sent.label, []).append(state.frame.name(sent.receiver))
+        text = ", ".join(f"{label} to {' '.join(names)}" for label, names in receivers.items())
+        room = width - line.trim().width - 3
+        if text and room >= MIN_DEPARTURES_WIDTH:
+            line.right(clip_text(f"sends {text}", room), width - 1, "strong")
     return lines
 
 

@@ -11,10 +11,13 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Frame, Stage, subjects
+from learnetcd.stepping.stage.diagram.history import History
 from learnetcd.stepping.stage.occurrences import MISMATCH, NO_VOTE, OLD_TERM, Transit
 from learnetcd.stepping.tiny_cluster.beats import frames
 from learnetcd.stepping.tiny_cluster.run import open_run
 from learnetcd.views.figures.stage.stage_still import captioned_frame
+from learnetcd_tui.stage.picture import draw_picture
+from learnetcd_tui.stage.state import StageState
 from tests.lectures.helpers import rehearsed_lecture
 from tests.stepping.stage.claims.frames import assert_claim
 from tests.stepping.stage.claims.reader import Reader
@@ -130,6 +133,25 @@ def test_the_tiny_edition_tells_an_old_term_from_a_mismatch():
     transits = (one for beat in run.beats() for one in beat.occurrences if isinstance(one, Transit))
     rejections = {(f"S{one.receiver}", one.label) for one in transits if one.kind == "reject"}
     assert rejections == {(old_leader, OLD_TERM), (follower, MISMATCH)}
+
+
+def test_the_logs_above_the_code_say_what_a_step_sends():
+    run = open_run()
+    play_until(run, "It sends an AppendEntries")
+    view = run.view()
+    state = StageState(view, History(run, view), shows_code=True)
+    (line,) = (line.text for line in draw_picture(state, 80, 7) if "sends" in line.text)
+    assert line.split() == ["S1", "★", "t1", "no-op", "sends", "no-op", "to", "S2", "S3"]
+
+
+def test_a_timeout_is_not_hidden_by_what_an_isolated_leader_loses():
+    run = open_run()
+    play_until(run, "It sends an AppendEntries")
+    act(run, "Isolate S1")
+    play_until(run, "times out")
+    view = run.view()
+    state = StageState(view, History(run, view), shows_code=True)
+    assert any("times out" in line.text for line in draw_picture(state, 80, 7))
 
 
 def test_a_written_caption_has_the_card_of_the_write_that_it_mentions():

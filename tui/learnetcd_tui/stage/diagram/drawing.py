@@ -9,7 +9,7 @@ from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 
 from learnetcd.stepping.stage.diagram.backdrop import Backdrop
-from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Note
+from learnetcd.stepping.stage.diagram.model import UNDER_WAY, Arrow, DiagramRow, Divider, Mark, Note
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.stage.diagram.lanes import Lanes, draw_lifelines
 from learnetcd_tui.stage.diagram.row import Emphasis, draw_row
@@ -25,6 +25,9 @@ RESERVED_ROWS = 2
 READABLE_BEATS = 2
 """This many beats before the current one are easy to read. Older ones are faint, unless the
 user has scrolled back to read them."""
+
+FAULTS = ("crash", "partition")
+"""The kinds of beat whose lost messages are their effect."""
 
 SHORT_LABEL = 6
 """A label of this length is not shortened, so its row does not depend on the other labels."""
@@ -49,6 +52,8 @@ class Viewport:
             self._past = [*diagram.rows, *_sent_in(state, diagram.pending)[: height - 1]]
             self._pending = []
             self._room = height
+        if not mark and not state.scrolled:
+            self._past = _without_side_losses(state, self._past, self._room)
         wanted = self._follow_selection() if state.scrolled is None else state.scrolled
         self.scrolled = max(0, min(wanted, len(self._past) - self._room))
         """By how many rows it is scrolled back."""
@@ -148,6 +153,20 @@ def _sent_in(state: StageState, pending: Sequence[DiagramRow]) -> list[DiagramRo
     beat = state.view.beat
     subjects = {subject.removeprefix("message-") for subject in beat.subjects}
     return [row for row in pending if row.step >= beat.first or _ids(row) & subjects]
+
+
+def _without_side_losses(state: StageState, rows: list[DiagramRow], room: int) -> list[DiagramRow]:
+    """If a beat's rows do not fit, leave out lost messages that its caption is not about."""
+    beat = state.view.beat
+    if beat.kind in FAULTS or not beat.focus or sum(row.step >= beat.first for row in rows) <= room:
+        return rows
+
+    def is_side_loss(mark: Mark) -> bool:
+        if not isinstance(mark, Arrow) or mark.ending != "lost" or mark.step < beat.first:
+            return False
+        return mark.sender not in beat.focus and f"message-{mark.id}" not in beat.subjects
+
+    return [row for row in rows if not (row.marks and all(map(is_side_loss, row.marks)))]
 
 
 def _ids(row: DiagramRow) -> set[str]:
