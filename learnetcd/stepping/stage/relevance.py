@@ -35,7 +35,9 @@ def with_relevant_meters(
     named = {member.id for member in beat.after.members if f"member-{member.id}" in subjects}
     named.update(beat.focus)
     earlier_wins = [one for one in beat.before.meters if one.kind == "votes" and one.reached]
+    kinds = {message.kind for message in messages}
     is_election = any(subject.startswith("meter-votes") for subject in subjects)
+    is_election |= bool(kinds) and kinds.issubset(COUNTED_MESSAGES["votes"])
     new_votes = _votes(beat.after, beat.focus) - _votes(beat.before, beat.focus)
 
     def is_relevant(meter: Meter, frame: Frame) -> bool:

@@ -29,7 +29,7 @@ from learnetcd.stepping.stage.model import (
     map_frames,
 )
 from learnetcd.stepping.stage.nouns import colored, element_looks, link_words, names_in_frame
-from learnetcd.stepping.stage.occurrences import OLD_TERM
+from learnetcd.stepping.stage.occurrences import OLD_TERM, Transit
 from learnetcd.stepping.stage.relevance import (
     moved_messages,
     with_mentioned_client,
@@ -240,10 +240,16 @@ def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
     deposed = {
         member.id: f"term {member.term}" for member in members if member.was_leader and member.up
     }
+    # As in the diagram, an empty AppendEntries that announces a commit is not called a heartbeat.
+    commits = {
+        one.id: one.label
+        for one in beat.occurrences
+        if isinstance(one, Transit) and one.label.startswith("commit ")
+    }
     last = {}
     for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
         link = message.sender, message.receiver
-        label = message.label or message.kind.removeprefix("heartbeat-")
+        label = message.label or commits.get(message.id) or message.kind.removeprefix("heartbeat-")
         if message.receiver in deposed and label != OLD_TERM:  # the term made it step down
             label = deposed[message.receiver]
         if CLIENT not in link:

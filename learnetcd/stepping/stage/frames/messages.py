@@ -113,7 +113,7 @@ def message_label(message: raft.Message, world: World | None) -> str:
         case raft.AppendEntries() if message.entries:
             return f"{len(message.entries)} entries"
         case raft.AppendEntriesReply(index=0):  # it only tells an outdated leader the term
-            is_outdated = world and world_queries.term(world, message.receiver) < message.term
+            is_outdated = world and _has_not_led(world, message.receiver, message.term)
             return OLD_TERM if is_outdated else f"term {message.term}"
         case raft.AppendEntriesReply():
             return f"ack {message.index}"
@@ -125,3 +125,10 @@ def message_label(message: raft.Message, world: World | None) -> str:
             return payload_label(message.payloads[0], learners_in(world) if world else ())
         case _:
             return MESSAGE_LABELS.get(type(message), message_name(message))
+
+
+def _has_not_led(world: World, member: int, term: int) -> bool:
+    """Whether a member cannot have sent an AppendEntries in a term."""
+    if world.alive(member) and (own := world.member(member).raft).term == term:
+        return own.vote != member
+    return world_queries.term(world, member) < term
