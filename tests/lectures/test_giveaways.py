@@ -10,7 +10,7 @@ from learnetcd_lectures.chapter_lecture import PREDICTIONS
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.giveaways import is_conspicuous
 from learnetcd_lectures.lecture import parse
-from learnetcd_lectures.parts import AnswerPart
+from learnetcd_lectures.parts import AnswerPart, QuestionPart
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lessons.content.chapter import chapters
 from tests.lectures.helpers import SHORT, rehearsed_lecture
@@ -19,8 +19,11 @@ CHAPTERS = [str(chapter.number) for chapter in chapters()]
 
 
 def answers(name: str) -> list[AnswerPart]:
-    lecture = parse(*lecture_text(name)[:2]) if name in CHAPTERS else rehearsed_lecture(name)
-    return [part for part in lecture.parts if isinstance(part, AnswerPart)]
+    if name not in CHAPTERS:
+        return [part for part in rehearsed_lecture(name).parts if isinstance(part, AnswerPart)]
+    parts = parse(*lecture_text(name)[:2]).parts  # a quiz's answer is known without a rehearsal
+    quizzes = [part for part in parts if isinstance(part, QuestionPart)]
+    return [quiz.answer_part(quiz.number, quiz.marked_option) for quiz in quizzes]
 
 
 @pytest.mark.parametrize("name", lecture_names())
