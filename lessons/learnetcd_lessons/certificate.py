@@ -45,6 +45,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_or_none,
     first_edition_ids,
     label_of,
+    name_of,
     title_of,
 )
 from learnetcd_lessons.grading import folder
@@ -144,11 +145,26 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
         raise UserError(f"Cannot write the certificate: the folder {out.parent} does not exist.")
     progress = Progress.read(lessons_dir)
     solutions: dict[str, dict[str, str]] = {}
+    left_out = []
     for id_ in all_ids():
-        if progress.for_exercise(id_).done and grade(lessons_dir, id_).passed:
+        if not progress.for_exercise(id_).done:
+            continue
+        title = f"{label_of(id_).removesuffix(f'.{QUIZ}')} {title_of(id_)}"
+        result = grade(lessons_dir, id_)
+        if result.passed:
             solutions[id_] = solution_files(lessons_dir, id_)
-            label = label_of(id_).removesuffix(f".{QUIZ}")
-            on_line(f"{label} {title_of(id_)}")
+            on_line(title)
+        else:
+            left_out.append(
+                f"Left out: {title}, which passed earlier but not now.\n"
+                f"  {printable(headline(result.sentence))}\n"
+                f"  For the details, run `learnetcd lesson check {name_of(id_)}`."
+            )
+    for note in left_out:  # last, where they cannot scroll away
+        for line in ["", *note.split("\n")]:
+            on_line(line)
+    if left_out and not solutions:
+        raise UserError("No exercise passes now, so there is no certificate.")
     if not solutions:
         raise UserError("No exercise is complete yet. Run `learnetcd lesson` to see what is next.")
     answers = Answers.read(lessons_dir).by_form

@@ -1,5 +1,6 @@
 """The certificate: it holds the solutions, and every line of it can be checked again."""
 
+import shutil
 from pathlib import Path
 
 import pytest
@@ -84,3 +85,15 @@ def test_an_unreadable_certificate_is_reported(
     page.write_text(f'<script type="application/json" id="work">{content}</script>')
     assert verify(page) == 2
     assert "contains no solutions that this version can read" in capsys.readouterr().err
+
+
+def test_a_solution_that_no_longer_passes_is_named_with_the_reason(
+    solved_folder: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch
+):
+    home = shutil.copytree(solved_folder, tmp_path / "raft")
+    folder.write(folder.path_of(home, "1.4"), "1 / 0")
+    monkeypatch.chdir(home)
+    assert main(["lesson", "certificate"]) == 0
+    _, _, note = capsys.readouterr().out.partition("Left out: 1.d ")
+    assert "ZeroDivisionError" in note
+    assert "for 1 solution " in note

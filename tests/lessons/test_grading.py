@@ -355,3 +355,10 @@ def test_a_missing_file_suggests_lesson_reset(lessons_dir: Path):
 def test_an_unchanged_stub_is_reported_without_running_it(tmp_path: Path):
     folder.start(tmp_path)
     assert grade(tmp_path, "3.3").sentence.startswith("3_grant_vote.py is unchanged.")
+
+
+def test_an_earlier_releases_stub_is_unchanged_too(tmp_path: Path):
+    folder.write(
+        folder.path_of(tmp_path, "1.4"), (Path(__file__).parent / "stub_0.8.0.txt").read_bytes()
+    )
+    assert "is unchanged" in grade(tmp_path, "1.4").sentence

@@ -17,7 +17,7 @@ def run_certificate(args: argparse.Namespace) -> int:
     lessons_dir = folder.find(Path())
     out = args.file or lessons_dir / certificate.FILE
     passed = certificate.write(
-        lessons_dir, args.name, out, lambda line: print(f"  {line}", flush=True)
+        lessons_dir, args.name, out, lambda line: print(f"  {line}".rstrip(), flush=True)
     )
     print(f"\nWrote a certificate for {count(passed, 'solution')} to {out}")
     return 0

@@ -43,7 +43,7 @@ from learnetcd_lessons.content.chapter import (
     name_of,
 )
 from learnetcd_lessons.grading import grader_process
-from learnetcd_lessons.grading.folder import path_of, stub
+from learnetcd_lessons.grading.folder import is_untouched, path_of, stub
 from learnetcd_lessons.grading.run_grader import grade_best_run
 from learnetcd_lessons.grading.sheet_grader import grade_predictions, grade_quizzes
 
@@ -63,12 +63,18 @@ def grade(
         chapter, exercise = exercise_by_id(id_)
         # A method's stub is a first attempt, whose failure is worth watching.
         is_program = isinstance(exercise, Code | Commands) and not isinstance(exercise, Method)
-        if is_program and read_text(path, "answer") == stub(chapter, exercise):
+        if is_program and is_unchanged(folder, id_):
             advice = "Write your solution there, then check again."
             return ExerciseResult(False, f"{path.name} is unchanged. {advice}")
         return grade_exercise(chapter, exercise, path, grade_code)
     except UserError as error:
         return result_from_error(path, error)
+
+
+def is_unchanged(folder: Path, id_: str) -> bool:
+    """Whether a file is a stub of any release, or today's after an editor has saved it again."""
+    text = read_text(path_of(folder, id_), "answer")
+    return text == stub(*exercise_by_id(id_)) or is_untouched(folder, id_)
 
 
 def describe_missing_file(folder: Path, id_: str) -> str:
