@@ -29,7 +29,7 @@ from functools import cache, cached_property, partial
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 import learnetcd
 from learnetcd.errors import UserError
@@ -66,6 +66,12 @@ from learnetcd_lessons.terminal import pages
 from learnetcd_lessons.terminal.pages import with_note
 
 if TYPE_CHECKING:
+    from learnetcd.stepping.tiny_cluster.api.cluster import TinyCluster
+    from learnetcd.views.widgets.cluster import Cluster as ClusterWidget
+    from learnetcd.views.widgets.prediction import Predictions
+    from learnetcd.views.widgets.raft_editor import RaftEditor
+    from learnetcd_lessons.jupyter.cards import QuestionCard
+    from learnetcd_lessons.jupyter.host_form import HostForm
     from learnetcd_lessons.jupyter.real_members.sessions import Sessions
 
 __all__ = [
@@ -96,7 +102,7 @@ class Lesson(Checker):
         """Open a chapter. Work is saved in `folder`, by default the notebook's lessons folder.
 
         With `hooks`, `scene` and `open` return a `learnetcd.Cluster`. Without it, they return the
-        widget that the notebooks of earlier versions expect.
+        widget that the notebooks of earlier versions expect, despite their annotations.
         """
         super().__init__(number, folder)
         self._has_hooks = hooks
@@ -104,16 +110,16 @@ class Lesson(Checker):
 
     # -- looking ----------------------------------------------------------------------------------
 
-    def scene(self, name: str) -> object:
+    def scene(self, name: str) -> Cluster:
         """A scene at its beginning, with its run ahead."""
         # A poster, the picture on which a scene opens, would give away the answer to a quiz.
         has_poster = name not in lesson.scenes_that_answer_a_quiz(self.chapter.body())
         scene = self.chapter.scene(name)
         if self._has_hooks:
             return Cluster._of_scene(pages.open_scene_session(scene), has_poster=has_poster)
-        return show_cluster(pages.played(scene), has_poster=has_poster)
+        return cast(Cluster, show_cluster(pages.played(scene), has_poster=has_poster))
 
-    def transcript(self, number: int) -> object:
+    def transcript(self, number: int) -> ClusterWidget | CellOutput:
         """A transcript, with its commands ready at the prompt. Without the extra `lab`, text."""
         runnable = [*transcripts(self.chapter).items()]
         if not 1 <= number <= len(runnable):
@@ -123,7 +129,7 @@ class Lesson(Checker):
             widget = import_module("learnetcd.views.widgets").Cluster
         except ImportError:
             return CellOutput(part.text)
-        cluster = widget(session=transcript.open_session())
+        cluster: ClusterWidget = widget(session=transcript.open_session())
         cluster.bridge.stage.prompt.offer_transcript(transcript)
         cluster.show()
         return cluster
@@ -175,7 +181,7 @@ class Lesson(Checker):
             my_etcd.build(self._program_parent, {})
         return self._program_parent / OWN_FOLDER
 
-    def my_cluster(self, *, snapshot_count: int | None = None) -> object:
+    def my_cluster(self, *, snapshot_count: int | None = None) -> TinyCluster:
         """A `TinyCluster` of the learner's etcd."""
         if sys.platform == "emscripten":
             return CellOutput("Stepping through your etcd needs trio, which a browser cannot run.")
@@ -202,7 +208,7 @@ class Lesson(Checker):
                 "This code can't run in a browser. Open it on the chapter's web page."
             )
 
-    def open(self, name: str) -> object:
+    def open(self, name: str) -> Cluster:
         """An exercise's cluster. It shows its goal, and saves the run that reaches it."""
         exercise = self.chapter.exercise(name)
         if not isinstance(exercise, MakeIt | BreakIt):
@@ -215,18 +221,18 @@ class Lesson(Checker):
                     goal.resume(state.acts)
         if self._has_hooks:
             return Cluster._of_scene(session)
-        return show_cluster(session, has_prompt=True)
+        return cast(Cluster, show_cluster(session, has_prompt=True))
 
-    def form(self, name: str) -> object:
+    def form(self, name: str) -> HostForm | CellOutput:
         """A form for the reader's own configurations; without the extra `lab`, examples."""
         try:
             host_form = import_widget_module("host_form")
         except ImportError:
             return CellOutput(lesson.format_for_terminal(configurations.examples_table(name)))
-        form: object = host_form.form(configurations.FORMS[name])
+        form: HostForm = host_form.form(configurations.FORMS[name])
         return form
 
-    def editor(self) -> object:
+    def editor(self) -> RaftEditor | CellOutput:
         """The tiny edition's Raft, to edit and run again; without the extra `lab`, some edits."""
         try:
             from learnetcd.views.widgets.raft_editor import RaftEditor
@@ -236,7 +242,7 @@ class Lesson(Checker):
 
     # -- answering --------------------------------------------------------------------------------
 
-    def quiz(self, name: str, answer: str = "") -> object:
+    def quiz(self, name: str, answer: str = "") -> QuestionCard | CellOutput:
         """Answer a question; without an answer, ask it."""
         quiz = self.chapter.quiz(name)
         page = pages.quiz_page(self.chapter, quiz, self.saver)
@@ -261,7 +267,7 @@ class Lesson(Checker):
             given=workspace.saved_answers(self.lessons_dir, id_).get(number, ""),
         )
 
-    def predict(self, name: str, number: int = 1, answer: str = "") -> object:
+    def predict(self, name: str, number: int = 1, answer: str = "") -> Predictions | CellOutput:
         """Ask an exercise's questions on the stage, or answer the question `number`.
 
         The stage starts with `number`; by default, with the first that lacks a correct answer.
@@ -274,7 +280,7 @@ class Lesson(Checker):
             return self._answer_prediction(exercise, number, answer)
         return self._ask_predictions(exercise, number)
 
-    def _ask_predictions(self, exercise: Predict, number: int) -> object:
+    def _ask_predictions(self, exercise: Predict, number: int) -> Predictions | CellOutput:
         try:
             widget = import_module("learnetcd.views.widgets.prediction").Predictions
         except ImportError:
@@ -295,13 +301,14 @@ class Lesson(Checker):
             self.saver.record_sheet(id_)
         if number == 1:  # the default
             number = min(unanswered or wrong, default=1)
-        return widget(
+        predictions: Predictions = widget(
             partial(prediction.question_data, exercise),
             partial(self.saver.save_answer, id_),
             cache(partial(prediction.question_picture, exercise)),
             number,
             given,
         )
+        return predictions
 
     def _answer_prediction(self, exercise: Predict, number: int, answer: str) -> CellOutput:
         id_ = self.chapter.id_of(exercise)
@@ -336,15 +343,16 @@ def show_question(
     *,
     right: str = "",
     given: str = "",
-) -> object:
+) -> QuestionCard | CellOutput:
     """Show a question with a button per option, or as text where buttons are unavailable.
 
     `right` is the correct letter, if answers are to be marked, and `given` is an earlier answer.
     """
     try:
-        card = import_widget_module("cards").QuestionCard(question, options, on_answer, right)
+        cards = import_widget_module("cards")
     except ImportError:
         return text
+    card: QuestionCard = cards.QuestionCard(question, options, on_answer, right)
     card.answer(given)
     return card
 
