@@ -19,10 +19,12 @@ from learnetcd.stepping.tiny_cluster.scenarios.catalog import (
 )
 from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
 from learnetcd.stepping.tiny_cluster.sources import read_sources
-from learnetcd.util.text import count
+from learnetcd.util.debuggers import is_from_debugger
+from learnetcd.util.text import count, join_with_and
 from learnetcd.views.widgets.stage_page import render_beats_page
 
 NOT_RUN = "A random run does not use wal.py, codec.py or server.py. To test those, omit --seed."
+QUIT = "The debugger has ended the check, so there is no verdict."
 
 
 def run(args: Namespace) -> int:
@@ -40,20 +42,24 @@ def run(args: Namespace) -> int:
         if args.seed is not None:
             return replay(edition, args.seed)
         # The planted bugs are for the search.
-        if not args.bug and "failed" in run_scenarios(folder, SCENARIOS):
+        outcomes = {} if args.bug else run_scenarios(folder, SCENARIOS, ["the random runs"])
+        if "failed" in outcomes.values():
             return 1
-        return search(edition, args.seeds)
+        code = search(edition, args.seeds)
+        if skipped := [name for name, outcome in outcomes.items() if outcome == "skipped"]:
+            print(f"Skipped, and therefore not tested: {join_with_and(skipped)}.")
+        return code
     except (UserError, BrokenPipeError):
         raise  # not findings: the entry point handles these
-    except Exception as error:  # a student's code may raise anything
-        print(describe_error(error, folder))
+    except (Exception, SystemExit) as error:  # a student's code may raise anything
+        print(QUIT if is_from_debugger(error) else describe_error(error, folder))
         return 1
 
 
 def check_named(folder: Path, name: str) -> int:
     """Run one scenario or project. Nothing else is checked, so a skip is not a success."""
     scenarios = find_scenarios(name)
-    outcomes = run_scenarios(folder, scenarios)
+    outcomes = run_scenarios(folder, scenarios).values()
     if "failed" in outcomes:
         return 1
     if "skipped" in outcomes:
@@ -66,21 +72,28 @@ def check_named(folder: Path, name: str) -> int:
     return 0
 
 
-def run_scenarios(folder: Path, scenarios: Sequence[Scenario]) -> set[str]:
-    """Run the whole program through each scenario until one fails, and return the outcomes."""
+def run_scenarios(
+    folder: Path, scenarios: Sequence[Scenario], later: Sequence[str] = ()
+) -> dict[str, str]:
+    """Run the whole program through each scenario until one fails, and return their outcomes.
+
+    `later` names the checks that follow, which a failure leaves out too.
+    """
     server = folder / "server.py"
     if server.is_file():  # nothing has imported it yet, so report its syntax errors
         compile(server.read_bytes(), server, "exec")
     reasons = {""}
-    outcomes: set[str] = set()
+    outcomes: dict[str, str] = {}
     for scenario in scenarios:
         verdict = try_scenario(scenario, folder)
-        outcomes.add(verdict.outcome)
+        outcomes[scenario.name] = verdict.outcome
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}", flush=True)
         if verdict.reason not in reasons:
             reasons.add(verdict.reason)
             print(f"\n{indent(verdict.reason, '  ')}\n")
         if verdict.outcome == "failed":
+            if rest := [*(one.name for one in scenarios if one.name not in outcomes), *later]:
+                print(fill(f"Not run yet: {join_with_and(rest)}.", 79, break_on_hyphens=False))
             if verdict.has_run:
                 print("To watch it, run this. Saving a fix plays the scenario again.\n")
                 print(f"  {tui_command(folder, scenario)}")
@@ -130,7 +143,7 @@ def write_stage_page(folder: Path, bug: str | None, seed: int, page: Path) -> in
     return 1 if any(findings) else 0
 
 
-def describe_error(error: Exception, folder: Path) -> str:
+def describe_error(error: BaseException, folder: Path) -> str:
     """Describe an exception, citing the innermost traceback line that lies in `folder`."""
     frames = traceback.extract_tb(error.__traceback__)
     inside = [frame for frame in frames if Path(frame.filename).parent == folder.resolve()]

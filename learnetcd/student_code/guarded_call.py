@@ -23,6 +23,7 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any
 
+from learnetcd.util.debuggers import find_console, find_editor
 from learnetcd.util.trace_function import set_trace
 
 MAX_STEPS = 500_000
@@ -71,6 +72,9 @@ def count_steps(file: str, line: int) -> Iterator[StepCounter]:
     """
     steps = StepCounter(file, line)
     outer = sys.gettrace()
+    if find_editor() or (outer and find_console()):  # a debugger needs the trace function
+        yield steps
+        return
     sys._getframe().f_trace_opcodes = True  # Python 3.12 needs one such frame before `settrace`
     set_trace(steps.trace)
     try:

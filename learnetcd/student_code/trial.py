@@ -34,6 +34,7 @@ from learnetcd.student_code.subprocess_run import (
     run_isolated,
     set_resource_limits,
 )
+from learnetcd.util.debuggers import refusing_breakpoints
 
 TIME_LIMIT_S = 10
 """The time limit for a trial, generous enough for a busy machine."""
@@ -124,10 +125,11 @@ def child() -> None:
     set_resource_limits(MEMORY_LIMIT)
     faulthandler.dump_traceback_later(seconds, exit=True)
     try:
-        student_code = load(Path(path))
-        if alone:
-            call_each_once(student_code)
-        divergence = first_divergence(student_code, **search)
+        with refusing_breakpoints():
+            student_code = load(Path(path))
+            if alone:
+                call_each_once(student_code)
+            divergence = first_divergence(student_code, **search)
         report = divergence_json(divergence) if divergence else {}
     except UserError as error:
         report = {"refused": str(error)}

@@ -16,9 +16,12 @@ def set_trace(function: TraceFunction | None) -> None:
     finalizer lets another thread run in the middle of a call, that thread's call fails too. The
     failure clears the flag, so trying again succeeds.
     """
+    # debugpy and PyCharm replace `sys.settrace` with a function that prints a warning.
+    pydevd = getattr(sys.modules.get("pydevd_tracing"), "TracingFunctionHolder", None)
+    settrace = getattr(pydevd, "_original_tracing", None) or sys.settrace
     while True:
         try:
-            sys.settrace(function)
+            settrace(function)
         except RuntimeError as error:
             if "while another trace function is being installed" not in str(error):
                 raise

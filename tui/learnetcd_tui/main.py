@@ -19,6 +19,7 @@ from platformdirs import user_state_path
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.real.read_only import ReadableSession
+from learnetcd.util.debuggers import refusing_breakpoints
 from learnetcd.util.garbage_collection import import_at_startup
 from learnetcd.util.text import normalize_newlines, printable
 from learnetcd.views.controller.controller import Controller
@@ -55,15 +56,17 @@ def run(args: argparse.Namespace) -> int:
     if getattr(args, "tiny", None) is not None:
         from learnetcd_tui.tiny import open_tiny  # lazy: it imports trio
 
-        tiny, build = open_tiny(args)
-        return show_run(tiny, build=build, light=args.light, animates=not args.no_animation)
+        with refusing_breakpoints():
+            tiny, build = open_tiny(args)
+            return show_run(tiny, build=build, light=args.light, animates=not args.no_animation)
     reject_tiny_options(args)
     resolve_source(args)
     if args.recording and (paths := locate(args.recording)):
         from learnetcd_tui.data_files_app import run_data_files
 
         return run_data_files(paths, args)
-    with contextlib.closing(open_session(args)) as session:
+    breakpoints = refusing_breakpoints() if args.own else contextlib.nullcontext()
+    with breakpoints, contextlib.closing(open_session(args)) as session:
         if args.narrate:
             return run_narrated(session)
         return run_on_screen(

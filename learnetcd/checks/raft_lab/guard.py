@@ -22,6 +22,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.errors import UserError
+from learnetcd.util.debuggers import is_in_debugger
 from learnetcd.util.platforms import cpu_alarms, wall_clock_alarms
 from learnetcd.util.text import read_text
 from learnetcd.util.trace_function import set_trace
@@ -34,7 +35,6 @@ WAITING_ALARMS = 5
 REPLAY_TIMER_S = 0.002
 BUSY_S = 0.01
 """More CPU time than this between two alarms is work, not waiting."""
-DEBUGGERS = ("bdb", "pydevd", "_pydevd_bundle.pydevd_frame")
 CLOCK_CALL = re.compile(r"(\w+\.)*(time|monotonic|perf_counter|process_time)(_ns)?|.*datetime\.now")
 OUTPUT_CALL = re.compile(r"print|.*\.(debug|info|warning|write)")
 MAX_LINES = 5_000
@@ -186,7 +186,7 @@ class Program:
         cpu_s = time.thread_time()
         is_busy = cpu_s - self._cpu_s > BUSY_S
         self._cpu_s = cpu_s
-        if not line or is_busy or _is_in_debugger(frame):
+        if not line or is_busy or is_in_debugger(frame):
             self._waits = []
             return
         text = self._source_line(line)
@@ -219,9 +219,9 @@ class Program:
 
     # -- detecting an endless loop -------------------------------------------------------------
 
-    def _on_cpu_alarm(self, *_: object) -> None:
+    def _on_cpu_alarm(self, _: int, frame: FrameType | None) -> None:
         """Interrupt a call that was already running at the previous alarm."""
-        if self._is_running and self._calls == self._calls_at_alarm:
+        if self._is_running and self._calls == self._calls_at_alarm and not is_in_debugger(frame):
             raise Interrupt
         self._calls_at_alarm = self._calls
 
@@ -295,11 +295,6 @@ class Program:
                         return self._quote(node.lineno, function, "this loop never ends.")
         line, function = frames[-1]
         return self._quote(line, function, "this never returns.")
-
-
-def _is_in_debugger(innermost: FrameType | None) -> bool:
-    stack = traceback.walk_stack(innermost)
-    return any(frame.f_globals.get("__name__") in DEBUGGERS for frame, _ in stack)
 
 
 def _clock_lines(node: ast.AST) -> Iterator[int]:

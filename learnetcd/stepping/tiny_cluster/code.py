@@ -15,6 +15,7 @@ from learnetcd.stepping.tiny_cluster.sources import file_name
 
 NO_SOURCE = replace(NO_CODE, summary="Python has not kept the source of the code that ran.")
 SKIPPED = replace(NO_CODE, summary="This step skips routine work. Press . to step through it.")
+DEBUGGED = replace(NO_CODE, summary="A debugger traced this step, so its lines were not recorded.")
 
 STORE_WRITE = "self.nodes[key] ="
 
@@ -43,6 +44,8 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
         return StepCode(SKIPPED)
     if machine is None:
         return StepCode(NO_CODE)
+    if machine.world.guard.debugging.has_traced:
+        return StepCode(DEBUGGED)
     view, call = _choose_call(step, machine)
     if machine.name not in step.failures:
         view = apply_folds(view, machine.world.sources.folds)

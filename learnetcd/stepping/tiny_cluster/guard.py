@@ -3,7 +3,7 @@
 It counts the lines that run, which finds a loop at the same line in every replay. Nothing can
 interrupt a thread that is blocked, so the host notices that the count has stopped, and replays the
 run with a guard that raises `Blocked` at that line. The lab's guard uses signals instead, which
-only the main thread receives.
+only the main thread receives. The guard stands aside for a debugger.
 
 Left out: a call that never releases Python's global lock, such as `sum(itertools.count())`.
 """
@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import ast
 import re
-import sys
 import traceback
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -26,14 +25,15 @@ import trio
 
 from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.stepping.code_view.tracer import TraceFunction, parse_source
+from learnetcd.stepping.tiny_cluster.outside.debugging import Debugging
 from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
 from learnetcd.stepping.tiny_cluster.system.threads import Blocked
 from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
+from learnetcd.util.debuggers import NO_PROMPT, NoPrompt, is_from_debugger
 from learnetcd.util.trace_function import set_trace
 
 MAX_LINES = 50_000
 """The lines that may run in one step."""
-BLOCKING_CALLS = ("input", "breakpoint")
 SLEEPS = ("time.sleep", "sleep")
 """These block only in a class that was given, since the folder's modules get a simulated clock."""
 NO_VERDICT = "Your code may be correct: run it as real processes, with `python -m FOLDER`."
@@ -88,14 +88,18 @@ class Failure:
 class Guard:
     """Watches the code of one run."""
 
-    def __init__(self, sources: Sources, blocking: Mapping[Place, int]) -> None:
+    def __init__(
+        self, sources: Sources, blocking: Mapping[Place, int], debugging: Debugging
+    ) -> None:
         """`blocking` has the lines that blocked before, each with `total_lines` at that time."""
         self._sources = sources
         self._blocking = dict.fromkeys(_blocking_lines(sources), 0) | dict(blocking)
         self.total_lines = 0
         self._place = "", 0
-        self.is_watching = False
-        """Whether the thread is running the student's code, as opposed to the engine or a hook."""
+        self.debugging = debugging
+        self._tracer: TraceFunction | None = None
+        self._is_own_code = False
+        """Whether the thread is running the student's code or a hook, as opposed to the engine."""
         self.is_abandoned = False
         """Nobody waits for the thread any more, so no further line may run."""
         self._limit = MAX_LINES
@@ -111,18 +115,26 @@ class Guard:
 
     def watch(self, tracer: TraceFunction | None) -> None:
         """Set a trace function that calls `trace`, or None. Python removes one that raises."""
-        self.is_watching = tracer is not None
-        set_trace(tracer)
+        self._trace_with(tracer, is_own_code=tracer is not None)
 
     @contextmanager
     def watching(self, tracer: TraceFunction | None) -> Iterator[None]:
-        """Use another trace function in a block."""
-        previous: Any = sys.gettrace()
-        self.watch(tracer)
+        """Use another trace function in a block. With None, as for a hook, a debugger stays."""
+        previous = self._tracer
+        was_own_code = self._is_own_code
+        self._trace_with(tracer, is_own_code=True)
         try:
             yield
         finally:
-            self.watch(previous)
+            self._trace_with(previous, is_own_code=was_own_code)
+
+    def _trace_with(self, tracer: TraceFunction | None, *, is_own_code: bool) -> None:
+        self._tracer = tracer
+        self._is_own_code = is_own_code
+        has_debugger = self.debugging.switch(is_own_code=is_own_code)
+        self.debugging.is_guarded = tracer is not None and not has_debugger
+        if not has_debugger:
+            set_trace(tracer)
 
     def trace(self, frame: FrameType, event: str, _argument: object) -> Any:  # noqa: ANN401 (itself, or None)
         """Count a line; see `sys.settrace`."""
@@ -149,6 +161,8 @@ class Guard:
     def describe(self, error: BaseException) -> Failure:
         """Find the line that is to blame for an error."""
         error = unwrap_exception_group(error)
+        if is_from_debugger(error):
+            self.debugging.exit = error
         frames = [
             (frame, line)
             for frame, line in traceback.walk_tb(error.__traceback__)
@@ -192,6 +206,8 @@ def _problem(error: BaseException) -> str:
             return f"this loop never ends, or exceeds the simulator's {MAX_LINES:,} lines."
         case Blocked():
             return "this line blocks every task of the member."
+        case NoPrompt():
+            return NO_PROMPT
         case Unsupported():
             return f"the simulator lacks {error}.\n{NO_VERDICT}"
         case AttributeError(obj=trio.StapledStream(), name=str(name)) if _is_of_socket(name):
@@ -211,7 +227,7 @@ def _is_limitation(error: BaseException, line: str) -> bool:
         case AttributeError(obj=trio.StapledStream(), name=str(name)):
             return _is_of_socket(name)
         case _:
-            return isinstance(error, Blocked | Unsupported | OtherDesignError)
+            return isinstance(error, Blocked | NoPrompt | Unsupported | OtherDesignError)
 
 
 def _is_of_socket(name: str) -> bool:
@@ -219,13 +235,12 @@ def _is_of_socket(name: str) -> bool:
 
 
 def _blocking_lines(sources: Sources) -> Iterator[Place]:
-    """The lines that are known to wait. They would slow every step, or take the keyboard."""
+    """The lines that are known to wait. They would slow every step."""
     for path, text in sources.texts.items():
-        blocking = BLOCKING_CALLS if path in sources.paths.values() else BLOCKING_CALLS + SLEEPS
         for number, statement in parse_source(text).statements.items():
             match statement:
                 case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
-                    if ast.unparse(called) in blocking:
+                    if path not in sources.paths.values() and ast.unparse(called) in SLEEPS:
                         yield Place(path, number)
                 case ast.While(ast.Constant(value), [ast.Pass(lineno=line)]) if line == number:
                     if value:  # `while True: pass`, whose iterations Python 3.11 does not trace

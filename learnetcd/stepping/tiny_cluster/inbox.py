@@ -1,18 +1,25 @@
-"""A member's inbox, which reports what the loop takes from it."""
+"""A member's inbox, which reports what the loop takes from it, or why it takes nothing."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 import trio
 
 from learnetcd.stepping.labels import Label
 from learnetcd.stepping.stage.drawing import command_text
+from learnetcd.stepping.tiny_cluster.sources import file_name
+from learnetcd.stepping.tiny_cluster.state import Stall, State
+from learnetcd.stepping.tiny_cluster.system.threads import run_sync
 
 if TYPE_CHECKING:
     from learnetcd.stepping.tiny_cluster.client import Request
     from learnetcd.stepping.tiny_cluster.machine import Machine
     from learnetcd.stepping.tiny_cluster.world import Packet
+
+STUCK_MS = 500
+"""A loop that takes no input for this long is stuck, because its timer sends one every 100 ms."""
 
 
 class GatedInputs(trio.abc.ReceiveChannel[object]):
@@ -74,3 +81,35 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
     async def aclose(self) -> None:
         """Close the channel."""
         await self._inputs.aclose()
+
+
+def describe_stuck_loop(states: Iterable[State], now_ms: int) -> str:
+    """Say where the loop that has waited longest is stuck, or return ""."""
+    stalls = [(state.stall, state.name) for state in states if state.stall]
+    if not stalls:
+        return ""
+    stall, name = min(stalls)
+    if now_ms - stall.since_ms < STUCK_MS:
+        return ""
+    text = f"{name}'s loop is stuck in {stall.place}."
+    if stall.is_own_inbox:
+        text += " It waits for itself, because no other task takes anything from its inbox."
+    return text
+
+
+def find_stall(machine: Machine) -> Stall | None:
+    """Look at a running member. Until a task has taken an input, its first task is the loop."""
+    task = machine.loop_task if machine.loop_task in machine.tasks else None
+    task = task or next(iter(machine.tasks), None)
+    frames = list(task.iter_await_frames()) if task else []
+    places = []
+    is_own_inbox = False
+    for frame, line in frames:
+        code = frame.f_code
+        if code is GatedInputs.receive.__code__ or code is run_sync.__code__:
+            return None
+        if code.co_filename in machine.world.sources.texts:
+            places.append(f"{code.co_name} ({file_name(code.co_filename)}, line {line})")
+        elif code.co_qualname == trio.MemorySendChannel.send.__qualname__:
+            is_own_inbox = frame.f_locals.get("self") is getattr(machine.member, "inbox", None)
+    return Stall(machine.last_input_ms, " › ".join(places), is_own_inbox) if places else None

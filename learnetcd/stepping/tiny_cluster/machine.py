@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar, copy_context
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any, Literal
@@ -19,7 +19,8 @@ import trio
 from learnetcd.stepping.code_view import Call
 from learnetcd.stepping.tiny_cluster.activity import Activity
 from learnetcd.stepping.tiny_cluster.guard import Failure, InterfaceError
-from learnetcd.stepping.tiny_cluster.inbox import GatedInputs
+from learnetcd.stepping.tiny_cluster.inbox import GatedInputs, find_stall
+from learnetcd.stepping.tiny_cluster.outside.hiding import hidden
 from learnetcd.stepping.tiny_cluster.outside.log_handlers import LogHandlers
 from learnetcd.stepping.tiny_cluster.recovery import Recovery
 from learnetcd.stepping.tiny_cluster.state import State, state_in_memory
@@ -79,6 +80,8 @@ class Machine:
         """The messages that have arrived, and that its loop has not taken yet."""
         self.taken: list[object] = []
         """The inputs that its loop has taken since this list was last replaced."""
+        self.last_input_ms = 0
+        """When its loop last took an input, or else when it started."""
         self.has_run = False
         self.log_handlers = LogHandlers()
         self._nursery = world.nursery
@@ -92,6 +95,7 @@ class Machine:
     def start(self) -> None:
         """Start the member from its disk."""
         self.failure = None
+        self.last_input_ms = self.world.now_ms
         self.log_handlers = LogHandlers()
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)
@@ -117,11 +121,15 @@ class Machine:
         """Bring `state` up to date."""
         guard = self.world.guard
         self.has_run = False
+        if self.taken:
+            self.last_input_ms = self.world.now_ms
         if self.member is not None:
             saved = self._recovery.state(self.disk)
             try:
-                with guard.watching(guard.trace):
-                    self.state = state_in_memory(self.name, self.member, saved)
+                with hidden(), guard.watching(guard.trace):
+                    state = state_in_memory(self.name, self.member, saved)
+                stall = find_stall(self)
+                self.state = replace(state, stall=stall) if stall else state
             except BaseException as error:  # a student's code may raise anything
                 self._fail(error)
         if self.member is None:

@@ -16,9 +16,9 @@ BATCH = 20
 """The moments between two reports of progress."""
 
 
-def rebuild(host: Host, moments: Sequence[Moment]) -> Recorder:
+def rebuild(host: Host, moments: Sequence[Moment], kind: type[Recorder]) -> Recorder:
     """Bring a new host to the last of these moments."""
-    recorder = host.call(_new_recorder)
+    recorder = host.call(partial(_new_recorder, kind))
     first_recorded = _start_of_unfinished_calls(moments)
 
     async def repeat(first: int, _world: World) -> None:
@@ -31,8 +31,8 @@ def rebuild(host: Host, moments: Sequence[Moment]) -> Recorder:
     return recorder
 
 
-async def _new_recorder(world: World) -> Recorder:
-    return Recorder(world)
+async def _new_recorder(kind: type[Recorder], world: World) -> Recorder:
+    return kind(world)
 
 
 def _start_of_unfinished_calls(moments: Sequence[Moment]) -> int:

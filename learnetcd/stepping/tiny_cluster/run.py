@@ -64,7 +64,9 @@ def title_of(folder: str | Path | None, replacement: type | None = None) -> str:
 class TinyRun(Run):
     """The moments of a run, and the current one."""
 
-    def __init__(self, sources: Sources, seed: int, title: str = TITLE) -> None:
+    def __init__(
+        self, sources: Sources, seed: int, title: str = TITLE, recorder: type[Recorder] = Recorder
+    ) -> None:
         self.title = title
         self.hooks: list[Hook] = []
         self.after_step: Callable[[], None] = lambda: None
@@ -72,6 +74,7 @@ class TinyRun(Run):
         self.number = -1
         self._sources = sources
         self._seed = seed
+        self._recorder_class = recorder
         self._blocking: dict[Place, int] = {}
         self._engine: tuple[Host, Recorder] | None = None
         """A world that is at the last moment, if there is one."""
@@ -121,7 +124,7 @@ class TinyRun(Run):
     def _replay(self) -> tuple[Host, Recorder]:
         """Bring a new world to the current moment."""
         host = Host(self._sources, self._seed, self._blocking)
-        return host, rebuild(host, self.moments[: self.number + 1])
+        return host, rebuild(host, self.moments[: self.number + 1], self._recorder_class)
 
     def forget_future(self) -> None:
         """End the run at the current moment."""

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
 from operator import attrgetter
-from typing import Any
+from typing import Any, NamedTuple
 
 from learnetcd.stepping.tiny_cluster.guard import InterfaceError, OtherDesignError
 from learnetcd.tiny.raft import Entry, Snapshot
@@ -59,6 +59,15 @@ class Log:
 EMPTY_LOG = Log(Snapshot(0, 0, ""), ())
 
 
+class Stall(NamedTuple):
+    """A loop that is taking no input."""
+
+    since_ms: int
+    place: str
+    """The functions and lines at which it waits, outermost first."""
+    is_own_inbox: bool
+
+
 @dataclass(frozen=True)
 class State:
     """One member. Two states are equal if nothing but a timer or a count has changed."""
@@ -88,6 +97,7 @@ class State:
     match_index: Mapping[str, int] | None = field(default=None, compare=False)
     """How far a leader knows each peer's log to match its own."""
     next_index: Mapping[str, int] | None = field(default=None, compare=False)
+    stall: Stall | None = field(default=None, compare=False)
 
     @property
     def is_up(self) -> bool:

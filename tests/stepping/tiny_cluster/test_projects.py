@@ -6,9 +6,13 @@ import pytest
 
 from learnetcd import TinyCluster
 from learnetcd.cli import build_parser, main
+from learnetcd.stepping.tiny_cluster.beats.bare import BareRecorder
+from learnetcd.stepping.tiny_cluster.beats.recorder import Recorder
+from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import PROJECTS, find_scenarios
-from learnetcd.stepping.tiny_cluster.scenarios.trial import try_scenario
+from learnetcd.stepping.tiny_cluster.scenarios.trial import Trial, try_scenario
 from learnetcd.stepping.tiny_cluster.scenarios.watcher import ScenarioWatcher
+from learnetcd.stepping.tiny_cluster.sources import read_sources
 from learnetcd_tui.tiny import open_tiny
 from tests.stepping.tiny_cluster import projects
 from tests.stepping.tiny_cluster.projects import EXPIRE, START_SWEEPER, copy_of
@@ -42,7 +46,16 @@ UNCONFIRMED = ("member", "votes >= raft.quorum and ", "")
 UNCOMMITTED = ("member", " and has_committed", "")
 ANY_REPLY = ("raft", "[message.sender] = number", "[message.sender] = self.round")
 ANY_ROLE = ("member", '"GET" and self.raft.role == "leader"', '"GET"')
+SEND_TO_ITSELF = """...
+                if "/web" in self.store.nodes and self.raft.role == "leader":
+                    await self.inbox.send("")"""
+OWN_INBOX = ("member", "self.take_snapshot()", SEND_TO_ITSELF)
+NEW_VOTE = ("raft", "def start_poll(self):", '...\n        self.save(HardState(self.term, ""))')
+ONLY_PEERS = ("member", "votes = 1 + ", "votes = ")
 WRONG = {
+    "It waits for itself": ("ttl-expiry", [*TTL, OWN_INBOX]),
+    "changed its vote in term 1": ("pre-vote", [*PRE_VOTE, NEW_VOTE]),
+    "was reachable": ("read-index", [*READ_INDEX, ONLY_PEERS]),
     "without a log entry": ("ttl-expiry", [*TTL, OWN_CLOCK]),
     "has not ended": ("ttl-expiry", [*TTL, EARLY]),
     "ended over a second ago": ("ttl-expiry", [*TTL, ("member", START_SWEEPER, "")]),
@@ -95,6 +108,22 @@ def test_the_unchanged_program_fails_at_its_flaw(project, step, tmp_path, capsys
     _, *arguments = shlex.split(capsys.readouterr().out.splitlines()[-1])
     run, _ = open_tiny(build_parser().parse_args(arguments))
     assert run.view().beat.kind == step
+
+
+def test_a_run_that_nobody_watches_takes_the_same_steps(tmp_path):
+    sources = read_sources(copy_of(tmp_path, [*TTL, OWN_CLOCK]))
+    results = []
+    for recorder in Recorder, BareRecorder:
+        run = TinyRun(sources, seed=1, recorder=recorder)
+        verdict = Trial(*find_scenarios("ttl-expiry"), run).finish()
+        steps = [(one.command, one.states, one.beat.kind) for one in run.moments]
+        results.append((verdict, steps, [beat.after.messages for beat in run.beats()]))
+    assert results[0] == results[1]
+
+
+def test_a_failure_names_the_parts_that_did_not_run(tmp_path, capsys):
+    assert check(copy_of(tmp_path, []), "--scenario", "ttl") == 1
+    assert "Not run yet: ttl-renewal, ttl-failover and ttl-snapshot." in capsys.readouterr().out
 
 
 def test_a_project_that_cannot_run_is_no_success(tmp_path, capsys):

@@ -25,6 +25,7 @@ from learnetcd.stepping.tiny_cluster.api.hooks import TinyHooks
 from learnetcd.stepping.tiny_cluster.api.requests import LIMIT_MS, SentRequest, TinyWatch
 from learnetcd.stepping.tiny_cluster.client import RequestVerb
 from learnetcd.stepping.tiny_cluster.events import parse_types
+from learnetcd.stepping.tiny_cluster.inbox import describe_stuck_loop
 from learnetcd.stepping.tiny_cluster.machine import NAMES
 from learnetcd.stepping.tiny_cluster.moment import Command
 from learnetcd.stepping.tiny_cluster.run import TinyRun, title_of
@@ -352,7 +353,8 @@ class TinyCluster:
     def _failure_note(self) -> str:
         for name, failure in self._run.moment.failures.items():
             return f" {name} has stopped: {failure}"
-        return ""
+        stuck = describe_stuck_loop(self._run.moment.states.values(), self.now_ms)
+        return f" {stuck}".rstrip()
 
     def _report_failures(self) -> None:
         """A member's error is not raised, because the others keep running."""

@@ -11,6 +11,7 @@ from learnetcd.stepping.cluster import notebook
 from learnetcd.stepping.cluster.hooks import Hooks
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.world import Hook
+from learnetcd.util.debuggers import honoring_breakpoints
 
 
 class TinyHooks(Hooks):
@@ -52,7 +53,8 @@ class TinyHooks(Hooks):
             while self._queue:
                 event = self._queue.popleft()
                 for hook in self:
-                    self.call(hook, event)
+                    with honoring_breakpoints():
+                        self.call(hook, event)
         finally:
             self.is_calling = False
             self._queue.clear()

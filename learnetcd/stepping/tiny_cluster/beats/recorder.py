@@ -45,11 +45,22 @@ class Recorder(Stepper):
         machines = world.machines
         code = code_of(step, machines.get(step.name))
         message_ids = {packet: self._id(packet) for packet in step.sent}
+        return replace(
+            self._moment(command, step, self._add_beat(step, code.view)),
+            details={name: details_of(machine) for name, machine in machines.items()},
+            events=tuple(events_of(step)),
+            outline=outline_of(step, machines[step.name], code, message_ids) if step.name else None,
+        )
+
+    def _moment(self, command: Command, step: Step, beat: stage.Beat) -> Moment:
+        """The moment, without what only a view or a hook needs."""
+        world = self.world
+        machines = world.machines
         return Moment(
             command,
-            self._add_beat(step, code.view),
+            beat,
             world.states,
-            details={name: details_of(machine) for name, machine in machines.items()},
+            details={},
             busy=frozenset(
                 name for name in NAMES if world.gates(name, "proposal", "message", "fsync")
             ),
@@ -58,9 +69,9 @@ class Recorder(Stepper):
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
             note=_server_note(world),
             landmarks=_landmarks(step),
-            events=tuple(events_of(step)),
+            events=(),
             cut_links=frozenset(world.cut_links),
-            outline=outline_of(step, machines[step.name], code, message_ids) if step.name else None,
+            outline=None,
         )
 
     async def repeat(self, moment: Moment, *, records_calls: bool) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from io import StringIO
-from threading import local
-from typing import Any
+from threading import RLock, local
+from typing import Any, TextIO
 
 _thread = local()
 
@@ -39,13 +39,26 @@ def unless_hidden(function: Callable[..., Any]) -> Callable[..., Any]:
 class Output(StringIO):
     """A run's stdout or stderr. It lasts as long as the run, because a log handler keeps it."""
 
+    def __init__(self) -> None:
+        super().__init__()
+        self.destination: TextIO | None = None
+        """Where to pass text on at once, instead of keeping it."""
+        self._lock = RLock()
+
     def write(self, text: str) -> int:
         """Keep the text, unless it is hidden."""
-        return len(text) if is_hidden() else super().write(text)
+        if is_hidden():
+            return len(text)
+        if self.destination:
+            print(text, end="", file=self.destination, flush=True)
+            return len(text)
+        with self._lock:
+            return super().write(text)
 
     def take(self) -> str:
         """Return what has been written, and forget it."""
-        text = self.getvalue()
-        self.seek(0)
-        self.truncate()
+        with self._lock:
+            text = self.getvalue()
+            self.seek(0)
+            self.truncate()
         return text

@@ -9,15 +9,18 @@ from __future__ import annotations
 import builtins
 import io
 import logging
-from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from logging import Logger
 from threading import Lock, get_ident
 
 from learnetcd.stepping.tiny_cluster.outside import log_handlers, real_files
 from learnetcd.stepping.tiny_cluster.outside.hiding import unless_hidden
 
-REPLACEMENTS: tuple[tuple[object, str, Callable[..., object]], ...] = (
+Replacement = tuple[object, str, Callable[..., object]]
+"""A module or a class, the name of one of its functions, and what to call instead."""
+
+REPLACEMENTS: tuple[Replacement, ...] = (
     (builtins, "open", real_files.open_file),
     (io, "open", real_files.open_file),
     (logging, "getLogger", log_handlers.get_logger),
@@ -26,34 +29,39 @@ REPLACEMENTS: tuple[tuple[object, str, Callable[..., object]], ...] = (
 )
 
 _lock = Lock()
-_threads: set[int] = set()
-"""One world may be ending while another runs."""
-_restore = ExitStack()
+_threads: dict[int, dict[tuple[object, str], Callable[..., object]]] = {}
+"""The replacements of each thread. One world may be ending while another runs."""
+_originals: dict[tuple[object, str], Callable[..., object]] = {}
 
 
 @contextmanager
-def intercepting() -> Iterator[None]:
+def intercepting(more: Iterable[Replacement] = ()) -> Iterator[None]:
     """Use the replacements in this thread."""
+    own = {(owner, name): function for owner, name, function in (*REPLACEMENTS, *more)}
     with _lock:
-        if not _threads:
-            for owner, name, replacement in REPLACEMENTS:
-                _replace(owner, name, replacement)
-        _threads.add(get_ident())
+        for owner, name in own.keys() - _originals.keys():
+            _replace(owner, name)
+        _threads[get_ident()] = own
     try:
         yield
     finally:
         with _lock:
-            _threads.remove(get_ident())
-            if not _threads:
-                _restore.close()
+            del _threads[get_ident()]
+            for owner, name in set(own).difference(*_threads.values()):
+                setattr(owner, name, _originals.pop((owner, name)))
 
 
-def _replace(owner: object, name: str, replacement: Callable[..., object]) -> None:
-    original = getattr(owner, name)
+def original_of(owner: object, name: str) -> Callable[..., object]:
+    """A function as it is without any replacement."""
+    with _lock:
+        return _originals.get((owner, name), getattr(owner, name))
+
+
+def _replace(owner: object, name: str) -> None:
+    original = _originals[owner, name] = getattr(owner, name)
 
     def call(*arguments: object, **options: object) -> object:
-        function = replacement if get_ident() in _threads else original
+        function = _threads.get(get_ident(), {}).get((owner, name), original)
         return function(*arguments, **options)
 
-    _restore.callback(setattr, owner, name, original)
     setattr(owner, name, call)

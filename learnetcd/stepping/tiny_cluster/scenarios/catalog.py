@@ -56,13 +56,14 @@ PROJECTS = {
     "ttl": Project(
         TTL_PARTS,
         "clocks that disagree. Each real process has its own `trio.current_time()`, so keep that "
-        "time out of the log and the snapshot. An expiry that is up to 0.3 s early or 1.5 s late "
-        "also passes.",
+        "time out of the log and the snapshot. Nor is a lost expiry tested: make sure that a "
+        "leader proposes it again. One that is up to 0.3 s early or 1.5 s late also passes.",
     ),
     "pre-vote": Project(
         (PRE_VOTE,),
-        "late replies, and members in different terms. Make sure that a late yes starts no "
-        "election, and that a member whose term is behind can catch up.",
+        "late replies, members in different terms, and the timers. Make sure that a late yes "
+        "starts no election, that a member whose term is behind can catch up, and that saying yes "
+        "does not reset the voter's election timer.",
     ),
     "read-index": Project(
         (READ_INDEX,),

@@ -60,6 +60,8 @@ class Driver:
         """The senders and receivers whose messages stay in flight during `run`."""
         self.situation = ""
         """A sentence that would explain a stale read at this point."""
+        self.untested: list[str] = []
+        """A sentence for each check that this run gave no opportunity for."""
 
     @property
     def moment(self) -> Moment:

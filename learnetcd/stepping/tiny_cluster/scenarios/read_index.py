@@ -52,6 +52,10 @@ def _read_at_a_lagging_follower(driver: Driver) -> Script:
     lagging = driver.followers[0]
     yield from driver.isolate(lagging)
     yield from driver.put("x", "2")
+    peer = next(name for name in driver.followers if name != lagging)
+    read = yield from driver.send("get", "x")
+    fact = f"A majority, {peer} and the leader itself, was reachable, so a read should succeed"
+    yield from driver.expect(read, HTTPStatus.OK, fact)
     yield Command("heal")
     driver.situation = f"{lagging} is a follower that has not applied that write yet."
     yield from _read_while_entries_are_lost(driver, lagging, "A follower must serve quorum reads")
@@ -64,7 +68,7 @@ def _read_at_a_new_leader(driver: Driver) -> Script:
     new = driver.moment.leader
     driver.situation = f"{new} is a new leader, which has not yet applied an entry of its own term."
     yield from _read_while_entries_are_lost(
-        driver, new, "A read must wait for a new leader's first commit"
+        driver, new, "A read must wait for a new leader's first commit, and then succeed"
     )
 
 

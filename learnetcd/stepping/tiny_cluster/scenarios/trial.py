@@ -7,14 +7,18 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from learnetcd.errors import UserError
+from learnetcd.stepping.tiny_cluster.beats.bare import BareRecorder
 from learnetcd.stepping.tiny_cluster.guard import LoadError
-from learnetcd.stepping.tiny_cluster.run import TinyRun, open_run
+from learnetcd.stepping.tiny_cluster.inbox import describe_stuck_loop
+from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.scenarios.catalog import Scenario
 from learnetcd.stepping.tiny_cluster.scenarios.driver import (
     Driver,
     ScenarioFailedError,
     ScenarioSkippedError,
 )
+from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd.stepping.tiny_cluster.state import State
 
 
 class Verdict(NamedTuple):
@@ -44,8 +48,10 @@ class Trial:
                 self._check()
                 yield self.run.number
             self._check_snapshot_taken()
+            self.verdict = Verdict("passed", "\n".join(self._driver.untested))
         except ScenarioFailedError as error:
-            self.verdict = Verdict("failed", str(error))
+            stuck = describe_stuck_loop(self.run.moment.states.values(), self._driver.now_ms)
+            self.verdict = Verdict("failed", f"{error}\n{stuck}".rstrip())
         except ScenarioSkippedError as error:
             self.verdict = Verdict("skipped", str(error))
 
@@ -72,12 +78,30 @@ class Trial:
         if violation := moment.beat.after.violation:
             situation = self._driver.situation if moment.beat.kind == "response" else ""
             raise ScenarioFailedError(f"{violation} {situation}".rstrip())
+        if self.run.number:
+            before = self.run.moments[self.run.number - 1].states
+            for name, state in moment.states.items():
+                _check_vote(before[name], state)
+
+
+def _check_vote(before: State, after: State) -> None:
+    """Raft §5.2. A candidate that has lost may safely give its vote to the winner."""
+    if not (before.is_up and after.is_up and before.voted_for) or after.term != before.term:
+        return
+    if after.voted_for == before.voted_for or after.voted_for == after.leader != "":
+        return
+    raise ScenarioFailedError(
+        f"{after.name} changed its vote in term {after.term}, from {before.voted_for} to "
+        f"{after.voted_for or 'nobody'}. Only a new term clears a vote, or one term could have "
+        "two leaders."
+    )
 
 
 def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
     """Run a scenario on a copy. The reason also names any code that did not run."""
     try:
-        run = open_run(folder, snapshot_count=scenario.snapshot_count)
+        sources = read_sources(folder, snapshot_count=scenario.snapshot_count)
+        run = TinyRun(sources, seed=1, recorder=BareRecorder)
         verdict = Trial(scenario, run).finish()
     except LoadError as error:
         return Verdict("skipped" if error.is_limitation else "failed", str(error), has_run=False)

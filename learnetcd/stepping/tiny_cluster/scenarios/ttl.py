@@ -56,6 +56,10 @@ def renewal(driver: Driver) -> Script:
     if driver.response(rewrite).state == "ok":  # with shorter timeouts, an election may lose it
         fact = "db=2 has no TTL, and was committed just after the TTL of db=1 ended"
         yield from _expect_kept(driver, "db", driver.now_ms + GRACE_MS, fact)
+    else:
+        driver.untested.append(
+            "Not tested: a write that commits just after its key's TTL ends, because it failed."
+        )
 
 
 def failover(driver: Driver) -> Script:
@@ -100,6 +104,10 @@ def _expect_expiry_after(driver: Driver, fault: str, end_ms: int) -> Script:
     if driver.now_ms < end_ms - MARGIN_MS:
         yield from _expect_kept(
             driver, "web", end_ms - MARGIN_MS, f"{fault.capitalize()} must not shorten a TTL"
+        )
+    else:
+        driver.untested.append(
+            f"Not tested: whether {fault} shortens a TTL, because the election outlasted it."
         )
     yield from _expect_gone(
         driver, "web", restarted_end_ms, f"web's whole TTL has passed since {fault}"
