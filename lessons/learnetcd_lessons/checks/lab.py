@@ -4,9 +4,8 @@ A *film* is a failing run that the learner can step through. The one stage that 
 own is about retries, and has a separate test runner.
 """
 
-import os
 from collections.abc import Iterator
-from contextlib import redirect_stdout, suppress
+from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.checks.raft_lab import film, report
@@ -16,6 +15,7 @@ from learnetcd.checks.raft_lab.retries.film import record as record_retries
 from learnetcd.checks.raft_lab.runner import Failure, first_failure, run_test
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.views.widgets.stage_page import render_beats_page
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.verdict import ExerciseResult
@@ -33,7 +33,7 @@ def film_failure(
     """
     program = load(exercise, path)
     failure: Failure | retries.RetryFailure | None
-    with open(os.devnull, "w", encoding="utf-8") as nowhere, redirect_stdout(nowhere):
+    with muted():
         if exercise.has_own_file:
             failure = retries.first_failure(program, personal_seeds())
         else:

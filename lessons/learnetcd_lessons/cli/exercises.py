@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -22,14 +23,17 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_number,
     chapters,
     exercise_by_id,
+    exercise_or_none,
     find_id,
     name_of,
     parse_id,
 )
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder, member_file, my_etcd
+from learnetcd_lessons.grading.debugging import debug
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.grading.grader_process import without_breakpoint_note
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import file_watch, messages
 from learnetcd_lessons.terminal.wrap import wrap_feedback
@@ -55,6 +59,8 @@ def run_check(args: argparse.Namespace) -> int:
     lessons_dir = folder.find(Path())
     progress = Progress.read(lessons_dir)
     if assigned := assigned_ids(lessons_dir, args.id):
+        if len(assigned) == 1:
+            debug_in_terminal(lessons_dir, assigned[0])
         run_checks = watch_assignment if args.watch else check_assignment
         return run_checks(lessons_dir, progress, assigned)
     if args.watch:
@@ -65,17 +71,20 @@ def run_check(args: argparse.Namespace) -> int:
         ids = progress.gradable_ids(chapter_by_number(int(args.id)))
     else:
         ids = [resolve_id(args.id, progress)]
-    failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_)]
+    failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_, is_alone=len(ids) == 1)]
     if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
         failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
     return 1 if failed else 0
 
 
-def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
+def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = True) -> bool:
     """Check one exercise or quiz, print the result and save the progress."""
+    has_debugged = is_alone and debug_in_terminal(lessons_dir, id_)
     if assigned_ids(lessons_dir, id_):
         return check_assignment(lessons_dir, progress, [id_]) == 0
     verdict = grade(lessons_dir, id_)
+    if has_debugged:
+        verdict = without_breakpoint_note(verdict)
     is_best = progress.record(id_, verdict)
     print(f"\n{messages.format_result(id_, verdict)}")
     if verdict.passed and id_ in my_etcd.methods():
@@ -84,6 +93,12 @@ def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
     if is_best and (tip := messages.solution_tip(id_)):
         print(tip)
     return verdict.passed
+
+
+def debug_in_terminal(lessons_dir: Path, id_: str) -> bool:
+    """Stop at an answer's breakpoints, if it has any and there is a keyboard."""
+    has_keyboard = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
+    return has_keyboard and debug(exercise_or_none(id_), folder.path_of(lessons_dir, id_))
 
 
 def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> int:

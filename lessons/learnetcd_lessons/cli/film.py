@@ -6,15 +6,14 @@ and the TUI are imported only when needed, so that the other commands start quic
 
 from __future__ import annotations
 
-import io
 import sys
 from argparse import Namespace
 from collections.abc import Sequence
-from contextlib import redirect_stdout
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import LabStage, Method
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import (
@@ -59,7 +58,7 @@ def run_film(args: Namespace) -> int:
 def _film_method(exercise: Method, path: Path) -> Mistake | None:
     from learnetcd_lessons.grading.methods.check import find_mistake
 
-    with redirect_stdout(io.StringIO()):  # the learner's code may print
+    with muted():
         mistake = find_mistake(exercise, path)
     if mistake and not mistake.beats:
         raise UserError(f"This failure has no run to show. {mistake.text}")
@@ -73,7 +72,7 @@ def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None
     for id_, stage in _select_stages(requested).items():
         if requested is None and stage.has_own_file and folder.is_untouched(lessons_dir, id_):
             continue  # the learner has not begun it
-        with redirect_stdout(io.StringIO()):  # the learner's code may print
+        with muted():
             filmed = film_failure(stage, folder.path_of(lessons_dir, id_))
         if filmed:
             _, film = filmed

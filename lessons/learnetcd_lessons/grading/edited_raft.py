@@ -11,8 +11,6 @@ notebook.
 
 from __future__ import annotations
 
-import io
-from contextlib import redirect_stdout
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -27,6 +25,7 @@ from learnetcd.errors import UserError
 from learnetcd.tiny.raft import MAX_ENTRIES
 from learnetcd.util.source_lookup import find_module_file
 from learnetcd.views.widgets.stage_script import build_film_script
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.editor import EDITS
@@ -79,7 +78,7 @@ def editable_walk() -> dict[str, Any]:
 
 def run(text: str, number: int) -> dict[str, Any]:
     """Run a round of the tests. The outcome is `broken`, `passed`, or `running` if more follow."""
-    with TemporaryDirectory() as name, redirect_stdout(io.StringIO()):
+    with TemporaryDirectory() as name, muted():
         path = Path(name, FILE)
         folder.write(path, text)
         try:

@@ -33,6 +33,7 @@ from learnetcd.student_code.subprocess_run import (
     set_resource_limits,
 )
 from learnetcd.util.platforms import CPU_LIMIT_EXIT_CODE, shell_command
+from learnetcd_lessons.checks.breakpoints import Breakpoints, handling
 from learnetcd_lessons.checks.client_programs.check import (
     describe_success,
     first_mistake,
@@ -65,6 +66,13 @@ MEMORY_LIMIT_BYTES = 1 << 30
 """The memory limit in bytes. Python with all of learnetcd needs a tenth of it."""
 MAX_OUTPUT_CHARS = 2_000
 """The number of output characters to show."""
+SKIPPED_BREAKPOINT = (
+    "\nThis check skipped your breakpoint. To stop there, run `learnetcd lesson check {name}` in a "
+    "terminal, or check your answer in a notebook of `learnetcd lab`."
+)
+REMOVE_BREAKPOINT = (
+    "Your code passes its tests, but it still has a breakpoint. Remove that, and check again."
+)
 
 
 def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
@@ -124,6 +132,25 @@ def main(args: list[str]) -> None:
 
 def grade_in_process(exercise: Code, path: Path) -> ExerciseResult:
     """Grade a learner's code. A failure comes with a run that demonstrates it, if there is one."""
+    with handling(Breakpoints()) as breakpoints:
+        result = run_tests(exercise, path)
+    if not breakpoints.reached:
+        return result
+    if result.passed:  # it would stop every program that the answer becomes a part of
+        return ExerciseResult(False, REMOVE_BREAKPOINT)
+    note = SKIPPED_BREAKPOINT.format(name=_name_of(exercise))
+    explanation, label, command = result.sentence.partition("\nWatch it:")
+    return replace(result, sentence=f"{explanation}{note}{label}{command}")
+
+
+def without_breakpoint_note(result: ExerciseResult) -> ExerciseResult:
+    """Remove the advice on how to reach a breakpoint, for a learner who has just been there."""
+    start, _, _ = SKIPPED_BREAKPOINT.partition("{name}")
+    return replace(result, sentence=re.sub(f"{re.escape(start)}.*", "", result.sentence))
+
+
+def run_tests(exercise: Code, path: Path) -> ExerciseResult:
+    """Run the tests for an exercise's kind."""
     try:
         if isinstance(exercise, ClientProgram):
             return grade_client(exercise, path)

@@ -31,8 +31,9 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder, member_file, my_etcd
+from learnetcd_lessons.grading.debugging import debug
 from learnetcd_lessons.grading.grader import grade, grade_exercise
-from learnetcd_lessons.grading.grader_process import failing_run
+from learnetcd_lessons.grading.grader_process import failing_run, without_breakpoint_note
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.grading.run_grader import (
@@ -243,7 +244,10 @@ class Checker:
 
     def grade_file(self, exercise: Code | Commands, path: Path) -> ExerciseResult:
         """Grade a file, and set `failing_run` to the run that shows its mistake, if any."""
+        has_debugged = debug(exercise, path)
         verdict = grade_exercise(self.chapter.owner_of(exercise.name), exercise, path)
+        if has_debugged:
+            verdict = without_breakpoint_note(verdict)
         if verdict.passed:
             self._passed = read_text(path, "answer")
         self.failing_run = None

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import errno
-import io
-from contextlib import redirect_stdout, suppress
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -18,8 +17,10 @@ from learnetcd.checks.tiny.cluster import Cluster, simulate
 from learnetcd.errors import OutcomeUnknownError, TimeLimitError
 from learnetcd.stepping.tiny_cluster import failover
 from learnetcd.stepping.tiny_cluster.api.cluster import TinyCluster
+from learnetcd.stepping.tiny_cluster.inbox import describe_stuck_loop
 from learnetcd.stepping.tiny_cluster.run import TinyRun
 from learnetcd.stepping.tiny_cluster.sources import read_sources
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.grading.methods.mistake import Mistake
@@ -40,7 +41,7 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     if mistake := _mistake_in(failover.record(read_sources(path.parent), seed=1)):
         return mistake
     edition = editions.load(path.parent)
-    with redirect_stdout(io.StringIO()):
+    with muted():
         if mistake := _mistake_in(_rely_on_the_leaders_disk(path.parent)):
             return mistake
         if problem := simulate(edition, 1, _check_single_member):
@@ -59,6 +60,8 @@ def _mistake_in(run: TinyRun) -> Mistake | None:
         return Mistake(f"{beat.caption}\n{beat.why}", "A member stops", beats)
     if beat.after.violation:
         return Mistake(beat.after.violation, "A promise is broken", beats)
+    if stuck := describe_stuck_loop(run.moment.states.values(), beat.after.now_ms):
+        return Mistake(stuck, "A loop is stuck", beats)
     return None
 
 

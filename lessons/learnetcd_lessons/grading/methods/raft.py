@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import io
-from contextlib import redirect_stdout
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
@@ -15,6 +13,7 @@ from learnetcd.checks.raft_lab.rules import EMPTY_LOG, PropertyError
 from learnetcd.checks.raft_lab.runner import Failure, first_failure
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.checks.raft_lab.stages.lab_test import LabTest
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.grading.edited_raft import TESTS, with_walk_names
@@ -34,7 +33,7 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
     """Test the `raft.py` at this path. Only the filmed run may print."""
     tests = [test for test in TESTS if exercise.is_final or test.name in exercise.only_tests]
     program = Program.load(path, limits_loops=True)
-    with redirect_stdout(io.StringIO()):
+    with muted():
         failure = first_failure(program, tests, personal_seeds())
         if failure and (text := find_wrong_argument(program, with_walk_names(program, failure))):
             return Mistake(text)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Iterator
-from contextlib import closing, redirect_stdout
+from contextlib import closing
 from dataclasses import dataclass, replace
 from importlib import import_module
 from itertools import product
@@ -19,6 +19,7 @@ from learnetcd.stepping.stage.animation.journal import Journal, Status
 from learnetcd.stepping.stage.drawing import Animation
 from learnetcd.tiny.raft import Log
 from learnetcd.util.text import count
+from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods.mistake import Mistake
 
@@ -46,7 +47,7 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     with patch("os.fsync"), closing(module.Wal(path.parent / "data")) as wal:
         restarts = _Restarts(module, wal, entries)
         for case in _cases(b"".join(map(restarts.line_of, entries))):
-            with redirect_stdout(io.StringIO()):  # only the filmed run may print
+            with muted():  # only the filmed run may print
                 problem = restarts.check(case)
             if problem:
                 text = f"{case.story} {problem}{_quote('The file was:', case.data)}"
