@@ -125,7 +125,7 @@ def child() -> None:
     set_resource_limits(MEMORY_LIMIT)
     faulthandler.dump_traceback_later(seconds, exit=True)
     try:
-        with refusing_breakpoints():
+        with refusing_breakpoints("lesson check"):
             student_code = load(Path(path))
             if alone:
                 call_each_once(student_code)

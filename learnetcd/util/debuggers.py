@@ -16,10 +16,6 @@ from typing import Any, NamedTuple
 from learnetcd.util.trace_function import set_trace
 
 MODULES = ("bdb", "pdb", "IPython.core.debugger", "pydevd", "_pydevd_bundle.pydevd_frame")
-NO_PROMPT = (
-    "a breakpoint cannot stop here.\nIt does under `learnetcd check tiny FOLDER` and "
-    "`learnetcd lesson check EXERCISE`, and in a `TinyCluster`."
-)
 
 
 class NoPrompt(BaseException):
@@ -131,11 +127,14 @@ def handling_breakpoints(handler: Callable[[FrameType], None]) -> Iterator[None]
         yield
 
 
-def refusing_breakpoints() -> AbstractContextManager[None]:
-    """Raise `NoPrompt` at a breakpoint, in a block that cannot give pdb the keyboard."""
+def refusing_breakpoints(command: str) -> AbstractContextManager[None]:
+    """Raise `NoPrompt` at a breakpoint, in a block that cannot give pdb the keyboard.
+
+    The error recommends the `learnetcd` command that can.
+    """
 
     def refuse(_frame: FrameType) -> None:
-        raise NoPrompt(NO_PROMPT)
+        raise NoPrompt(f"pdb cannot run here. Use `learnetcd {command}`.")
 
     return nullcontext() if find_editor() else handling_breakpoints(refuse)
 

@@ -21,6 +21,7 @@ from learnetcd.errors import UserError
 from learnetcd.stepping.session.real.read_only import ReadableSession
 from learnetcd.util.debuggers import refusing_breakpoints
 from learnetcd.util.garbage_collection import import_at_startup
+from learnetcd.util.platforms import shell_command
 from learnetcd.util.text import normalize_newlines, printable
 from learnetcd.views.controller.controller import Controller
 from learnetcd.views.data_files.paths import locate
@@ -56,7 +57,7 @@ def run(args: argparse.Namespace) -> int:
     if getattr(args, "tiny", None) is not None:
         from learnetcd_tui.tiny import open_tiny  # lazy: it imports trio
 
-        with refusing_breakpoints():
+        with refusing_breakpoints(shell_command("check", "tiny", args.tiny)):
             tiny, build = open_tiny(args)
             return show_run(tiny, build=build, light=args.light, animates=not args.no_animation)
     reject_tiny_options(args)
@@ -65,7 +66,7 @@ def run(args: argparse.Namespace) -> int:
         from learnetcd_tui.data_files_app import run_data_files
 
         return run_data_files(paths, args)
-    breakpoints = refusing_breakpoints() if args.own else contextlib.nullcontext()
+    breakpoints = refusing_breakpoints("lesson check") if args.own else contextlib.nullcontext()
     with breakpoints, contextlib.closing(open_session(args)) as session:
         if args.narrate:
             return run_narrated(session)

@@ -29,7 +29,7 @@ from learnetcd.stepping.tiny_cluster.outside.debugging import Debugging
 from learnetcd.stepping.tiny_cluster.sources import Sources, file_name
 from learnetcd.stepping.tiny_cluster.system.threads import Blocked
 from learnetcd.stepping.tiny_cluster.system.unsupported import Unsupported
-from learnetcd.util.debuggers import NO_PROMPT, NoPrompt, is_from_debugger
+from learnetcd.util.debuggers import NoPrompt, is_from_debugger
 from learnetcd.util.trace_function import set_trace
 
 MAX_LINES = 50_000
@@ -206,15 +206,13 @@ def _problem(error: BaseException) -> str:
             return f"this loop never ends, or exceeds the simulator's {MAX_LINES:,} lines."
         case Blocked():
             return "this line blocks every task of the member."
-        case NoPrompt():
-            return NO_PROMPT
         case Unsupported():
             return f"the simulator lacks {error}.\n{NO_VERDICT}"
         case AttributeError(obj=trio.StapledStream(), name=str(name)) if _is_of_socket(name):
             return _problem(Unsupported(f"`SocketStream.{name}`"))
         case NotImplementedError():
             return "this is not written yet."
-        case InterfaceError():
+        case InterfaceError() | NoPrompt():
             return str(error)
         case _:
             return f"{type(error).__name__}: {error}".removesuffix(": ")

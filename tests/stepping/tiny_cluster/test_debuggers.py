@@ -150,9 +150,9 @@ def test_a_scenario_stops_and_gives_no_verdict_after_quitting(tmp_path, keyboard
 
 def test_the_tui_names_a_way_to_stop(tmp_path, keyboard):
     run = open_run(with_breakpoint(tmp_path))
-    with refusing_breakpoints():
-        play_until(run, "breakpoint cannot stop")
-    assert "learnetcd check tiny" in run.view().beat.why
+    with refusing_breakpoints("check tiny mine"):
+        play_until(run, "pdb cannot run here")
+    assert "`learnetcd check tiny mine`" in run.view().beat.why
 
 
 def test_debugpy_stops_once_for_each_call_and_not_in_a_replay(tmp_path):
