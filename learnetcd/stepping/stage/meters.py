@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from learnetcd.etcd.raft.feature_rules import ReadFacts
 from learnetcd.etcd.raft.quorum import majority
+from learnetcd.etcd.raft.verdicts.facts import ReadFacts
 from learnetcd.stepping.labels import Label, width_in_cells
 from learnetcd.stepping.session.views import MemberView
 from learnetcd.stepping.simulator.world import World

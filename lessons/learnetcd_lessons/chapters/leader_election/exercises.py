@@ -164,9 +164,9 @@ that breaks these rules.
     ),
     part="grant_vote",
     reference_symbols=(
-        "learnetcd.etcd.raft.rules:GRANT_VOTE",
-        "learnetcd.etcd.raft.rules:_can_vote",
-        "learnetcd.etcd.raft.rules:_candidate_is_up_to_date",
+        "learnetcd.etcd.raft.conditions:can_vote",
+        "learnetcd.etcd.raft.conditions:up_to_date",
+        "learnetcd.etcd.raft.election:handle_vote_request",
     ),
 )
 

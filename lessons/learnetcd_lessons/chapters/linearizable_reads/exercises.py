@@ -227,7 +227,11 @@ cluster on your function, and stops at the first result that differs from the re
         "also voters. They must be more than half of all voters.",
     ),
     part="serve_read",
-    reference_symbols=("learnetcd.etcd.raft.feature_rules:SERVE_READ",),
+    reference_symbols=(
+        "learnetcd.etcd.raft.conditions:has_committed_in_term",
+        "learnetcd.etcd.raft.conditions:leadership_confirmed",
+        "learnetcd.etcd.raft.reads:collect_read_facts",
+    ),
 )
 
 # --- client programs ------------------------------------------------------------------------------

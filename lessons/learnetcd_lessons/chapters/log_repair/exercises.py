@@ -144,7 +144,10 @@ the reference implementation's.
     part="append_entries",
     reference_symbols=(
         "learnetcd.etcd.raft.replication:append_entries",
-        "learnetcd.etcd.raft.replication:find_first_new_entry",
+        "learnetcd.etcd.raft.conditions:has_previous_entry",
+        "learnetcd.etcd.raft.conditions:previous_term_matches",
+        "learnetcd.etcd.raft.replication:truncate_on_conflict",
+        "learnetcd.etcd.raft.conditions:terms_conflict",
     ),
 )
 

@@ -163,7 +163,9 @@ time, that change is invalid.
     ),
     part="start_change",
     reference_symbols=(
-        "learnetcd.etcd.raft.feature_rules:START_CHANGE",
+        "learnetcd.etcd.raft.conditions:no_change_pending",
+        "learnetcd.etcd.raft.conditions:respects_joint",
+        "learnetcd.etcd.raft.conditions:may_leave_joint",
         "learnetcd.etcd.raft.membership:check_change",
     ),
 )

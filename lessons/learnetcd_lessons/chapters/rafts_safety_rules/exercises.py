@@ -237,8 +237,8 @@ the reference implementation's.
     ),
     part="advance_commit",
     reference_symbols=(
-        "learnetcd.etcd.raft.rules:COMMIT",
         "learnetcd.etcd.raft.replication:advance_commit",
+        "learnetcd.etcd.raft.conditions:from_current_term",
     ),
 )
 
